@@ -9,23 +9,17 @@ import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.Capability;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionProvider;
-import io.primacy.election.spi.Environment;
-import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.Registration;
 import io.primacy.election.spi.Setting;
-import io.primacy.election.spi.TimeSource;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -42,7 +36,7 @@ final class Rehearsal {
   private static final int ROUNDS = 10;
   private static final AtomicBoolean BEGUN = new AtomicBoolean();
 
-  private final World world = new World();
+  private final VirtualTime world = new VirtualTime();
   private final Store store = new Store();
   private final List<Node> nodes = List.of(open("rehearsal-1"), open("rehearsal-2"));
 
@@ -98,73 +92,6 @@ final class Rehearsal {
 
   private int leader() {
     return nodes.get(0).election(ELECTION).leadership().isPresent() ? 0 : 1;
-  }
-
-  /** The loop of both nodes. Time passes when there is nothing to do. */
-  private static final class World implements Environment, EventLoop, TimeSource {
-
-    private record Entry(long at, long order, Runnable task) {}
-
-    private final PriorityQueue<Entry> entries =
-        new PriorityQueue<>(Comparator.comparingLong(Entry::at).thenComparingLong(Entry::order));
-    private long now;
-    private long given;
-
-    void pass(Duration length) {
-      long end = now + length.toNanos();
-      while (!entries.isEmpty() && entries.peek().at <= end) {
-        Entry next = entries.remove();
-        now = next.at;
-        next.task.run();
-      }
-      now = end;
-    }
-
-    @Override
-    public void execute(Runnable task) {
-      entries.add(new Entry(now, given++, task));
-    }
-
-    @Override
-    public Registration schedule(Duration delay, Runnable task) {
-      Entry entry = new Entry(now + delay.toNanos(), given++, task);
-      entries.add(entry);
-      return () -> entries.remove(entry);
-    }
-
-    /** The other node still needs the loop. */
-    @Override
-    public void close() {}
-
-    @Override
-    public long nanoTime() {
-      return now;
-    }
-
-    @Override
-    public long wallMillis() {
-      return now / 1_000_000;
-    }
-
-    @Override
-    public TimeSource time() {
-      return this;
-    }
-
-    @Override
-    public EventLoop newLoop(String name) {
-      return this;
-    }
-
-    @Override
-    public Executor newCallbacks(String name) {
-      return this;
-    }
-
-    @Override
-    public long nonce() {
-      return given++;
-    }
   }
 
   /** Answers at once. */

@@ -11,18 +11,12 @@ import io.primacy.election.Timing;
 import io.primacy.election.core.store.HandStore;
 import io.primacy.election.core.store.TestProvider;
 import io.primacy.election.spi.ElectionBackend;
-import io.primacy.election.spi.Environment;
-import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.Registration;
-import io.primacy.election.spi.TimeSource;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.PriorityQueue;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
 /** The elections of a node start on a machine that needs longer for that than the lease. */
@@ -30,7 +24,7 @@ class BusyMachineTest {
 
   private static final int ELECTIONS = 1_000;
 
-  private final BusyLoop loop = new BusyLoop();
+  private final VirtualTime loop = new VirtualTime();
   private final Node node =
       Node.open(
           ElectionsConfig.builder()
@@ -38,7 +32,7 @@ class BusyMachineTest {
               .timing(Timing.ofLease(Duration.ofSeconds(4)))
               .provider(new TestProvider(new SlowCalls(new HandStore(), loop)))
               .build(),
-          new BusyEnvironment(loop));
+          loop);
   private final List<Leadership> granted = new ArrayList<>();
   private final List<EndReason> revoked = new ArrayList<>();
 
@@ -63,13 +57,13 @@ class BusyMachineTest {
     for (int i = 0; i < ELECTIONS; i++) {
       campaign("e" + i);
     }
-    loop.run(Duration.ofMinutes(1));
+    loop.pass(Duration.ofMinutes(1));
   }
 
   @Test
   void aLeaderLosesNothingWhileMoreElectionsStart() {
     campaign("first");
-    loop.run(Duration.ofSeconds(1));
+    loop.pass(Duration.ofSeconds(1));
     assertEquals(1, granted.size());
 
     campaignInAll();
@@ -86,83 +80,8 @@ class BusyMachineTest {
     assertEquals(ELECTIONS, granted.stream().filter(Leadership::isHeld).count());
   }
 
-  /** Runs tasks and timers in the order of their times, on a clock that only work moves. */
-  private static final class BusyLoop implements EventLoop, TimeSource {
-
-    private record Entry(long at, long order, Runnable task) {}
-
-    private final PriorityQueue<Entry> entries =
-        new PriorityQueue<>(Comparator.comparingLong(Entry::at).thenComparingLong(Entry::order));
-    private long now;
-    private long given;
-
-    void work(Duration length) {
-      now += length.toNanos();
-    }
-
-    void run(Duration length) {
-      long end = now + length.toNanos();
-      while (!entries.isEmpty() && entries.peek().at <= end && now <= end) {
-        Entry next = entries.remove();
-        now = Math.max(now, next.at);
-        next.task.run();
-      }
-      now = Math.max(now, end);
-    }
-
-    @Override
-    public void execute(Runnable task) {
-      entries.add(new Entry(now, given++, task));
-    }
-
-    @Override
-    public Registration schedule(Duration delay, Runnable task) {
-      Entry entry = new Entry(now + delay.toNanos(), given++, task);
-      entries.add(entry);
-      return () -> entries.remove(entry);
-    }
-
-    @Override
-    public void close() {
-      entries.clear();
-    }
-
-    @Override
-    public long nanoTime() {
-      return now;
-    }
-
-    @Override
-    public long wallMillis() {
-      return now / 1_000_000;
-    }
-  }
-
-  private record BusyEnvironment(BusyLoop loop) implements Environment {
-
-    @Override
-    public TimeSource time() {
-      return loop;
-    }
-
-    @Override
-    public EventLoop newLoop(String name) {
-      return loop;
-    }
-
-    @Override
-    public Executor newCallbacks(String name) {
-      return Runnable::run;
-    }
-
-    @Override
-    public long nonce() {
-      return 5;
-    }
-  }
-
   /** Each call occupies the loop for a while. */
-  private record SlowCalls(HandStore store, BusyLoop loop) implements ElectionBackend {
+  private record SlowCalls(HandStore store, VirtualTime loop) implements ElectionBackend {
 
     private static final Duration EACH = Duration.ofMillis(5);
 
