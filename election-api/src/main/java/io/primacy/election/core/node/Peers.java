@@ -14,6 +14,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -28,6 +29,12 @@ import java.util.concurrent.TimeUnit;
 final class Peers {
 
   private static final Logger LOG = System.getLogger(Peers.class.getName());
+
+  /**
+   * So many elections decide in one task. Between these tasks, the session is renewed, and the
+   * first elections lead while the store still works for the others.
+   */
+  private static final int AT_ONCE = 64;
 
   private final CoreContext context;
   private final Map<String, Watch> watches = new HashMap<>();
@@ -116,6 +123,7 @@ final class Peers {
     private final RecordClient<SessionRecord> record;
     private final Timer timer = context.timer(this::decideIfDue);
     private final Set<Decider> elections = new LinkedHashSet<>();
+    private final Set<Decider> undecided = new LinkedHashSet<>();
     private Peer peer = Peer.UNSEEN;
     private boolean closing;
     private boolean news;
@@ -200,7 +208,20 @@ final class Peers {
 
     private void decideAll() {
       news = false;
-      Decider.decideAll(elections);
+      boolean underWay = !undecided.isEmpty();
+      undecided.addAll(elections);
+      if (!underWay) {
+        decideNext();
+      }
+    }
+
+    private void decideNext() {
+      List<Decider> next = undecided.stream().limit(AT_ONCE).toList();
+      next.forEach(undecided::remove);
+      if (!undecided.isEmpty()) {
+        context.loop().execute(this::decideNext);
+      }
+      Decider.decideAll(next);
     }
   }
 

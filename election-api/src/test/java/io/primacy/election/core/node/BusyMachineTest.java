@@ -16,7 +16,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** The elections of a node start on a machine that needs longer for that than the lease. */
@@ -25,16 +27,21 @@ class BusyMachineTest {
   private static final int ELECTIONS = 1_000;
 
   private final VirtualTime loop = new VirtualTime();
-  private final Node node =
-      Node.open(
-          ElectionsConfig.builder()
-              .node("n1")
-              .timing(Timing.ofLease(Duration.ofSeconds(4)))
-              .provider(new TestProvider(new SlowCalls(new HandStore(), loop)))
-              .build(),
-          loop);
+  private final HandStore store = new HandStore();
+  private final SlowCalls calls = new SlowCalls(store, loop);
+  private final Node node = open("n1", calls);
   private final List<Leadership> granted = new ArrayList<>();
   private final List<EndReason> revoked = new ArrayList<>();
+
+  private Node open(String name, ElectionBackend backend) {
+    return Node.open(
+        ElectionsConfig.builder()
+            .node(name)
+            .timing(Timing.ofLease(Duration.ofSeconds(4)))
+            .provider(new TestProvider(backend))
+            .build(),
+        loop);
+  }
 
   private void campaign(String election) {
     node.election(election)
@@ -80,21 +87,55 @@ class BusyMachineTest {
     assertEquals(ELECTIONS, granted.stream().filter(Leadership::isHeld).count());
   }
 
-  /** Each call occupies the loop for a while. */
-  private record SlowCalls(HandStore store, VirtualTime loop) implements ElectionBackend {
+  @Test
+  void aLeaderLosesNothingWhileItTakesOverTheElectionsOfAnother() {
+    SlowCalls ofOther = new SlowCalls(store, loop);
+    Node other = open("n2", ofOther);
+    for (int i = 0; i < ELECTIONS; i++) {
+      other.election("e" + i).campaign(Candidacy.plain());
+    }
+    loop.pass(Duration.ofMinutes(1));
+    campaign("first");
+    campaignInAll();
+    assertEquals(1, granted.size());
 
-    private static final Duration EACH = Duration.ofMillis(5);
+    calls.each = Duration.ofMillis(10);
+    ofOther.cutOff = true;
+    loop.pass(Duration.ofMinutes(1));
+
+    assertEquals(List.of(), revoked);
+    assertEquals(1 + ELECTIONS, granted.stream().filter(Leadership::isHeld).count());
+  }
+
+  /** Each call occupies the loop for a while. */
+  private static final class SlowCalls implements ElectionBackend {
+
+    private final HandStore store;
+    private final VirtualTime loop;
+    private Duration each = Duration.ofMillis(5);
+    private boolean cutOff;
+
+    SlowCalls(HandStore store, VirtualTime loop) {
+      this.store = store;
+      this.loop = loop;
+    }
 
     @Override
     public CompletionStage<Optional<StoredRecord>> read(RecordKey key) {
-      loop.work(EACH);
-      return store.read(key);
+      return call(() -> store.read(key));
     }
 
     @Override
     public CompletionStage<WriteOutcome> write(RecordKey key, long expected, byte[] value) {
-      loop.work(EACH);
-      return store.write(key, expected, value);
+      return call(() -> store.write(key, expected, value));
+    }
+
+    private <T> CompletionStage<T> call(Supplier<CompletionStage<T>> request) {
+      if (cutOff) {
+        return new CompletableFuture<>();
+      }
+      loop.work(each);
+      return request.get();
     }
 
     @Override
