@@ -131,6 +131,8 @@ enum SystemEnvironment implements Environment {
     private final TreeSet<Entry> delayed = new TreeSet<>(BY_TIME); // Guarded by lock.
     private long given; // Guarded by lock.
     private boolean closed; // Guarded by lock.
+    private boolean sleeps; // Guarded by lock.
+    private long wakesAt; // Guarded by lock.
     private final Thread thread;
 
     ThreadLoop(String name) {
@@ -147,6 +149,9 @@ enum SystemEnvironment implements Environment {
           return;
         }
         tasks.add(new Entry(System.nanoTime(), given++, task));
+        if (!sleeps) {
+          return;
+        }
       }
       LockSupport.unpark(thread);
     }
@@ -155,14 +160,19 @@ enum SystemEnvironment implements Environment {
     public Registration schedule(Duration delay, Runnable task) {
       long nanos = Math.min(FOREVER, TimeUnit.NANOSECONDS.convert(delay)); // Saturates.
       Entry entry;
+      boolean sleepsTooLong;
       synchronized (lock) {
         if (closed) {
           return () -> {};
         }
         entry = new Entry(System.nanoTime() + nanos, given++, task);
         delayed.add(entry);
+        // Each call to a store sets a timer, and hardly any of them is the next one.
+        sleepsTooLong = sleeps && entry.at - wakesAt < 0;
       }
-      LockSupport.unpark(thread);
+      if (sleepsTooLong) {
+        LockSupport.unpark(thread);
+      }
       return () -> cancel(entry);
     }
 
@@ -201,9 +211,11 @@ enum SystemEnvironment implements Environment {
           if (closed) {
             return null;
           }
+          sleeps = false;
           Entry first = tasks.peek();
           Entry alarm = delayed.isEmpty() ? null : delayed.first();
-          wait = alarm == null ? FOREVER : alarm.at - System.nanoTime();
+          long now = System.nanoTime();
+          wait = alarm == null ? FOREVER : alarm.at - now;
           if (alarm != null && wait <= 0 && (first == null || alarm.at - first.at < 0)) {
             delayed.remove(alarm);
             return alarm.task;
@@ -212,6 +224,8 @@ enum SystemEnvironment implements Environment {
             tasks.remove();
             return first.task;
           }
+          sleeps = true;
+          wakesAt = now + wait;
         }
         LockSupport.parkNanos(this, wait); // Returns at once if something was given meanwhile.
         Thread.interrupted();
@@ -268,6 +282,7 @@ enum SystemEnvironment implements Environment {
     private int started; // Guarded by lock.
     private long lastTaken; // Guarded by lock.
     private boolean watched; // Guarded by lock.
+    private @Nullable Thread restingWatcher; // Guarded by lock.
     private boolean closed; // Guarded by lock.
     private boolean warned; // Guarded by lock.
 
@@ -306,7 +321,10 @@ enum SystemEnvironment implements Environment {
           queue.removeLast();
           throw new RejectedExecutionException("The threads " + name + " have ended");
         }
-        lock.notifyAll();
+        lock.notify(); // Each thread that wakes up in vain delays the one that works.
+        if (idle < queue.size()) {
+          wakeWatcher();
+        }
       }
     }
 
@@ -319,7 +337,14 @@ enum SystemEnvironment implements Environment {
       synchronized (lock) {
         closed = true;
         lock.notifyAll();
+        wakeWatcher();
       }
+    }
+
+    /* Called with the lock held. */
+    private void wakeWatcher() {
+      LockSupport.unpark(restingWatcher);
+      restingWatcher = null;
     }
 
     /* Called with the lock held. Returns whether there is one more. */
@@ -396,7 +421,7 @@ enum SystemEnvironment implements Environment {
             return null;
           }
           idle++;
-          await(FOREVER);
+          await();
           idle--;
         }
         lastTaken = time.nanoTime();
@@ -406,11 +431,16 @@ enum SystemEnvironment implements Environment {
 
     /* A task that no worker takes, and for which no other worker can be started; null at the end. */
     private @Nullable Runnable overdue() {
-      synchronized (lock) {
-        while (!closed || !queue.isEmpty()) {
-          await(queue.isEmpty() ? FOREVER : PATIENCE_NANOS);
-          boolean stuck =
-              !queue.isEmpty() && idle == 0 && time.nanoTime() - lastTaken >= PATIENCE_NANOS;
+      while (true) {
+        boolean rests;
+        synchronized (lock) {
+          rests = queue.isEmpty();
+          restingWatcher = rests ? Thread.currentThread() : null;
+          if (rests && closed) {
+            watched = false;
+            return null;
+          }
+          boolean stuck = !rests && idle == 0 && time.nanoTime() - lastTaken >= PATIENCE_NANOS;
           if (stuck && workers < MOST_WORKERS) {
             lastTaken = time.nanoTime();
             if (!startWorker()) {
@@ -418,15 +448,15 @@ enum SystemEnvironment implements Environment {
             }
           }
         }
-        watched = false;
-        return null;
+        LockSupport.parkNanos(this, rests ? FOREVER : PATIENCE_NANOS);
+        Thread.interrupted();
       }
     }
 
     /* An interrupt means nothing to us. */
-    private void await(long nanos) {
+    private void await() {
       try {
-        TimeUnit.NANOSECONDS.timedWait(lock, nanos);
+        TimeUnit.NANOSECONDS.timedWait(lock, FOREVER);
       } catch (InterruptedException ignored) {
         // The flag is cleared by the throw, and the loop around looks again.
       }

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,10 +44,13 @@ class CallbackThreadsTest {
     eventually("no thread is left", () -> alive() == 0);
   }
 
-  private long alive() {
+  private Stream<Thread> all() {
     return Thread.getAllStackTraces().keySet().stream()
-        .filter(thread -> thread.getName().startsWith(name))
-        .count();
+        .filter(thread -> thread.getName().startsWith(name));
+  }
+
+  private long alive() {
+    return all().count();
   }
 
   private static void eventually(String what, BooleanSupplier condition) {
@@ -89,6 +93,25 @@ class CallbackThreadsTest {
     }
     eventually("all tasks run", () -> ran.get() == 10_000);
     assertTrue(most.get() <= 8, most + " threads");
+  }
+
+  @Test
+  void aTaskThatAWaitingWorkerTakesDoesNotWakeTheWatcher() {
+    block(2);
+    release.countDown();
+    eventually("the usual number is left", () -> alive() <= 3);
+    Thread watcher = all().filter(t -> t.getName().endsWith("-watch")).findAny().orElseThrow();
+    long before = ThreadLoopTest.sleeps(watcher);
+
+    for (int i = 0; i < 100; i++) {
+      eventually("all wait", () -> all().allMatch(t -> t.getState() == Thread.State.TIMED_WAITING));
+      CountDownLatch ran = new CountDownLatch(1);
+      threads.execute(ran::countDown);
+      await(ran);
+    }
+
+    long wakeUps = ThreadLoopTest.sleeps(watcher) - before;
+    assertTrue(wakeUps < 5, wakeUps + " times");
   }
 
   @Test
@@ -204,9 +227,6 @@ class CallbackThreadsTest {
   @Test
   void threadsAreDaemons() {
     block(1);
-    assertFalse(
-        Thread.getAllStackTraces().keySet().stream()
-            .filter(thread -> thread.getName().startsWith(name))
-            .anyMatch(thread -> !thread.isDaemon()));
+    assertFalse(all().anyMatch(thread -> !thread.isDaemon()));
   }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.SystemEnvironment.ThreadLoop;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
@@ -34,6 +35,11 @@ class ThreadLoopTest {
     assertTrue(latch.await(120, TimeUnit.SECONDS));
   }
 
+  /** How often a thread has begun to wait. */
+  static long sleeps(Thread thread) {
+    return ManagementFactory.getThreadMXBean().getThreadInfo(thread.getId()).getWaitedCount();
+  }
+
   private void settle() throws InterruptedException {
     CountDownLatch reached = new CountDownLatch(1);
     loop.execute(reached::countDown);
@@ -58,6 +64,26 @@ class ThreadLoopTest {
     loop.schedule(Duration.ofMillis(30), rung::countDown);
     await(rung);
     assertTrue(System.nanoTime() - begun >= 30_000_000);
+  }
+
+  @Test
+  void onlyATaskThatIsDueBeforeAllOthersWakesTheThread() throws InterruptedException {
+    Thread[] thread = new Thread[1];
+    loop.schedule(Duration.ofHours(1), () -> {});
+    loop.execute(() -> thread[0] = Thread.currentThread());
+    settle();
+    long before = sleeps(thread[0]);
+
+    for (int i = 0; i < 100; i++) {
+      loop.schedule(Duration.ofHours(2), () -> {});
+      Thread.sleep(1);
+    }
+    long wakeUps = sleeps(thread[0]) - before;
+    CountDownLatch rung = new CountDownLatch(1);
+    loop.schedule(Duration.ofMillis(1), rung::countDown);
+
+    await(rung);
+    assertTrue(wakeUps < 5, wakeUps + " times");
   }
 
   @Test
