@@ -137,7 +137,8 @@ final class LeadershipRunner {
   }
 
   private void log(String change) {
-    LOG.log(context.rehearses() ? Level.TRACE : Level.INFO, change);
+    // Operators would look for the leaders of a rehearsal.
+    LOG.log(context.time() instanceof VirtualTime ? Level.TRACE : Level.INFO, change);
   }
 
   private static String sentence(EndReason reason) {

@@ -94,8 +94,7 @@ public final class Node implements ShardGroupContext.Host, NodeScope {
       NodeLoop loop,
       ElectionBackend backend,
       Safety safety,
-      Function<LeaseRules.State, LeaseRules.Choice> leases,
-      boolean rehearses) {
+      Function<LeaseRules.State, LeaseRules.Choice> leases) {
     this.config = config;
     this.run = Long.toHexString(environment.nonce());
     this.loop = loop;
@@ -106,8 +105,7 @@ public final class Node implements ShardGroupContext.Host, NodeScope {
         new CallbackExecutor(environment.newCallbacks(threads), threads, loop, timing.renewEvery());
     StoreClient store =
         new StoreClient(backend, loop, loop.urgent(), environment.time(), timing.callTimeout());
-    this.context =
-        new CoreContext(store, loop, environment.time(), timing, safety, callbacks, rehearses);
+    this.context = new CoreContext(store, loop, environment.time(), timing, safety, callbacks);
     this.peers = new Peers(context);
     this.session =
         new Session(
@@ -138,16 +136,11 @@ public final class Node implements ShardGroupContext.Host, NodeScope {
   }
 
   static Node open(ElectionsConfig config, Environment environment, Safety safety) {
-    return open(config, environment, safety, leases(config));
-  }
-
-  /** Opens a node for a {@link Rehearsal}. */
-  static Node openForRehearsal(ElectionsConfig config, Environment environment) {
-    return open(config, environment, Safety.CHECKS, leases(config), true);
-  }
-
-  private static Function<LeaseRules.State, LeaseRules.Choice> leases(ElectionsConfig config) {
-    return new LeaseRules(config.timing(), config.shortestLease())::choose;
+    return open(
+        config,
+        environment,
+        safety,
+        new LeaseRules(config.timing(), config.shortestLease())::choose);
   }
 
   /**
@@ -160,21 +153,12 @@ public final class Node implements ShardGroupContext.Host, NodeScope {
       Environment environment,
       Safety safety,
       Function<LeaseRules.State, LeaseRules.Choice> leases) {
-    return open(config, environment, safety, leases, false);
-  }
-
-  private static Node open(
-      ElectionsConfig config,
-      Environment environment,
-      Safety safety,
-      Function<LeaseRules.State, LeaseRules.Choice> leases,
-      boolean rehearses) {
     NodeLoop loop =
         new NodeLoop(environment.newLoop("primacy-" + config.node()), environment.time());
     ElectionBackend backend = null;
     try {
       backend = openBackend(config, loop.reportingErrorsOf(environment));
-      Node node = new Node(config, environment, loop, backend, safety, leases, rehearses);
+      Node node = new Node(config, environment, loop, backend, safety, leases);
       if (config.closesAtShutdown()) {
         node.shutdownHook = environment.atShutdown(node::close);
       }

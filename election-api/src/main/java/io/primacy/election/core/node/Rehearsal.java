@@ -59,7 +59,7 @@ final class Rehearsal {
   }
 
   private Node open(String name) {
-    return Node.openForRehearsal(
+    return Node.open(
         ElectionsConfig.builder().node(name).timing(Timing.ofLease(LEASE)).provider(store).build(),
         world);
   }

@@ -13,7 +13,6 @@ import java.util.concurrent.Executor;
  *
  * @param store confined to the event loop
  * @param callbacks runs user code
- * @param rehearses whether nobody wants to read who leads
  */
 public record CoreContext(
     StoreClient store,
@@ -21,22 +20,11 @@ public record CoreContext(
     TimeSource time,
     Timing timing,
     Safety safety,
-    Executor callbacks,
-    boolean rehearses) {
-
-  public CoreContext(
-      StoreClient store,
-      EventLoop loop,
-      TimeSource time,
-      Timing timing,
-      Safety safety,
-      Executor callbacks) {
-    this(store, loop, time, timing, safety, callbacks, false);
-  }
+    Executor callbacks) {
 
   /** The same with another entrance to the event loop. */
   public CoreContext withLoop(EventLoop other) {
-    return new CoreContext(store, other, time, timing, safety, callbacks, rehearses);
+    return new CoreContext(store, other, time, timing, safety, callbacks);
   }
 
   /** The monotonic clock. */
