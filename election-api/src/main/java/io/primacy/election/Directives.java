@@ -56,10 +56,12 @@ public record Directives(List<Directive> all) {
 
   /** The directive of a kind for a node, if there is one. */
   public Optional<Directive> of(Directive.Kind kind, String node) {
-    return all.stream()
-        .filter(directive -> directive.kind() == kind)
-        .filter(directive -> directive.node().equals(Optional.of(node)))
-        .findFirst();
+    for (Directive directive : all) { // Nearly each decision asks, and mostly there is none.
+      if (directive.kind() == kind && directive.node().equals(Optional.of(node))) {
+        return Optional.of(directive);
+      }
+    }
+    return Optional.empty();
   }
 
   /** Adds a directive, which replaces contradicting ones. */

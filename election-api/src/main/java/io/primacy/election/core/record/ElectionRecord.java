@@ -195,7 +195,12 @@ public record ElectionRecord(
   }
 
   public Optional<Candidate> candidate(String node) {
-    return candidates.stream().filter(each -> each.node().equals(node)).findFirst();
+    for (Candidate each : candidates) {
+      if (each.node().equals(node)) {
+        return Optional.of(each);
+      }
+    }
+    return Optional.empty();
   }
 
   /** The candidates in the order in which they lead: by rank, then by arrival. */

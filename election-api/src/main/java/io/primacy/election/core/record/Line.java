@@ -44,7 +44,9 @@ public record Line(String word, Map<String, String> values) {
   /** Writes the lines of a record. */
   public static final class Writer {
 
-    private final StringBuilder text = new StringBuilder(FORMAT);
+    private static final int USUAL_LENGTH = 512;
+
+    private final StringBuilder text = new StringBuilder(USUAL_LENGTH).append(FORMAT);
 
     public Writer line(String word) {
       text.append('\n').append(word);
@@ -52,19 +54,23 @@ public record Line(String word, Map<String, String> values) {
     }
 
     public Writer put(String key, String value) {
-      text.append(' ');
-      escape(key, text);
-      text.append('=');
-      escape(value, text);
+      escape(value, begin(key));
       return this;
     }
 
+    private StringBuilder begin(String key) {
+      escape(key, text.append(' '));
+      return text.append('=');
+    }
+
     Writer put(String key, long number) {
-      return put(key, Long.toString(number));
+      begin(key).append(number);
+      return this;
     }
 
     Writer putMillis(String key, long millis) {
-      return put(key, millis + MILLIS);
+      begin(key).append(millis).append(MILLIS);
+      return this;
     }
 
     Writer putName(String key, Optional<String> name) {
@@ -135,10 +141,17 @@ public record Line(String word, Map<String, String> values) {
   }
 
   private static void escape(String value, StringBuilder text) {
+    int plain = 0; // Usually all of it.
+    while (plain < value.length() && isPlain(value.charAt(plain))) {
+      plain++;
+    }
+    if (plain == value.length()) {
+      text.append(value);
+      return;
+    }
     for (byte b : value.getBytes(StandardCharsets.UTF_8)) {
       char c = (char) (b & 0xff);
-      boolean letterOrDigit = c < 128 && Character.isLetterOrDigit(c);
-      if (letterOrDigit || UNESCAPED.indexOf(c) >= 0) {
+      if (isPlain(c)) {
         text.append(c);
       } else {
         text.append('%')
@@ -146,6 +159,13 @@ public record Line(String word, Map<String, String> values) {
             .append(Character.forDigit(c & 15, 16));
       }
     }
+  }
+
+  private static boolean isPlain(char c) {
+    return (c >= 'a' && c <= 'z')
+        || (c >= '0' && c <= '9')
+        || (c >= 'A' && c <= 'Z')
+        || UNESCAPED.indexOf(c) >= 0;
   }
 
   private static String unescape(String text) throws UnreadableRecordException {

@@ -79,6 +79,7 @@ public record SessionRecord(
 
   private static final String WORD = "session";
   private static final int LONGEST_RUN = 120;
+  private static final Pattern TIME = Pattern.compile("[1-9]\\d{0,17}");
   private static final Pattern REFUSED_WRITE = Pattern.compile("([^:,]{1,200}):(\\d{1,18})");
 
   public SessionRecord {
@@ -250,7 +251,7 @@ public record SessionRecord(
   }
 
   private static OptionalLong time(String text) {
-    return text.matches("[1-9]\\d{0,17}")
+    return TIME.matcher(text).matches()
         ? OptionalLong.of(Long.parseLong(text))
         : OptionalLong.empty();
   }

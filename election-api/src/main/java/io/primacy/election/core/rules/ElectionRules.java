@@ -23,6 +23,7 @@ import io.primacy.election.core.rules.ElectionState.BetterCandidate;
 import io.primacy.election.core.rules.ElectionState.Transfer;
 import io.primacy.election.core.rules.ElectionState.Vacancy;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -733,11 +734,10 @@ public record ElectionRules(
 
   /** First those that may lead, because leadership passes only to a node that was watched. */
   private static List<Candidate> watchedCandidates(ElectionRecord record, Self me) {
-    return record.inPrecedence().stream()
-        .filter(candidate -> !candidate.node().equals(me.node()))
-        .sorted(Comparator.comparing(candidate -> !record.mayLead(candidate)))
-        .limit(MAX_WATCHED)
-        .toList();
+    List<Candidate> others = new ArrayList<>(record.inPrecedence());
+    others.removeIf(candidate -> candidate.node().equals(me.node()));
+    others.sort((one, other) -> Boolean.compare(record.mayLead(other), record.mayLead(one)));
+    return others.subList(0, Math.min(MAX_WATCHED, others.size()));
   }
 
   private Peer peer(String node) {

@@ -158,10 +158,11 @@ public record ElectionState(
   public ElectionState withRecord(long newVersion, Optional<ElectionRecord> content, long now) {
     boolean settled = pendingWrite.isPresent() && newVersion > pendingWrite.getAsLong();
     Map<Directive, Long> seenPauses = new HashMap<>();
-    content.stream()
-        .flatMap(election -> election.directives().all().stream())
-        .filter(directive -> directive.kind() == Directive.Kind.PAUSE)
-        .forEach(pause -> seenPauses.put(pause, pauses.getOrDefault(pause, now)));
+    for (Directive directive : content.orElse(ElectionRecord.EMPTY).directives().all()) {
+      if (directive.kind() == Directive.Kind.PAUSE) {
+        seenPauses.put(directive, pauses.getOrDefault(directive, now));
+      }
+    }
     return with(
         draft -> {
           draft.seen = true;
@@ -169,7 +170,7 @@ public record ElectionState(
           draft.record = content;
           draft.lastRecord = content.isPresent() ? content : lastRecord;
           draft.pendingWrite = settled ? OptionalLong.empty() : pendingWrite;
-          draft.pauses = Map.copyOf(seenPauses);
+          draft.pauses = seenPauses.isEmpty() ? Map.of() : Map.copyOf(seenPauses);
           draft.leaderlessSince = leaderlessSince(content, now);
         });
   }
@@ -245,7 +246,7 @@ public record ElectionState(
 
   /** This process never leads that epoch, or a lower one, from now on. */
   public ElectionState withUsedEpoch(long epoch) {
-    return with(draft -> draft.usedEpoch = Math.max(usedEpoch, epoch));
+    return epoch <= usedEpoch ? this : with(draft -> draft.usedEpoch = epoch);
   }
 
   public ElectionState withFloor(long token) {
