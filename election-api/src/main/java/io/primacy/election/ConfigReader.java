@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Turns keys and values into a configuration, or into the list of what is wrong with them. */
@@ -100,22 +101,23 @@ final class ConfigReader {
   private static final String TIMING = PREFIX + "timing.";
 
   private final Map<String, String> raw;
-  private final Providers providers;
+  private final Supplier<Providers> search;
   private final @Nullable ElectionProvider givenProvider;
   private final @Nullable Timing givenTiming;
   private final @Nullable Duration givenShortestLease;
   private final @Nullable String givenIdentity;
   private final List<Problem> problems = new ArrayList<>();
+  private @Nullable Providers found;
 
   ConfigReader(
       Map<String, String> raw,
-      Providers providers,
+      Supplier<Providers> search,
       @Nullable ElectionProvider givenProvider,
       @Nullable Timing givenTiming,
       @Nullable Duration givenShortestLease,
       @Nullable String givenIdentity) {
     this.raw = new TreeMap<>(raw);
-    this.providers = providers;
+    this.search = search;
     this.givenProvider = givenProvider;
     this.givenTiming = givenTiming;
     this.givenShortestLease = givenShortestLease;
@@ -197,14 +199,14 @@ final class ConfigReader {
   private void leaveOutProviders(Map<String, String> keys, @Nullable ElectionProvider chosen) {
     Set<String> general = new TreeSet<>();
     GENERAL.forEach(setting -> general.add(setting.name()));
-    Set<String> names = providers.names();
-    if (chosen != null) {
-      names.add(chosen.name());
-    }
     for (String key : List.copyOf(keys.keySet())) {
       int dot = key.indexOf('.');
       if (dot < 0 || general.contains(key) || Nearest.to(key, general).isPresent()) {
         continue;
+      }
+      Set<String> names = providers().names();
+      if (chosen != null) {
+        names.add(chosen.name());
       }
       String first = key.substring(0, dot);
       Optional<String> meant = Nearest.to(first, names);
@@ -216,6 +218,14 @@ final class ConfigReader {
         keys.remove(key);
       }
     }
+  }
+
+  /* The search takes a noticeable part of a start, and a given provider makes it unnecessary. */
+  private Providers providers() {
+    if (found == null) {
+      found = search.get();
+    }
+    return found;
   }
 
   private void problem(String key, String sentence) {
@@ -267,7 +277,7 @@ final class ConfigReader {
       return givenProvider;
     }
     try {
-      return providers.get(name);
+      return providers().get(name);
     } catch (ConfigurationException e) {
       e.problems()
           .forEach(sentence -> whyNone.add(new Problem(PREFIX + PROVIDER.name(), sentence)));

@@ -74,9 +74,8 @@ public final class ElectionsConfig {
    * @throws ConfigurationException as {@link #parse(Map)} does
    */
   public static ElectionsConfig parse(Map<String, String> keysAndValues, Providers providers) {
-    return new ConfigReader(
-            keysAndValues, requireNonNull(providers, "providers"), null, null, null, null)
-        .read();
+    requireNonNull(providers, "providers");
+    return new ConfigReader(keysAndValues, () -> providers, null, null, null, null).read();
   }
 
   public static Builder builder() {
@@ -314,7 +313,7 @@ public final class ElectionsConfig {
      */
     public ElectionsConfig build() {
       return new ConfigReader(
-              raw, Providers.onClassPath(), provider, timing, shortestLease, identity)
+              raw, Providers::onClassPath, provider, timing, shortestLease, identity)
           .read();
     }
   }

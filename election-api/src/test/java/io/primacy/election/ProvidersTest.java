@@ -2,14 +2,18 @@ package io.primacy.election;
 
 import static io.primacy.election.ServicePath.source;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.primacy.election.core.store.HandStore;
+import io.primacy.election.core.store.TestProvider;
 import io.primacy.election.spi.ElectionProvider;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Enumeration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -84,6 +88,30 @@ class ProvidersTest {
     assertEquals(
         "No election provider named 'Sea'. Found: lake, sea. Closest: sea. Check election.provider.",
         whyNot("Sea"));
+  }
+
+  /** The search takes a noticeable part of the start of an application. */
+  @Test
+  void aGivenProviderNeedsNoSearch() {
+    ElectionsConfig.Builder config =
+        ElectionsConfig.builder().node("n1").provider(new TestProvider(new HandStore()));
+    List<String> searched = new ArrayList<>();
+    Thread thread = Thread.currentThread();
+    ClassLoader before = thread.getContextClassLoader();
+    thread.setContextClassLoader(
+        new ClassLoader(before) {
+          @Override
+          public Enumeration<URL> getResources(String name) throws IOException {
+            searched.add(name);
+            return super.getResources(name);
+          }
+        });
+    try {
+      config.build();
+    } finally {
+      thread.setContextClassLoader(before);
+    }
+    assertFalse(searched.contains("META-INF/services/" + ElectionProvider.class.getName()));
   }
 
   @Test
