@@ -12,6 +12,7 @@ import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -39,7 +40,7 @@ final class ElectionList {
 
   private final CoreContext context;
   private final Timer timer;
-  private final Set<String> own = new TreeSet<>();
+  private final NavigableSet<String> own = new TreeSet<>();
   private boolean problemLogged;
 
   ElectionList(CoreContext context) {
@@ -51,6 +52,9 @@ final class ElectionList {
   void add(String election) {
     if (own.add(election)) {
       timer.atLatest(context.now() + DELAY.toNanos());
+    }
+    if (own.size() > LIMIT + 1) { // One more than fits shows that the record is full.
+      own.pollLast();
     }
   }
 

@@ -20,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +39,7 @@ final class LocalElection implements LeaderElection {
   private final Publisher publisher;
   private final Participation participation; // Confined to the event loop.
   private final CoreContext context;
-  private final AtomicReference<@Nullable Contender> contender = new AtomicReference<>();
+  private @Nullable Contender contender; // Guarded by this.
   private @Nullable StoredJobs jobs; // Guarded by this; most elections have none.
 
   /** Whether the application uses this election, so that its record must always be followed. */
@@ -67,11 +66,19 @@ final class LocalElection implements LeaderElection {
   public CompletionStage<Void> campaign(Candidacy candidacy, Contender leads) {
     requireNonNull(candidacy, "candidacy");
     requireNonNull(leads, "contender");
-    if (!contender.compareAndSet(null, leads) && !leads.equals(contender.get())) {
+    Contender before = keep(leads);
+    if (before != null && !leads.equals(before)) {
       throw new IllegalStateException(
           "Election '" + name + "' already has another contender: withdraw it first.");
     }
     return node.call(result -> participation.campaign(candidacy, leads, result));
+  }
+
+  /** Remembers a contender, unless there is one already. Returns that one. */
+  private synchronized @Nullable Contender keep(Contender leads) {
+    Contender before = contender;
+    contender = before == null ? leads : before;
+    return before;
   }
 
   @Override
@@ -106,7 +113,9 @@ final class LocalElection implements LeaderElection {
 
   @Override
   public CompletionStage<Void> withdraw() {
-    contender.set(null);
+    synchronized (this) {
+      contender = null;
+    }
     return node.call(participation::withdraw);
   }
 

@@ -34,7 +34,9 @@ import io.primacy.election.spi.Registration;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -74,7 +76,8 @@ public final class Node implements ShardGroupContext.Host, NodeScope {
   private final ConcurrentMap<String, LocalElection> elections = new ConcurrentHashMap<>();
   private final ConcurrentMap<String, LocalShards> shardGroups = new ConcurrentHashMap<>();
   private final RefusedWrites refusedWrites = new RefusedWrites();
-  private final Set<NodeScope.Part> leading = new HashSet<>(); // Confined to the event loop.
+  private final Set<NodeScope.Part> leading = // Confined to the event loop.
+      Collections.newSetFromMap(new IdentityHashMap<>()); // Needs no object for each element.
   private final Closing closing;
   private final boolean inRealTime;
 

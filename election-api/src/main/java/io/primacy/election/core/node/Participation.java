@@ -57,7 +57,7 @@ final class Participation
   private final Handovers handovers;
   private final PendingOperations pending;
   private final BackOff backOff;
-  private final Timer timer;
+  private @Nullable Timer timer; // Most of many thousand elections wait for no time.
   private ElectionState state = ElectionState.INITIAL;
   private Set<String> watchedNodes = Set.of();
   private Optional<Candidacy> candidacy = Optional.empty();
@@ -76,7 +76,6 @@ final class Participation
     this.handovers = new Handovers(context.timing());
     this.pending = new PendingOperations(context.callbacks());
     this.backOff = new BackOff(context.timing());
-    this.timer = context.timer(this::advance);
   }
 
   /** Begins to follow the record, if it is not followed yet. */
@@ -175,7 +174,7 @@ final class Participation
   void close(ElectionException why) {
     record.close();
     runner.close();
-    timer.set(Timer.NEVER);
+    decideAt(Timer.NEVER);
     cancelAll(why);
   }
 
@@ -234,7 +233,7 @@ final class Participation
                     Result.CANDIDATE, "An operator withdrew this node from '" + name + "'.");
               }
             });
-    handovers.nextCheck().ifPresent(timer::atLatest);
+    handovers.nextCheck().ifPresent(time -> timer().atLatest(time));
     if (!Objects.equals(progress.state(), state)) { // Usually the same object.
       state = progress.state();
       context.loop().execute(this::advance);
@@ -272,11 +271,24 @@ final class Participation
     } else if (decision instanceof Decision.Write write) {
       write(write);
     } else if (decision instanceof Decision.Wait wait) {
-      timer.set(candidacy.isPresent() ? backOff.earlier(wait.until(), rules.now()) : wait.until());
+      decideAt(candidacy.isPresent() ? backOff.earlier(wait.until(), rules.now()) : wait.until());
       wait.peers().forEach(node.peers()::decideAt);
       wait.vacantBy().ifPresent(pause -> node.pausedElections().hasNoLeader(name, pause));
     }
     return false;
+  }
+
+  private void decideAt(long time) {
+    if (timer != null || time != Timer.NEVER) {
+      timer().set(time);
+    }
+  }
+
+  private Timer timer() {
+    if (timer == null) {
+      timer = context.timer(this::advance);
+    }
+    return timer;
   }
 
   private void write(Decision.Write write) {
@@ -284,7 +296,7 @@ final class Participation
       return;
     }
     if (context.now() - record.readyAt() < 0) {
-      timer.set(record.readyAt());
+      decideAt(record.readyAt());
       return;
     }
     if (!write.content().mayReplace(state.record())) {

@@ -9,6 +9,7 @@ import io.primacy.election.ShardGroup;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.logging.Level;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -66,6 +67,21 @@ class ElectionListTest extends HandDriven {
     aMinute();
     assertTrue(node.election("flows.0").leadership().isPresent());
     assertEquals(List.of("flows", "flows-archive"), listed());
+  }
+
+  @Test
+  void aNodeWithMoreElectionsThanFitListsTheFirstOnesAndSaysSo() {
+    List<String> names = IntStream.range(1_000, 1_500).mapToObj(i -> "e" + i).toList();
+    names.forEach(name -> node.election(name).campaign(Candidacy.plain(), nobody));
+    LoggedLines lines = new LoggedLines(ElectionList.class, Level.WARNING);
+    lines.begin();
+    try {
+      aMinute();
+    } finally {
+      lines.end();
+    }
+    assertEquals(names.subList(0, ElectionList.LIMIT), listed());
+    assertTrue(lines.lines().get(0).contains("is full with 450 names"), lines.lines().get(0));
   }
 
   @Test
