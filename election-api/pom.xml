@@ -23,21 +23,6 @@
   <build>
     <plugins>
       <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <compilerArgs combine.children="append">
-                <!-- Tests compile providers, read logs and count bytes; the module itself needs none of it. -->
-                <arg>--add-modules=java.compiler,java.logging,jdk.management</arg>
-                <arg>--add-reads=io.primacy.election=java.compiler,java.logging,java.management,jdk.management</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
