@@ -21,7 +21,7 @@ class InterruptionsTest {
     assertEquals(Duration.ofSeconds(10), Interruptions.NONE.lease());
     assertEquals(Duration.ofMillis(3_889), after(Duration.ofHours(1), 100).lease());
     assertEquals(Duration.ofMillis(1_588), after(Duration.ofHours(6), 100).lease());
-    assertEquals(Duration.ofMillis(1_000), after(WEEK, 100).lease());
+    assertEquals(Duration.ofSeconds(1), after(WEEK, 100).lease());
   }
 
   @Test

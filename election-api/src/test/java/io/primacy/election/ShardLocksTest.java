@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.primacy.election.ShardLocks.Key;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,13 +19,13 @@ import org.junit.jupiter.api.Test;
 
 class ShardLocksTest {
 
-  private static final Key COIN = new Key("alice", "coin-1");
-  private static final Key OTHER = new Key("alice", "coin-2");
+  private static final ShardLocks.Key COIN = new ShardLocks.Key("alice", "coin-1");
+  private static final ShardLocks.Key OTHER = new ShardLocks.Key("alice", "coin-2");
 
   private final MemoryStore store = new MemoryStore();
 
   /** The flows that have not ended, as an application keeps them in its database. */
-  private final Map<String, Set<Key>> unfinished = new ConcurrentHashMap<>();
+  private final Map<String, Set<ShardLocks.Key>> unfinished = new ConcurrentHashMap<>();
 
   /** The next owner restores its locks only when this is open. */
   private final AtomicReference<CountDownLatch> restores =
@@ -59,7 +58,7 @@ class ShardLocksTest {
         shard -> worker);
   }
 
-  private static boolean tryHold(Shards shards, String flow, Key... keys) {
+  private static boolean tryHold(Shards shards, String flow, ShardLocks.Key... keys) {
     try {
       return shards
           .ifOwned("alice", owned -> owned.locks().tryHold(flow, List.of(keys)))
@@ -98,7 +97,8 @@ class ShardLocksTest {
           ShardGroup.named("banks", Map.of("a", 1, "b", 1)).withRebalanceAfter(Duration.ZERO);
       Shards shards = one.shards(banks, shard -> new ReadyWorker());
       eventually(shards::owned, () -> shards.owned().size() == 2);
-      List<Key> keys = List.of(new Key("a", "coin"), new Key("b", "coin"));
+      List<ShardLocks.Key> keys =
+          List.of(new ShardLocks.Key("a", "coin"), new ShardLocks.Key("b", "coin"));
       assertThrows(
           IllegalArgumentException.class,
           () -> shards.ifOwned("a", owned -> owned.locks().tryHold("flow", keys)));

@@ -64,7 +64,8 @@ class MigrationGuideTest {
   }
 
   private static List<String> examples(String guide, String heading) {
-    String section = guide.substring(guide.indexOf(heading) + heading.length()).split("\n## ")[0];
+    String section =
+        guide.substring(guide.indexOf(heading) + heading.length()).split("\n## ", 2)[0];
     return EXAMPLE.matcher(section).results().map((MatchResult found) -> found.group(1)).toList();
   }
 

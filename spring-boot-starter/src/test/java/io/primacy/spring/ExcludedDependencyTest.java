@@ -99,7 +99,7 @@ class ExcludedDependencyTest {
     String path =
         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
     List<URL> entries = new ArrayList<>();
-    for (String entry : path.split(File.pathSeparator)) {
+    for (String entry : path.split(File.pathSeparator, -1)) {
       if (!entry.matches(".*/(primacy-)?(" + excluded + ")/.*")) {
         entries.add(Path.of(entry).toUri().toURL());
       }

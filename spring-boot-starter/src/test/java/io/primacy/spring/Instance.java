@@ -70,8 +70,13 @@ record Instance(ConfigurableApplicationContext context, String name) implements 
     }
   }
 
+  /** Stops the application before the end of a test. */
+  void stop() {
+    context.close();
+  }
+
   @Override
   public void close() {
-    context.close();
+    stop();
   }
 }

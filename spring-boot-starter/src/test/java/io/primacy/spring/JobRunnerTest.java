@@ -248,7 +248,7 @@ final class JobRunnerTest {
     Handler handler =
         new StreamHandler() {
           @Override
-          public void publish(LogRecord entry) {
+          public synchronized void publish(LogRecord entry) {
             logged.add(new SimpleFormatter().formatMessage(entry));
           }
         };

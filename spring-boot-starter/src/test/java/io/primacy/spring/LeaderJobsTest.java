@@ -126,7 +126,7 @@ final class LeaderJobsTest {
       assertEquals(Set.of("reports.daily"), recorded(first).keySet(), "short periods are not kept");
       try (Instance second = Instance.start(store, "n2", Application.class)) {
         Reports others = second.bean(Reports.class);
-        first.close();
+        first.stop();
         second.awaitLeadership();
         awaitLeaderWorks(others);
         assertEquals(0, others.count());

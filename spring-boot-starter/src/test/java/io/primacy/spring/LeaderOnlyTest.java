@@ -157,7 +157,7 @@ final class LeaderOnlyTest {
             "a sentence for people",
             () -> output.getAll().contains("n1 leads payments. This instance stands by"));
 
-        first.close();
+        first.stop();
 
         second.awaitLeadership();
         Instance.await("the job continues", () -> traceOfSecond.ticks.get() > 2);
@@ -312,7 +312,7 @@ final class LeaderOnlyTest {
     Handler handler =
         new StreamHandler() {
           @Override
-          public void publish(LogRecord entry) {
+          public synchronized void publish(LogRecord entry) {
             warnings.add(new SimpleFormatter().formatMessage(entry));
           }
         };
@@ -380,6 +380,7 @@ final class LeaderOnlyTest {
   }
 
   static class Fixed {
+    @SuppressWarnings("UnusedMethod") // The starter must find and refuse it.
     @LeaderOnly
     private void run() {}
   }

@@ -76,6 +76,7 @@ final class ListenerTest {
     }
 
     @Override
+    @SuppressWarnings("deprecation") // The Kafka of Spring Boot 3 has no other constructor.
     protected Consumer<String, String> createRawConsumer(Map<String, Object> configuration) {
       TopicPartition partition = new TopicPartition("payouts", 0);
       MockConsumer<String, String> consumer = new MockConsumer<>(OffsetResetStrategy.EARLIEST);
@@ -112,7 +113,7 @@ final class ListenerTest {
         Payouts standby = second.bean(Payouts.class);
         assertFalse(standby.listens());
 
-        first.close();
+        first.stop();
 
         assertFalse(leader.listens());
         Instance.await("the next leader receives a message", () -> !standby.paid.isEmpty());

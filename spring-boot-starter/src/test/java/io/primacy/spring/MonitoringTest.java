@@ -298,7 +298,7 @@ final class MonitoringTest {
       method.setAccessible(true);
       return method.invoke(indicator).toString();
     } catch (ReflectiveOperationException e) {
-      throw new AssertionError(e);
+      throw new LinkageError(e.getMessage(), e);
     }
   }
 

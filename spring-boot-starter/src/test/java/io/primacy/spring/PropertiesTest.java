@@ -180,6 +180,14 @@ final class PropertiesTest {
       assertTrue(read++ < MOST, "It reads on and on");
       return '\n';
     }
+
+    @Override
+    public int read(byte[] into, int from, int length) {
+      for (int i = 0; i < length; i++) {
+        into[from + i] = (byte) read();
+      }
+      return length;
+    }
   }
 
   @ParameterizedTest

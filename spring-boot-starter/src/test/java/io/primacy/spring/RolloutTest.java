@@ -144,7 +144,7 @@ final class RolloutTest {
     long last = all.get(all.size() - 1);
     assertTrue(
         pods.stream()
-            .filter(other -> other != pod)
+            .filter(other -> !other.equals(pod))
             .flatMap(other -> other.payments().stream())
             .noneMatch(at -> at >= all.get(0) && at <= last),
         "Two pods have paid at the same time");

@@ -167,18 +167,18 @@ final class AssignmentTest {
   @Test
   void theResultsEqualThoseOfAnIndependentImplementation() throws IOException {
     int cases = 0;
-    for (String paragraph : recordedCases().split("\n\n")) {
+    for (String paragraph : recordedCases().strip().split("\n\n", -1)) {
       Map<String, Map<String, String>> lines = new HashMap<>();
       boolean rebalance = paragraph.contains("\nrebalance true");
-      for (String line : paragraph.split("\n")) {
+      for (String line : paragraph.lines().toList()) {
         Map<String, String> pairs = new TreeMap<>();
-        for (String pair : line.split(" ")) {
+        for (String pair : line.split(" ", -1)) {
           int equals = pair.indexOf('=');
           if (equals > 0) {
             pairs.put(pair.substring(0, equals), pair.substring(equals + 1));
           }
         }
-        lines.put(line.split(" ")[0], pairs);
+        lines.put(line.split(" ", 2)[0], pairs);
       }
       Map<String, Member> members = new HashMap<>();
       lines

@@ -81,7 +81,7 @@ final class ConnectionsTest {
               .getCause());
     } finally {
       var unused = connections.close();
-      var alsoUnused = ((ManagedMessagingService) library).stop();
+      unused = ((ManagedMessagingService) library).stop();
     }
   }
 

@@ -57,7 +57,7 @@ final class LeaderWatchTest {
     return task ->
         new Thread(task) {
           @Override
-          public void start() {
+          public synchronized void start() {
             if (refused.getAndIncrement() < 2) {
               throw new OutOfMemoryError("unable to create native thread");
             }

@@ -83,13 +83,13 @@ final class ApplicationDatabaseTest {
   }
 
   /** Says what it contains with a method only, as the delegating data sources of Spring do. */
-  private static final class Delegating extends Wrapper {
+  static final class Delegating extends Wrapper {
 
     Delegating(DataSource target) {
       super(target);
     }
 
-    @SuppressWarnings("unused") // Called by its name.
+    /** Called by its name. */
     public DataSource getTargetDataSource() {
       return wrapped;
     }
@@ -101,7 +101,7 @@ final class ApplicationDatabaseTest {
   }
 
   /** Uses another database for each thread, as the routing data sources of Spring do. */
-  private static final class Routing extends Wrapper {
+  static final class Routing extends Wrapper {
 
     private final DataSource standard;
 
@@ -110,7 +110,7 @@ final class ApplicationDatabaseTest {
       this.standard = standard;
     }
 
-    @SuppressWarnings("unused") // Called by its name.
+    /** Called by its name. */
     public DataSource getResolvedDefaultDataSource() {
       return standard;
     }

@@ -73,6 +73,8 @@ final class ApplicationSchemaTest {
   /** Has the methods of HikariCP. */
   public static final class Pool extends PGSimpleDataSource {
 
+    private static final long serialVersionUID = 1L;
+
     public String getSchema() {
       return "west";
     }

@@ -50,6 +50,8 @@ final class ConnectionsTest {
   /** Has the methods of HikariCP. All its connections are in use. */
   public static final class ExhaustedPool extends PoolWithoutAddress {
 
+    private static final long serialVersionUID = 1L;
+
     private final String url;
 
     ExhaustedPool(String url) {
@@ -64,6 +66,7 @@ final class ConnectionsTest {
       return "application";
     }
 
+    @Override
     public String getPassword() {
       return "secret";
     }
@@ -71,6 +74,8 @@ final class ConnectionsTest {
 
   /** A data source that says nothing about its database. */
   public static class PoolWithoutAddress extends PGSimpleDataSource {
+
+    private static final long serialVersionUID = 1L;
 
     @Override
     public String getUrl() {

@@ -63,10 +63,12 @@ final class ForeignRoleTest {
   @Test
   void aCopiedNameIsNotTakenForALostRequest() throws Exception {
     Database.Source source = Nodes.source("n1", Nodes.url(server), "user", "node");
-    try (Database requests = source.open("requests");
-        Database changes = source.open("changes")) {
-      String name = nameOf("requests");
-      requests.close();
+    try (Database changes = source.open("changes")) {
+      Database requests = source.open("requests");
+      String name;
+      try (requests) {
+        name = nameOf("requests");
+      }
       Nodes.await("the connection has ended", () -> nameOf("requests").isEmpty());
       try (Connection copy = connect("other", name)) {
         assertTrue(copy.isValid(5));

@@ -93,6 +93,8 @@ final class PostgresProviderTest {
   /** A connection pool with the methods of HikariCP. */
   public static final class Pool extends PGSimpleDataSource {
 
+    private static final long serialVersionUID = 1L;
+
     public String getJdbcUrl() {
       return "jdbc:postgresql://a/app?sslrootcert=/of/url";
     }

@@ -100,7 +100,8 @@ final class ProblemsTest {
 
       sql(server, "ALTER SYSTEM RESET ALL");
       sql(server, "SELECT pg_reload_conf()");
-      try (PostgresServer standby = server.standby()) {
+      PostgresServer standby = server.standby();
+      try (standby) {
         Nodes.await("one warning", () -> Nodes.get(backend.warnings("n1")).size() == 1);
         String warning = Nodes.get(backend.warnings("n1")).get(0);
         assertTrue(warning.startsWith("PostgreSQL has standbys"), warning);
@@ -121,16 +122,11 @@ final class ProblemsTest {
           Connection subscriber = replication(server, "database");
           Connection log = replication(server, "true");
           Connection files = replication(server, "true")) {
-        var changes = streams(subscriber).logical().withSlotName("subscriber").start();
+        streams(subscriber).logical().withSlotName("subscriber").start();
         // pg_basebackup uses two connections: one for the files, and one for the log.
         execute(log, "CREATE_REPLICATION_SLOT pg_basebackup_7 TEMPORARY PHYSICAL RESERVE_WAL");
         var start = LogSequenceNumber.valueOf(sql(server, "SELECT pg_current_wal_lsn()"));
-        var written =
-            streams(log)
-                .physical()
-                .withSlotName("pg_basebackup_7")
-                .withStartPosition(start)
-                .start();
+        streams(log).physical().withSlotName("pg_basebackup_7").withStartPosition(start).start();
         Thread backup = new Thread(() -> copySlowly(files), "backup");
         backup.start();
         Nodes.await(

@@ -24,7 +24,8 @@ final class ClientReconnectTest {
     try (ServerSocket voter = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       Thread accepting = new Thread(() -> refuse(voter, connections), "voter");
       accepting.start();
-      try (ElectionBackend client = open(voter)) {
+      ElectionBackend client = open(voter);
+      try (client) {
         LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(5));
         int before = connections.get();
         LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(10));

@@ -3,7 +3,6 @@ package io.primacy.election.raft;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.tck.wire.FreePorts;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
@@ -67,8 +66,7 @@ final class VerifyByPortTest {
   @Test
   void theCloseWaitsForListeners() throws Exception {
     for (int offset : List.of(0, Endpoint.PORT_OFFSET)) {
-      try (ServerSocket open =
-          new ServerSocket(port + offset, 1, InetAddress.getByName("127.0.0.1"))) {
+      try (ServerSocket open = new ServerSocket(port + offset, 1, at.getIpAddress())) {
         suspectTo(new VerifyByPort());
 
         assertTrue(!passedOn.await(FOR_A_WHILE.toMillis(), TimeUnit.MILLISECONDS), open::toString);
@@ -92,7 +90,7 @@ final class VerifyByPortTest {
   @Test
   void eachOneHasTheWholeTimeToAnswer() throws Exception {
     Duration timeout = Duration.ofSeconds(1);
-    try (ServerSocket open = new ServerSocket(port, 2, InetAddress.getByName("127.0.0.1"))) {
+    try (ServerSocket open = new ServerSocket(port, 2, at.getIpAddress())) {
       suspectTo(new VerifyByPort(), timeout, UUID.randomUUID());
       Thread.sleep(timeout.toMillis() / 2);
 
@@ -146,7 +144,7 @@ final class VerifyByPortTest {
   private static final class Impossible extends Thread {
 
     @Override
-    public void start() {
+    public synchronized void start() {
       throw new OutOfMemoryError("unable to create native thread");
     }
   }

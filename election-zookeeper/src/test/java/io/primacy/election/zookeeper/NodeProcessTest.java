@@ -185,7 +185,7 @@ final class NodeProcessTest {
     String mostProcesses() throws IOException {
       String limits = Files.readString(Path.of("/proc", Long.toString(process.pid()), "limits"));
       String line = limits.lines().filter(l -> l.startsWith("Max processes")).findFirst().get();
-      String hard = line.trim().split("\\s+")[3];
+      String hard = line.trim().split("\\s+", -1)[3];
       assertTrue(hard.matches("\\d+|unlimited"), line);
       return hard;
     }

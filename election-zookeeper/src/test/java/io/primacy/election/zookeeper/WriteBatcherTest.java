@@ -120,7 +120,7 @@ final class WriteBatcherTest {
   @Test
   void aWriteWhoseCallHasEndedIsNotSent() {
     add("a", "b", "c");
-    CompletableFuture<Void> over = add("d");
+    CompletableFuture<Void> over = addCall("d");
     add("e");
     over.complete(null);
     done();
@@ -130,8 +130,8 @@ final class WriteBatcherTest {
   @Test
   void aWriteWhoseCallHasEndedIsNotSentAgain() {
     add("a", "b");
-    CompletableFuture<Void> first = add("c");
-    CompletableFuture<Void> second = add("d");
+    CompletableFuture<Void> first = addCall("c");
+    CompletableFuture<Void> second = addCall("d");
     add("e");
     done();
     done();
@@ -173,12 +173,18 @@ final class WriteBatcherTest {
     }
   }
 
-  private CompletableFuture<Void> add(String name) {
-    return add(name, 1);
+  private void add(String name, int bytes) {
+    add(name, bytes, new CompletableFuture<>());
   }
 
-  private CompletableFuture<Void> add(String name, int bytes) {
+  /** Returns the call of the write, which the test can end. */
+  private CompletableFuture<Void> addCall(String name) {
     CompletableFuture<Void> call = new CompletableFuture<>();
+    add(name, 1, call);
+    return call;
+  }
+
+  private void add(String name, int bytes, CompletableFuture<Void> call) {
     commits.add(
         new WriteBatcher.Write(
             call,
@@ -186,7 +192,6 @@ final class WriteBatcherTest {
             bytes,
             results -> outcomes.add(name + " " + outcome(name, results)),
             code -> outcomes.add(name + " " + code)));
-    return call;
   }
 
   /* The data length of the answer contains the name's hash, which detects a wrong answer. */

@@ -162,8 +162,10 @@ class RunbooksTest {
           node.equals("w") ? "" : "elections = [ { name = ledger } ]");
     }
     execute(
-        "primacy witness --config w.conf >../../log/w 2>&1 & echo $! >../../run/w\n"
-            + "systemctl start primacy@n1\n");
+        """
+        primacy witness --config w.conf >../../log/w 2>&1 & echo $! >../../run/w
+        systemctl start primacy@n1
+        """);
     awaitText("n1", "leads ledger");
     execute("systemctl start primacy@n2");
     awaitCandidates(2);

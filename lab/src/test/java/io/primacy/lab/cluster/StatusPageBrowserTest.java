@@ -14,6 +14,7 @@ import io.primacy.election.node.console.StatusDocument;
 import io.primacy.election.tck.wire.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -113,7 +114,8 @@ class StatusPageBrowserTest {
               "without_leader_ms": 9223372036854775807, "by": null, "reason": null}]}]}}
         """
             .replace("TIME", time);
-    HttpServer node = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    HttpServer node =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     try (Browser browser = new Browser();
         InputStream page = StatusDocument.class.getResourceAsStream("../http/status-page.html")) {
       byte[] html = page.readAllBytes();

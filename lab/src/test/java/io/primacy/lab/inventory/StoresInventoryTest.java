@@ -119,10 +119,13 @@ class StoresInventoryTest {
   }
 
   private void addZnodes(String connect) throws Exception {
-    try (ZooKeeper client = new ZooKeeper(connect, (int) LIMIT.toMillis(), event -> {})) {
+    ZooKeeper client = new ZooKeeper(connect, (int) LIMIT.toMillis(), event -> {});
+    try {
       for (String path : ZKUtil.listSubTreeBFS(client, "/primacy")) {
         build.add(new Entry("ZooKeeper", path.replaceFirst("/[0-9a-f]{16}$", "/MARK")));
       }
+    } finally {
+      client.close();
     }
   }
 }

@@ -19,21 +19,20 @@ class AttemptTest {
   private static final boolean ELECTION_RULE = true;
   private static final MachineLoad HIGH = new MachineLoad(10, 0, 2);
 
-  private static final Throwable WRONG = new AssertionError("two writes were committed");
-  private static final Throwable LATE_CALL = LateError.ofCall("a write is unknown");
-  private static final Throwable LOST = LateError.ofEvent(Duration.ofSeconds(20), "no hint");
-  private static final Throwable HARNESS = new IOException("the server did not start in time");
-
   static Stream<Arguments> onABusyMachine() {
+    Throwable wrong = new AssertionError("two writes were committed");
+    Throwable lateCall = LateError.ofCall("a write is unknown");
+    Throwable lost = LateError.ofEvent(Duration.ofSeconds(20), "no hint");
+    Throwable harness = new IOException("the server did not start in time");
     return Stream.of(
-        Arguments.of(LATE_CALL, false, STORE_RULE, true),
-        Arguments.of(LOST, false, STORE_RULE, true),
-        Arguments.of(LOST, true, STORE_RULE, false),
-        Arguments.of(WRONG, false, STORE_RULE, false),
-        Arguments.of(HARNESS, false, STORE_RULE, true),
+        Arguments.of(lateCall, false, STORE_RULE, true),
+        Arguments.of(lost, false, STORE_RULE, true),
+        Arguments.of(lost, true, STORE_RULE, false),
+        Arguments.of(wrong, false, STORE_RULE, false),
+        Arguments.of(harness, false, STORE_RULE, true),
         Arguments.of(null, false, STORE_RULE, true), // Only closing took too long.
-        Arguments.of(WRONG, false, ELECTION_RULE, true), // A node may have lost its lease.
-        Arguments.of(LOST, true, ELECTION_RULE, true));
+        Arguments.of(wrong, false, ELECTION_RULE, true), // A node may have lost its lease.
+        Arguments.of(lost, true, ELECTION_RULE, true));
   }
 
   @ParameterizedTest

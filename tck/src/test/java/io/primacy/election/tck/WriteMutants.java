@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** Defects in writes and versions. */
 final class WriteMutants {
@@ -316,7 +317,10 @@ final class WriteMutants {
   private static final class Together extends MutantBackend {
 
     private record Waiting(
-        RecordKey key, long expected, byte[] value, CompletableFuture<WriteOutcome> result) {}
+        RecordKey key,
+        long expected,
+        Supplier<CompletionStage<WriteOutcome>> write,
+        CompletableFuture<WriteOutcome> result) {}
 
     private final EventLoop loop;
     private final List<Waiting> waiting = new ArrayList<>();
@@ -332,7 +336,7 @@ final class WriteMutants {
       if (waiting.isEmpty()) {
         loop.schedule(Duration.ofMillis(1), this::writeAll);
       }
-      waiting.add(new Waiting(key, expected, value, result));
+      waiting.add(new Waiting(key, expected, () -> right.write(key, expected, value), result));
       loop.schedule(
           context.callTimeout(),
           () -> result.complete(new WriteOutcome.Unknown(new BackendException("no answer"))));
@@ -344,24 +348,24 @@ final class WriteMutants {
       waiting.clear();
       List<CompletableFuture<Optional<StoredRecord>>> found =
           all.stream().map(each -> right.read(each.key()).toCompletableFuture()).toList();
-      CompletableFuture.allOf(found.toArray(CompletableFuture[]::new))
-          .thenRun(
-              () -> {
-                boolean conflicts = false;
-                for (int i = 0; i < all.size(); i++) {
-                  conflicts |= version(found.get(i).join()) != all.get(i).expected();
-                }
-                for (int i = 0; i < all.size(); i++) {
-                  Waiting each = all.get(i);
-                  if (conflicts) {
-                    each.result().complete(new WriteOutcome.Conflict(found.get(i).join()));
-                  } else {
-                    right
-                        .write(each.key(), each.expected(), each.value())
-                        .thenAccept(each.result()::complete);
-                  }
-                }
-              });
+      // If a read fails, the timeout of each write answers it.
+      var unused =
+          CompletableFuture.allOf(found.toArray(CompletableFuture[]::new))
+              .thenRun(
+                  () -> {
+                    boolean conflicts = false;
+                    for (int i = 0; i < all.size(); i++) {
+                      conflicts |= version(found.get(i).join()) != all.get(i).expected();
+                    }
+                    for (int i = 0; i < all.size(); i++) {
+                      Waiting each = all.get(i);
+                      if (conflicts) {
+                        each.result().complete(new WriteOutcome.Conflict(found.get(i).join()));
+                      } else {
+                        each.write().get().thenAccept(each.result()::complete);
+                      }
+                    }
+                  });
     }
 
     @Override

@@ -54,14 +54,16 @@ class ReapAmongNodesTest {
   void aLateClosingDoesNotConcernTheNextProcess() {
     String dead = leader.process.runId();
     leader.kill();
-    reap(dead);
+    CompletableFuture<ReapOutcome> inTime = reap(dead);
     run(Simulation.LEASE);
+    assertEquals(ReapOutcome.CLOSED, inTime.getNow(null));
     leader.start();
     leader.campaign("ledger", Candidacy.plain());
     run(Simulation.LEASE);
     other.kill();
-    reap(other.process.runId());
+    CompletableFuture<ReapOutcome> ofOther = reap(other.process.runId());
     run(Simulation.LEASE);
+    assertEquals(ReapOutcome.CLOSED, ofOther.getNow(null));
     assertTrue(leader.election("ledger").leadership().isPresent());
 
     CompletableFuture<ReapOutcome> late = reap(dead);

@@ -89,7 +89,7 @@ class RepairTest {
           .whenComplete(
               (done, why) -> {
                 if (why == null) {
-                  repaired.complete(done);
+                  repaired.complete(null);
                 } else {
                   repaired.completeExceptionally(why);
                 }

@@ -335,7 +335,7 @@ class ShardsSimulationTest {
                     mutant.getKey(),
                     () -> {
                       String broken = promises(mutant.getValue()).orElse("nothing");
-                      String expected = mutant.getKey().split(":")[0];
+                      String expected = mutant.getKey().split(":", 2)[0];
                       assertTrue(
                           broken.startsWith(expected), mutant.getKey() + " breaks " + broken);
                     }));

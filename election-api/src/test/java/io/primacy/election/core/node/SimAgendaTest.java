@@ -31,7 +31,7 @@ class SimAgendaTest {
         .forEach(chosen -> counts[chosen]++);
     double expected = (double) LongStream.of(counts).sum() / CHOICES;
     for (long count : counts) {
-      assertEquals(expected, count, expected / 4);
+      assertEquals(expected, (double) count, expected / 4);
     }
   }
 }

@@ -188,7 +188,7 @@ class RecordFormatTest {
   /** What a later version may write: more values on each line, and more lines. */
   private static String withUnknownText(ElectionRecord record, Random random) {
     StringBuilder text = new StringBuilder();
-    for (String line : new String(record.encode(), UTF_8).split("\n")) {
+    for (String line : new String(record.encode(), UTF_8).lines().toList()) {
       text.append(line);
       if (text.length() > line.length() && random.nextBoolean()) {
         text.append(" later.").append(random.nextInt(9)).append("=%20x");

@@ -54,8 +54,10 @@ class HttpConfigTest {
             "node.conf:4: primacy.elections[0].priority = 'x': write a whole number from -1000 to"
                 + " 1000."),
         problems(
-            "  http { port = 0, bnd = 0.0.0.0 }\n"
-                + "  elections = [ { name = ledger, priority = x } ]\n"));
+            """
+              http { port = 0, bnd = 0.0.0.0 }
+              elections = [ { name = ledger, priority = x } ]
+            """));
     assertEquals(
         List.of(
             "node.conf: primacy.http.port is missing (the TCP port that answers balancers, probes"

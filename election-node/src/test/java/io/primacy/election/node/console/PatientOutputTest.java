@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -27,15 +28,16 @@ class PatientOutputTest {
   @Test
   void eventsArePrintedWhenTheDiskHasSpaceAgain() {
     Clock clock = Clock.fixed(Instant.EPOCH, ZoneOffset.UTC);
-    EventPrinter events = new EventPrinter("n1", false, new PrintWriter(output), clock);
-    disk.space = 0;
+    EventPrinter events =
+        new EventPrinter("n1", false, new PrintWriter(output, false, UTF_8), clock);
+    disk.space.set(0);
     for (int i = 0; i < 500; i++) {
       events.accept(new NodeEvent.CheckPassed("check " + i));
     }
     events.flush();
     assertEquals(List.of("No space left on device"), failures);
 
-    disk.space = Integer.MAX_VALUE;
+    disk.space.set(Integer.MAX_VALUE);
     events.accept(new NodeEvent.CheckPassed("last"));
     events.flush();
 
@@ -46,10 +48,10 @@ class PatientOutputTest {
 
   @Test
   void aLineThatWasCutOffIsPrintedAgain() {
-    disk.space = 7;
+    disk.space.set(7);
     print("first\n");
     print("second\n");
-    disk.space = Integer.MAX_VALUE;
+    disk.space.set(Integer.MAX_VALUE);
     print("third\n");
 
     assertEquals("first\ns\nsecond\nthird\n", disk.contents.toString(UTF_8));
@@ -57,12 +59,12 @@ class PatientOutputTest {
 
   @Test
   void onlyTheLastPartIsKept() {
-    disk.space = 0;
+    disk.space.set(0);
     String line = "x".repeat(999) + "\n";
     for (int i = 0; i < 2 * PatientOutput.MOST_BYTES / line.length(); i++) {
       print(line);
     }
-    disk.space = Integer.MAX_VALUE;
+    disk.space.set(Integer.MAX_VALUE);
     print("last\n");
 
     String printed = disk.contents.toString(UTF_8);
@@ -80,7 +82,7 @@ class PatientOutputTest {
   private static final class Disk extends OutputStream {
 
     private final ByteArrayOutputStream contents = new ByteArrayOutputStream();
-    private volatile int space = Integer.MAX_VALUE;
+    private final AtomicInteger space = new AtomicInteger(Integer.MAX_VALUE);
 
     @Override
     public void write(int letter) {
@@ -89,9 +91,9 @@ class PatientOutputTest {
 
     @Override
     public void write(byte[] text, int from, int length) throws IOException {
-      int fits = Math.min(space, length);
+      int fits = Math.min(space.get(), length);
       contents.write(text, from, fits);
-      space -= fits;
+      space.addAndGet(-fits);
       if (fits < length) {
         throw new IOException("No space left on device");
       }

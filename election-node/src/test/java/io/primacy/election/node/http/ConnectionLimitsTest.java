@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.channels.ServerSocketChannel;
@@ -47,7 +48,7 @@ class ConnectionLimitsTest {
   @Test
   void connectionsThatWaitForAThreadAreLimitedForEachAddress() throws IOException {
     try (ServerSocketChannel listener = ServerSocketChannel.open()) {
-      listener.bind(new InetSocketAddress("127.0.0.1", 0));
+      listener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       for (int i = 0; i < ConnectionLimits.MOST_WAITING_PER_ADDRESS; i++) {
         assertTrue(mayWait(listener, "127.0.0.2"));
       }

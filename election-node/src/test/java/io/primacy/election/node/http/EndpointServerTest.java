@@ -123,7 +123,8 @@ class EndpointServerTest {
         new HttpConfig("127.0.0.1", FreePorts.one(), List.of("Primacy.Example.com"));
     Map<String, Endpoint> all =
         Map.of("", YES, "cluster", YES, "status", YES, "leader", YES, "metrics", YES, "live", YES);
-    try (EndpointServer node = EndpointServer.open(proxied, "n1", all)) {
+    EndpointServer node = EndpointServer.open(proxied, "n1", all);
+    try (node) {
       for (String path : List.of("", "cluster", "status", "status/ledger")) {
         for (String host :
             List.of(

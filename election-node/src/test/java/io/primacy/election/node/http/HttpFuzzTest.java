@@ -38,29 +38,43 @@ class HttpFuzzTest {
     int port = FreePorts.one();
     Web web = new Web(port);
     try (SimulatedStore store = SimulatedStore.in(Environment.system());
-        Elections elections = store.elections("n1");
-        EndpointServer server =
-            EndpointServer.open(new HttpConfig("127.0.0.1", port), "n1", endpoints(elections))) {
-      int[] asked = {0};
-      Fuzzer.ofTexts(
-              "GET /live HTTP/1.1\r\nHost: a\r\n\r\n",
-              "HEAD /status?election=ledger HTTP/1.1\r\nHost: a\r\n\r\n",
-              "OPTIONS /leader/ledger HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n",
-              "GET /metrics HTTP/1.1\r\n"
-                  + "Host: a\r\n"
-                  + "Accept: application/openmetrics-text; q=0.5\r\n\r\n",
-              "POST /ready HTTP/1.1\r\nHost: a\r\nContent-Length: 5\r\n\r\nhello"
-                  + "GET /ready HTTP/1.0\r\n\r\n",
-              "PUT /x HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nTransfer-Encoding: chunked\r\n"
-                  + "\r\n5\r\nhello\r\n0\r\n\r\n")
-          .run(
-              bytes -> {
-                requireHttp(reply(port, bytes));
-                if (++asked[0] % 100 == 0) {
-                  assertEquals(200, web.ask("GET", "/live").status());
-                }
-              });
-      assertEquals(200, web.ask("GET", "/live").status());
+        Elections elections = store.elections("n1")) {
+      EndpointServer server =
+          EndpointServer.open(new HttpConfig("127.0.0.1", port), "n1", endpoints(elections));
+      try (server) {
+        int[] asked = {0};
+        Fuzzer.ofTexts(
+                "GET /live HTTP/1.1\r\nHost: a\r\n\r\n",
+                "HEAD /status?election=ledger HTTP/1.1\r\nHost: a\r\n\r\n",
+                "OPTIONS /leader/ledger HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n",
+                """
+              GET /metrics HTTP/1.1\r
+              Host: a\r
+              Accept: application/openmetrics-text; q=0.5\r
+              \r
+              """,
+                "POST /ready HTTP/1.1\r\nHost: a\r\nContent-Length: 5\r\n\r\nhello"
+                    + "GET /ready HTTP/1.0\r\n\r\n",
+                """
+              PUT /x HTTP/1.1\r
+              Host: a\r
+              Expect: 100-continue\r
+              Transfer-Encoding: chunked\r
+              \r
+              5\r
+              hello\r
+              0\r
+              \r
+              """)
+            .run(
+                bytes -> {
+                  requireHttp(reply(port, bytes));
+                  if (++asked[0] % 100 == 0) {
+                    assertEquals(200, web.ask("GET", "/live").status());
+                  }
+                });
+        assertEquals(200, web.ask("GET", "/live").status());
+      }
     }
   }
 

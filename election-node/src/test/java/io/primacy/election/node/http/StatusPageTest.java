@@ -100,7 +100,8 @@ class StatusPageTest {
     int port = FreePorts.one();
     HttpConfig config = new HttpConfig(InetAddress.getLoopbackAddress().getHostAddress(), port);
     Endpoint.Response page = StatusPage.load();
-    try (EndpointServer server = EndpointServer.open(config, "n1", Map.of("", ask -> page))) {
+    EndpointServer server = EndpointServer.open(config, "n1", Map.of("", ask -> page));
+    try (server) {
       Web.Reply reply = new Web(port).ask("GET", "/");
       assertEquals(200, reply.status());
       assertEquals("text/html; charset=utf-8", reply.header("content-type"));

@@ -64,7 +64,8 @@ class NodeMetricsTest {
     assertEquals(1, seen.value("primacy_state{election=\"ledger\",state=\"standby\"}"));
     assertEquals(0, seen.value("primacy_state{election=\"ledger\",state=\"active\"}"));
     assertEquals(0, seen.value("primacy_session_open{}"));
-    assertEquals(SimulatedStore.LEASE.toSeconds(), seen.value("primacy_session_lease_seconds{}"));
+    assertEquals(
+        (double) SimulatedStore.LEASE.toSeconds(), seen.value("primacy_session_lease_seconds{}"));
     assertEquals(0, seen.value("primacy_leaderships_begun_total" + LEDGER));
     for (EndReason reason : EndReason.values()) {
       String label = reason.name().toLowerCase(java.util.Locale.ROOT);
@@ -90,7 +91,7 @@ class NodeMetricsTest {
     Exposition seen = read();
     assertEquals(1, seen.value("primacy_active" + LEDGER));
     assertEquals(1, seen.value("primacy_state{election=\"ledger\",state=\"active\"}"));
-    assertEquals(token, seen.value("primacy_fencing_token" + LEDGER));
+    assertEquals((double) token, seen.value("primacy_fencing_token" + LEDGER));
     assertEquals(1, seen.value("primacy_candidates" + LEDGER));
     assertEquals(1, seen.value("primacy_leaderships_begun_total" + LEDGER));
     assertEquals(
@@ -116,12 +117,13 @@ class NodeMetricsTest {
 
     Exposition seen = read();
     assertEquals(1, seen.value("primacy_session_open{}"));
-    assertEquals(elections.session().incarnation(), seen.value("primacy_session_incarnation{}"));
+    assertEquals(
+        (double) elections.session().incarnation(), seen.value("primacy_session_incarnation{}"));
     double least = elections.session().renewals().leastHeadroom().toNanos() / 1e9;
     assertEquals(least, seen.value("primacy_session_least_headroom_seconds{}"), 1e-6);
     assertTrue(least > 0 && least < SimulatedStore.LEASE.toSeconds(), least + " s");
     assertEquals(
-        elections.session().renewals().count(),
+        (double) elections.session().renewals().count(),
         seen.value("primacy_session_renewal_seconds_count{}"));
     assertEquals(
         elections.session().renewals().total().toNanos() / 1e9,

@@ -29,8 +29,8 @@ class WitnessConfigCommandsTest {
   void statusAndDoctorCheckTheStoreOfAWitness() throws Exception {
     Path file = witness();
     ElectionsConfig config = WitnessConfig.read(file).elections();
-    try (ElectionBackend voter =
-        config.provider().open(config.backendContext(Environment.system()))) {
+    ElectionBackend voter = config.provider().open(config.backendContext(Environment.system()));
+    try (voter) {
       Answer status = run("status", file, LIMIT);
       assertEquals(0, status.code(), status.err());
       assertTrue(status.out().contains("w is a witness"), status.out());

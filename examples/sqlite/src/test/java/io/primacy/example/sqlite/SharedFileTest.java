@@ -23,12 +23,14 @@ class SharedFileTest {
 
   @Test
   void theOtherInstanceLeadsWhenTheLeaderStops() throws Exception {
-    try (Elections first = instance("n1")) {
+    Elections first = instance("n1");
+    Elections second;
+    try (first) {
       assertEquals("n1", leaders.poll(1, TimeUnit.MINUTES));
-      try (Elections second = instance("n2")) {
-        first.close();
-        assertEquals("n2", leaders.poll(1, TimeUnit.MINUTES));
-      }
+      second = instance("n2");
+    }
+    try (second) {
+      assertEquals("n2", leaders.poll(1, TimeUnit.MINUTES));
     }
   }
 
