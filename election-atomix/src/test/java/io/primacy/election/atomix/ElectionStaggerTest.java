@@ -42,7 +42,7 @@ final class ElectionStaggerTest {
   }
 
   @Test
-  void itIsLeftToWhoeverAskedFirst() {
+  void aVoterWaitsOneTimeoutIfAnotherAskedForVotesFirst() {
     ElectionStagger stagger = stagger(N2);
 
     stagger.leave(NOW, TIMEOUT);

@@ -191,8 +191,8 @@ final class FailoverTest {
       Nodes.get(leader.elections.election(ELECTION).stepDown(Duration.ZERO));
       highest = awaitLeader();
     }
-    try (ElectionBackend witness = Nodes.connected("witness", Nodes.url(primary))) {
-      committed(write(witness, "witness", 0, "1"));
+    try (ElectionBackend client = Nodes.connected("client", Nodes.url(primary))) {
+      committed(write(client, "client", 0, "1"));
       primary.crash();
       run("rm", "-r", data.toString());
       run("mv", backup.toString(), data.toString());
@@ -202,8 +202,8 @@ final class FailoverTest {
       assertTrue(nodes.stream().noneMatch(Node::leads));
 
       Nodes.await(
-          "the backup is refused", () -> read(witness, "witness").contains("may lack commits"));
-      String message = read(witness, "witness");
+          "the backup is refused", () -> read(client, "client").contains("may lack commits"));
+      String message = read(client, "client");
       sql(primary, message.substring(message.indexOf('\n') + 1));
     }
     assertTrue(awaitLeader() > highest);
@@ -238,12 +238,12 @@ final class FailoverTest {
     Nodes.await(
         "the standby has the records",
         () -> !sql(standby, "SELECT to_regclass('primacy.record')").equals("null"));
-    try (ElectionBackend witness = Nodes.open("witness", Nodes.url(standby))) {
+    try (ElectionBackend client = Nodes.open("client", Nodes.url(standby))) {
       open(Nodes.url(standby), "n2");
       primary.crash();
       sql(standby, "SELECT pg_promote()");
-      Nodes.await("the server is refused", () -> read(witness, "any").contains("may lack commits"));
-      String message = read(witness, "any");
+      Nodes.await("the server is refused", () -> read(client, "any").contains("may lack commits"));
+      String message = read(client, "any");
       sql(standby, message.substring(message.indexOf('\n') + 1));
     }
     Nodes.await("the next node leads", () -> nodes.get(1).leads());

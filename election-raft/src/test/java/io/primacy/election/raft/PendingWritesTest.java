@@ -66,7 +66,7 @@ final class PendingWritesTest {
   }
 
   @Test
-  void nothingIsSentForWhoGaveUp() {
+  void aCancelledWriteIsNotSentAgain() {
     CompletableFuture<WriteResult> answer = write();
     barriers.send();
     answer.cancel(false);
@@ -77,7 +77,7 @@ final class PendingWritesTest {
   }
 
   @Test
-  void oneThatIsDoneIsNotSentAgain() {
+  void aCompletedWriteIsNotSentAgain() {
     CompletableFuture<WriteResult> answer = write();
     barriers.send();
     WriteResult applied = new WriteResult(FIRST, "x", 1, Optional.empty(), 1);

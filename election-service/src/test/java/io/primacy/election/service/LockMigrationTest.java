@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Two nodes are updated one after the other, from an old lock to Primacy and back, while both write
- * whenever they may. Time is virtual, and the number of masters is checked after every event.
+ * whenever they may. Time is virtual, and the number of leaders is checked after every event.
  */
 class LockMigrationTest {
 
@@ -53,7 +53,7 @@ class LockMigrationTest {
   }
 
   @Test
-  void thereAreNeverTwoMastersForwardAndBack() {
+  void thereAreNeverTwoLeadersForwardAndBack() {
     for (int seed = 1; seed <= RUNS; seed++) {
       Cluster cluster = new Cluster(seed);
       cluster.start(Release.OLD_LOCK);
@@ -61,7 +61,7 @@ class LockMigrationTest {
           List.of(Release.BOTH, Release.PRIMACY, Release.BOTH, Release.OLD_LOCK, Release.BOTH)) {
         cluster.update(next);
       }
-      assertFalse(cluster.twoMasters, "seed " + seed);
+      assertFalse(cluster.twoLeaders, "seed " + seed);
     }
   }
 
@@ -71,23 +71,23 @@ class LockMigrationTest {
       Cluster cluster = new Cluster(seed);
       cluster.start(Release.OLD_LOCK);
       cluster.nodes[0].restart(Release.BOTH);
-      cluster.requireMaster();
+      cluster.requireLeader();
       for (int i = 0; i < 10; i++) {
         cluster.lock.holder = null; // Like an expired session of the old lock.
         cluster.run(Duration.ofMillis(cluster.random.nextInt(3_000)));
       }
-      cluster.requireMaster();
+      cluster.requireLeader();
       assertFalse(cluster.twoWriters, "seed " + seed);
     }
   }
 
   @Test
-  void withoutTheReleaseBetweenThereAreTwoMasters() {
+  void withoutTheReleaseBetweenThereAreTwoLeaders() {
     Cluster cluster = new Cluster(1);
     cluster.start(Release.OLD_LOCK);
     cluster.nodes[0].restart(Release.PRIMACY);
     cluster.run(SOON);
-    assertTrue(cluster.twoMasters);
+    assertTrue(cluster.twoLeaders);
   }
 
   @Test
@@ -323,7 +323,7 @@ class LockMigrationTest {
     private final OldLock lock = new OldLock();
     private final Node[] nodes;
     private boolean twoWriters;
-    private boolean twoMasters;
+    private boolean twoLeaders;
 
     Cluster(int seed) {
       time = VirtualTime.seeded(seed);
@@ -334,20 +334,20 @@ class LockMigrationTest {
 
     void start(Release release) {
       Stream.of(nodes).forEach(node -> node.start(release));
-      requireMaster();
+      requireLeader();
     }
 
     void update(Release next) {
       int first = random.nextInt(2);
       for (Node node : List.of(nodes[first], nodes[1 - first])) {
         node.restart(next);
-        requireMaster();
+        requireLeader();
         run(Duration.ofMillis(random.nextInt(2_000)));
       }
     }
 
     /** Both nodes write whenever they may. */
-    void requireMaster() {
+    void requireLeader() {
       int before = writes();
       assertTrue(
           time.runUntil(
@@ -356,7 +356,7 @@ class LockMigrationTest {
                 return writes() > before;
               },
               SOON),
-          () -> "no master: " + List.of(nodes));
+          () -> "no leader: " + List.of(nodes));
     }
 
     void run(Duration duration) {
@@ -372,7 +372,7 @@ class LockMigrationTest {
       List<Node> writers = Stream.of(nodes).filter(Node::mayWrite).toList();
       writers.forEach(node -> node.writes++);
       twoWriters |= writers.size() > 1;
-      twoMasters |= Stream.of(nodes).filter(node -> node.works || node.mayWrite()).count() > 1;
+      twoLeaders |= Stream.of(nodes).filter(node -> node.works || node.mayWrite()).count() > 1;
     }
 
     private int writes() {

@@ -35,7 +35,7 @@ class ObservationTest {
   }
 
   @Test
-  void theHolderLeads() {
+  void theNodeThatTheRecordNamesLeads() {
     assertEquals(
         new Seen(7, Outlook.LEADS, "leads"),
         LifecycleStateMachine.Observation.of(

@@ -45,7 +45,7 @@ class DemoOutputTest {
           .process("n2", Action.KILLED, 6000);
 
   @Test
-  void spansComeFromProcessEventsAndTermsFromTheLedger() {
+  void spansComeFromProcessEventsAndLeadershipsFromTheLedger() {
     assertEquals(List.of(span(100, 8000)), TimelineSvg.running(changes("n1"), LENGTH));
     assertEquals(List.of(span(1460, 5000)), TimelineSvg.frozen(changes("n1"), LENGTH));
     assertEquals(List.of(span(110, 6000)), TimelineSvg.running(changes("n2"), LENGTH));

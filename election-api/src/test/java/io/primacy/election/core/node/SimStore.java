@@ -38,7 +38,7 @@ final class SimStore {
   private final List<Long> committedAt = new ArrayList<>();
   private long versions;
   private int life;
-  private ChangeJudge witness;
+  private ChangeJudge changeJudge;
 
   SimStore(SimAgenda agenda, Mutations flaws) {
     this.flaws = flaws;
@@ -46,8 +46,8 @@ final class SimStore {
   }
 
   /** Sees every change of an election as it is committed. */
-  void witness(ChangeJudge judge) {
-    witness = judge;
+  void reportChangesTo(ChangeJudge judge) {
+    changeJudge = judge;
   }
 
   ElectionBackend connect(SimMachine machine, long callTimeout, boolean[] cutOff) {
@@ -139,8 +139,8 @@ final class SimStore {
     if (!ignored && current.map(StoredRecord::version).orElse(0L) != expected) {
       return new WriteOutcome.Conflict(current);
     }
-    if (witness != null && current.isPresent() && key.kind().equals("elections")) {
-      witness.committed(key.name(), current.get().value(), value);
+    if (changeJudge != null && current.isPresent() && key.kind().equals("elections")) {
+      changeJudge.committed(key.name(), current.get().value(), value);
     }
     histories
         .computeIfAbsent(key, k -> new ArrayList<>())

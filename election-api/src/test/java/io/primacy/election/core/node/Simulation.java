@@ -48,7 +48,7 @@ final class Simulation {
     this.agenda = new SimAgenda(seed, changesLeases);
     this.store = new SimStore(agenda, flaws);
     this.judge = new SimJudge(agenda, keepNotes);
-    store.witness(new ChangeJudge(agenda, judge));
+    store.reportChangesTo(new ChangeJudge(agenda, judge));
     this.flaws = flaws;
     this.elections = agenda.chance(0.3) ? List.of("ledger", "orders") : List.of("ledger");
     int size = 2 + agenda.random.nextInt(2);

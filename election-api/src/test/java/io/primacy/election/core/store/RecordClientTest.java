@@ -86,7 +86,7 @@ class RecordClientTest {
   }
 
   @Test
-  void whoAskedForAReadGetsItInSpiteOfAWrite() {
+  void aRequestedReadIsAnsweredAlsoIfAWriteFollows() {
     record.follow();
     loop.run();
     int[] answers = {0};
