@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 public final class Texts {
 
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss");
+  private static final Duration WEEK = Duration.ofDays(7);
 
   private Texts() {}
 
@@ -116,26 +117,48 @@ public final class Texts {
     String interrupted =
         "renewals were interrupted for at most " + found.longest().toMillis() + " ms";
     if (config.shortestLease().isPresent()) {
-      String now =
-          present.entrySet().stream()
-              .map(leader -> leader.getKey() + " has " + leader.getValue().toMillis() + " ms now")
-              .collect(Collectors.joining(", "));
       return interrupted
           + ", so a leader gets a lease of "
           + lease.toMillis()
           + " ms"
-          + (now.isEmpty() ? "" : " (" + now + ")")
+          + leases(present)
           + ": after a crash, the next node leads after about "
           + timing.patience(lease).toMillis()
-          + " ms";
+          + " ms"
+          + whileLearning(found, config);
     }
+    // The file of a command can have another lease than the nodes.
+    Duration longest = present.values().stream().max(Duration::compareTo).orElse(timing.lease());
     return interrupted
         + "; timing.lease = auto would choose "
         + lease.toMillis()
         + " ms: after a crash, the next node would lead after about "
         + timing.patience(lease).toMillis()
-        + " ms, and with the present lease after "
-        + timing.patience(timing.lease()).toMillis()
-        + " ms";
+        + " ms, and with the present lease"
+        + (longest.equals(timing.lease()) ? "" : leases(present))
+        + " after "
+        + timing.patience(longest).toMillis()
+        + " ms"
+        + whileLearning(found, config);
+  }
+
+  private static String leases(Map<String, Duration> present) {
+    return present.isEmpty()
+        ? ""
+        : present.entrySet().stream()
+            .map(leader -> leader.getKey() + " has " + leader.getValue().toMillis() + " ms now")
+            .collect(Collectors.joining(", ", " (", ")"));
+  }
+
+  /** Why a lease is longer than its interruptions require; empty if it is not. */
+  private static String whileLearning(Interruptions found, ElectionsConfig config) {
+    Duration later = new Interruptions(found.longest(), WEEK).lease(config);
+    return later.equals(found.lease(config))
+        ? ""
+        : "; only "
+            + length(found.observed())
+            + " were observed, and after a week like this, auto chooses "
+            + later.toMillis()
+            + " ms";
   }
 }

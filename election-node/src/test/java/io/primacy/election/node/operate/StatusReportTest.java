@@ -254,6 +254,29 @@ class StatusReportTest {
             adaptive));
   }
 
+  @Test
+  void aLeaseThatIsLongForLackOfObservationIsShownWithItsLaterLength() {
+    assertEquals(
+        "renewals were interrupted for at most 75 ms; timing.lease = auto would choose 10000 ms:"
+            + " after a crash, the next node would lead after about 10200 ms, and with the present"
+            + " lease after 10200 ms; only 7 s were observed, and after a week like this, auto"
+            + " chooses 1000 ms",
+        Texts.interruptions(
+            new Interruptions(Duration.ofMillis(75), Duration.ofSeconds(7)), Map.of(), config));
+  }
+
+  @Test
+  void thePresentLeaseIsThatOfTheLeaderAndNotThatOfTheFile() {
+    assertEquals(
+        "renewals were interrupted for at most 700 ms; timing.lease = auto would choose 2100 ms:"
+            + " after a crash, the next node would lead after about 2221 ms, and with the present"
+            + " lease (n2 has 4000 ms now) after 4140 ms",
+        Texts.interruptions(
+            new Interruptions(Duration.ofMillis(700), Duration.ofDays(7)),
+            Map.of("n2", Duration.ofSeconds(4)),
+            config));
+  }
+
   private static NodeView interrupted(String node, long millis, long days) {
     NodeView session = session(node, 3, 0);
     return new NodeView(
