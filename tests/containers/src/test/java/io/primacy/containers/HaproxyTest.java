@@ -79,7 +79,8 @@ class HaproxyTest {
   @Test
   void afterAReloadNoOldConnectionStaysOpen() throws Exception {
     front = FreePorts.one();
-    HttpServer leader = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    HttpServer leader =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     leader.createContext(
         "/leader",
         exchange -> {
