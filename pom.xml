@@ -723,6 +723,7 @@
               <useModulePath>false</useModulePath>
               <compilerArgs>
                 <arg>-Xlint:all,-classfile,-processing,-missing-explicit-ctor</arg>
+                <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF</arg>
