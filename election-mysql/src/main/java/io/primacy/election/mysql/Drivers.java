@@ -25,6 +25,9 @@ final class Drivers {
           "jdbc:(?:mysql|mariadb)(?::(?:sequential|failover|replication|loadbalance|load-balance|"
               + "aurora))?:(//[^/?]+/[^/?]+(?:\\?.*)?)");
 
+  /* Only a host and a port: other descriptions of a server can contain a password. */
+  private static final Pattern SERVER = Pattern.compile("//(?:[^/?]*@)?([\\w.:\\[\\]-]+)/");
+
   private static final List<String> SCHEMES = List.of("jdbc:mariadb:", "jdbc:mysql:");
 
   /** The drivers for the schemes. */
@@ -74,16 +77,34 @@ final class Drivers {
     for (int i : isMysql ? new int[] {1, 0} : new int[] {0, 1}) {
       Optional<Driver> driver = driver(CLASSES.get(i));
       if (driver.isPresent()) {
-        Connection connection =
-            driver.get().connect(SCHEMES.get(i) + url.group(1), login.options());
-        if (connection != null) {
-          return connection;
+        try {
+          Connection connection =
+              driver.get().connect(SCHEMES.get(i) + url.group(1), login.options());
+          if (connection != null) {
+            return connection;
+          }
+        } catch (SQLException e) {
+          throw withServer(e, url.group(1));
         }
       }
     }
     throw BackendException.refused(
         "There is no driver for the database. Add com.mysql:mysql-connector-j or"
             + " org.mariadb.jdbc:mariadb-java-client to the class path.");
+  }
+
+  /* MySQL Connector/J does not say which server it cannot reach. */
+  private static SQLException withServer(SQLException e, String url) {
+    Matcher server = SERVER.matcher(url);
+    String message = String.valueOf(e.getMessage());
+    if (!Problems.isOfConnection(e) || !server.lookingAt() || message.contains(server.group(1))) {
+      return e;
+    }
+    return new SQLException(
+        "Cannot connect to " + server.group(1) + ": " + message,
+        e.getSQLState(),
+        e.getErrorCode(),
+        e);
   }
 
   /** The login with a URL that leaves the choice of the server to Primacy. */

@@ -1,9 +1,23 @@
 package io.primacy.election.mysql;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.primacy.election.spi.jdbc.JdbcLogin;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.security.cert.CertPathValidatorException;
 import java.sql.SQLException;
+import java.util.Properties;
+import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ProblemsTest {
 
@@ -15,5 +29,70 @@ final class ProblemsTest {
         "MySQL: Column 'path' cannot be null. The server changed, or only reads now. If a proxy sends"
             + " statements to several servers, set election.mysql.url to the database itself.",
         Problems.explain(error).getMessage());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"jdbc:mariadb://", "jdbc:mysql://", "jdbc:mysql://shop:secret@"})
+  void aClosedPortIsNamedOnceWithTheReason(String start) throws IOException {
+    try (Socket closed = new Socket()) { // It has the port, and does not listen.
+      closed.bind(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0));
+      String server = "127.0.0.1:" + closed.getLocalPort();
+      Properties options = new Properties();
+      options.setProperty("connectTimeout", "5000");
+      JdbcLogin login = new JdbcLogin(start + server + "/app", options);
+      String message =
+          Problems.explain(assertThrows(SQLException.class, () -> Drivers.open(login)))
+              .getMessage();
+      assertEquals(2, message.split(server, -1).length, message);
+      assertEquals(2, message.split("Connection refused", -1).length, message);
+      assertTrue(message.contains("Check that the primary runs"), message);
+      assertFalse(message.contains("secret"), message);
+    }
+  }
+
+  /* MySQL Connector/J has one message for all problems of the network and of TLS. */
+  @Test
+  void theCauseOfALinkFailureIsNamed() {
+    assertEquals(
+        "MySQL: Communications link failure: Read timed out. Check that the primary runs, and that"
+            + " the URL of the database names it.",
+        Problems.explain(linkFailure(new SocketTimeoutException("Read timed out"))).getMessage());
+
+    Exception handshake = new SSLHandshakeException("Handshake failed");
+    handshake.initCause(new CertPathValidatorException("No trust anchor"));
+    String message = Problems.explain(linkFailure(handshake)).getMessage();
+    assertTrue(message.contains("link failure: No trust anchor. "), message);
+    assertTrue(message.contains("trustCertificateKeyStoreUrl"), message);
+    assertFalse(message.contains("primary runs"), message);
+  }
+
+  /* MariaDB Connector/J says this about the certificate that MySQL creates at its first start. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "Cannot use authentication plugin caching_sha2_password with a Self signed certificates.",
+        "SSL hostname verification failed : No subject alternative names present"
+      })
+  void theOptionsForACertificateThatIsNotTrustedAreNamed(String error) {
+    String message = Problems.explain(new SQLException(error, "08006")).getMessage();
+    assertTrue(message.contains("serverSslCert"), message);
+    assertTrue(message.contains("verify-ca"), message);
+    assertFalse(message.contains("primary runs"), message);
+  }
+
+  /* A user without rights on all databases is not told whether this one exists. */
+  @Test
+  void aDatabaseWithoutRightsMayBeMisspelt() {
+    SQLException error =
+        new SQLException("Access denied for user 'shop'@'%' to database 'ap'", "42000", 1044);
+    assertEquals(
+        "MySQL: Access denied for user 'shop'@'%' to database 'ap'. Check the name of the database"
+            + " in its URL. If it is right, let an administrator grant SELECT, INSERT, UPDATE and"
+            + " CREATE in it.",
+        Problems.explain(error).getMessage());
+  }
+
+  private static SQLException linkFailure(Exception cause) {
+    return new SQLException("Communications link failure\n\nThe last packet", "08S01", cause);
   }
 }
