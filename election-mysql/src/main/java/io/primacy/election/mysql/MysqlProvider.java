@@ -36,7 +36,9 @@ public final class MysqlProvider implements ElectionProvider {
   }
 
   private static final String URL_FORM = "write jdbc:mariadb://host1:3306,host2:3306/database";
-  private static final Pattern PASSWORD = Pattern.compile("[?&]password=|//[^/?]*@");
+  private static final Pattern PASSWORD = Pattern.compile("[?&(,]password=|//[^/?]*@");
+  private static final Pattern WITHOUT_DATABASE =
+      Pattern.compile("jdbc:(mysql|mariadb):[\\w:-]*//[^/?]+/?(\\?.*)?");
 
   static final Setting<String> URL =
       Setting.of(
@@ -61,6 +63,7 @@ public final class MysqlProvider implements ElectionProvider {
 
   static final Setting<Duration> POLL =
       Setting.duration("poll", "the time between two comparisons of versions")
+          .checked(MysqlProvider::requirePause)
           .withDefault(Duration.ofMillis(100));
 
   private final @Nullable ApplicationDataSource application;
@@ -140,10 +143,24 @@ public final class MysqlProvider implements ElectionProvider {
           "write the user and the password into election.mysql.user and election.mysql.password");
     }
     String url = ServerList.requireCommas(raw).replaceAll("\\s*,\\s*", ",");
+    if (url.startsWith("jdbc:postgresql:")) {
+      throw new IllegalArgumentException(
+          "for PostgreSQL, set election.provider = postgres; otherwise, " + URL_FORM);
+    }
+    if (WITHOUT_DATABASE.matcher(url).matches()) {
+      throw new IllegalArgumentException("add the name of the database: " + URL_FORM);
+    }
     if (!Drivers.accepts(url)) {
       throw new IllegalArgumentException(URL_FORM);
     }
     return url;
+  }
+
+  /* Otherwise, each node would send queries as fast as the database answers. */
+  private static void requirePause(Duration poll) {
+    if (poll.isZero()) {
+      throw new IllegalArgumentException("write at least 1ms");
+    }
   }
 
   private static Durability durability(String raw) {

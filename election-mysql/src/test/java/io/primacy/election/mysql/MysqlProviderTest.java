@@ -84,6 +84,10 @@ final class MysqlProviderTest {
       value = {
         "mysql://a/app | write jdbc:mariadb://host1:3306,host2:3306/database",
         "jdbc:mysql://a | write jdbc:mariadb://host1:3306,host2:3306/database",
+        "jdbc:mysql://a:3306/?x=y | add the name of the database",
+        "jdbc:postgresql://a/app | set election.provider = postgres",
+        "jdbc:mysql://(host=a,password=x)/app | write the user and the password into",
+        "jdbc:mysql://address=(host=a)(password=x)/app | write the user and the password into",
         "jdbc:mysql://a;b/app | write a comma between two servers, not a semicolon or a space",
         "jdbc:mysql://a/app?password=x | write the user and the password into election.mysql.user",
         "jdbc:mysql://me:x@a/app | write the user and the password into election.mysql.user"
@@ -94,6 +98,18 @@ final class MysqlProviderTest {
     assertEquals(1, problems.size());
     assertTrue(problems.get(0).contains(remedy), problems.get(0));
     assertTrue(!url.contains("x") || !problems.get(0).contains("x@"), problems.get(0));
+    assertTrue(!problems.get(0).contains("password=x"), problems.get(0));
+  }
+
+  @Test
+  void queriesWithoutAPauseAreRefused() {
+    List<String> problems = new ArrayList<>();
+    Settings.check(
+        "election.mysql.",
+        new MysqlProvider().settings(),
+        Map.of("url", "jdbc:mysql://a/app", "poll", "0ms"),
+        problems);
+    assertEquals(List.of("election.mysql.poll = '0ms': write at least 1ms."), problems);
   }
 
   private static JdbcLogin login(DataSource source) {
