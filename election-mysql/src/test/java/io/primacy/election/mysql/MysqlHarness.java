@@ -31,7 +31,7 @@ final class MysqlHarness extends ServersHarness {
 
     @Override
     public String name() {
-      return "mysql-9";
+      return MysqlServer.isMysql8() ? "mysql-8" : "mysql-9";
     }
 
     @Override

@@ -7,15 +7,27 @@ import java.util.List;
 import java.util.Optional;
 
 /** MySQL, which {@code .ci/database-servers} unpacks: it is not in the repositories of Maven. */
-record MysqlPrograms(Path root) implements Programs {
+record MysqlPrograms(Path server, Path share, Path plugins) implements Programs {
 
   private static final Path SERVERS =
       Path.of(
           Optional.ofNullable(System.getenv("PRIMACY_DATABASE_SERVERS"))
               .orElse(System.getProperty("user.home") + "/.cache/primacy/database-servers"));
 
-  MysqlPrograms() throws IOException {
-    this(unpacked("mysql"));
+  /** The newest version, from the packages of Debian. */
+  static MysqlPrograms ofDebian() throws IOException {
+    Path root = unpacked("mysql");
+    return new MysqlPrograms(
+        root.resolve("server"),
+        root.resolve("usr/share/mysql"),
+        root.resolve("usr/lib/mysql/plugin"));
+  }
+
+  /** MySQL 8.4, from the packages of conda-forge. */
+  static MysqlPrograms version8() throws IOException {
+    Path root = unpacked("mysql-8");
+    return new MysqlPrograms(
+        root.resolve("server"), root.resolve("share/mysql"), root.resolve("lib/plugin"));
   }
 
   static boolean isUnpacked(String name) {
@@ -33,14 +45,13 @@ record MysqlPrograms(Path root) implements Programs {
 
   @Override
   public List<String> program(Path data) {
-    Path share = root.resolve("usr/share/mysql");
     return List.of(
-        root.resolve("server").toString(),
+        server.toString(),
         "--no-defaults",
         "--user=" + System.getProperty("user.name"),
         "--lc-messages-dir=" + share,
         "--character-sets-dir=" + share.resolve("charsets"),
-        "--plugin-dir=" + root.resolve("usr/lib/mysql/plugin"),
+        "--plugin-dir=" + plugins,
         "--datadir=" + data,
         "--innodb-redo-log-capacity=16M",
         "--secure-file-priv="); // Its default is a folder that a package creates.

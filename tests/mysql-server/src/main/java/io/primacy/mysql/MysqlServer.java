@@ -188,7 +188,12 @@ public final class MysqlServer implements AutoCloseable {
 
   /** Whether the servers are MySQL instead of MariaDB. */
   public static boolean isMysql() {
-    return System.getProperty(Programs.CHOICE, "").equals("mysql");
+    return System.getProperty(Programs.CHOICE, "").startsWith("mysql");
+  }
+
+  /** Whether the servers are MySQL 8 instead of a later version, or MariaDB. */
+  public static boolean isMysql8() {
+    return System.getProperty(Programs.CHOICE, "").equals("mysql-8");
   }
 
   /** The JDBC URL for MariaDB Connector/J. */

@@ -20,10 +20,11 @@ interface Programs {
     return switch (name) {
       case "mariadb" -> MariadbPrograms.onClassPath(target);
       case "mariadb-debian" -> MariadbPrograms.ofDebian();
-      case "mysql" -> new MysqlPrograms();
+      case "mysql" -> MysqlPrograms.ofDebian();
+      case "mysql-8" -> MysqlPrograms.version8();
       default ->
           throw new IllegalArgumentException(
-              "-D" + CHOICE + " must be mariadb, mariadb-debian or mysql, not " + name);
+              "-D" + CHOICE + " must be mariadb, mariadb-debian, mysql or mysql-8, not " + name);
     };
   }
 
