@@ -44,6 +44,9 @@ final class FailoverTest {
           "the replica has the record",
           () -> has(replica, "SELECT COUNT(*) FROM app.primacy_record"));
       await("commits wait", () -> !sql(primary.administratorUrl(), WAITING).isEmpty());
+      await(
+          "doctor warns",
+          () -> Nodes.get(running.warnings("n1")).toString().contains("MySQL has replicas"));
       sql(replica.administratorUrl(), "STOP REPLICA");
       long lost = committed(write(running, "ledger", first, "lost"));
       assertEquals("", sql(primary.administratorUrl(), WAITING));
