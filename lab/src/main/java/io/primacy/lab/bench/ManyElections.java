@@ -8,6 +8,8 @@ import io.primacy.lab.bench.library.ElectionLibrary.Client;
 import io.primacy.lab.bench.library.ElectionLibrary.LeaderTask;
 import io.primacy.lab.bench.report.Result.Figure;
 import io.primacy.lab.bench.report.Result.Goal;
+import io.primacy.lab.bench.library.PrimacyLibrary;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,10 +23,13 @@ final class ManyElections extends Measurement {
   private static final int ROUNDS = 10;
   private static final Duration SESSION = Duration.ofSeconds(10);
   private static final Duration SETTLED = Duration.ofSeconds(2); // The library has no work left.
-  private static final int LIMIT_MINUTES = 5;
+  private static final Duration LIMIT = Duration.ofMinutes(5);
+  private static final int BUSY_ROUNDS = 5;
+  private static final Duration BUSY_SESSION = Duration.ofSeconds(4);
 
   private static final String ACQUIRE = "acquire each of " + Figure.format(COUNT);
   private static final String HEAP = "heap of each of " + Figure.format(COUNT);
+  private static final String LOST = "lost in a start on busy processors";
 
   ManyElections() {
     super("elections", "Many elections on one connection");
@@ -35,8 +40,9 @@ final class ManyElections extends Measurement {
     return """
         *acquire*: from the first call until all %,d elections are led, divided by their number; all \
         are requested without waiting. *heap*: additional reachable objects, divided by the number \
-        of elections."""
-        .formatted(COUNT);
+        of elections. *lost*: a new process with a lease of %d s starts all elections while other \
+        threads keep all processors busy; the highest value of %d starts counts."""
+        .formatted(COUNT, BUSY_SESSION.toSeconds(), BUSY_ROUNDS);
   }
 
   @Override
@@ -48,7 +54,8 @@ final class ManyElections extends Measurement {
             ACQUIRE,
             BareZooKeeper.NAME,
             1.5),
-        Goal.limit("Heap for each of 1,000 elections, in bytes", "Primacy", HEAP, 2_048));
+        Goal.limit("Heap for each of 1,000 elections, in bytes", "Primacy", HEAP, 2_048),
+ Goal.never("Leaderships lost while 1,000 elections start on busy processors", "Primacy", LOST));
   }
 
   /** One measured library, or the bare client. */
@@ -71,7 +78,26 @@ final class ManyElections extends Measurement {
         turn.take(samples);
       }
     }
+    for (int round = 0; round < (quick ? 1 : BUSY_ROUNDS); round++) {
+      progress.at(rounds - 1, rounds, "on busy processors");
+      samples.add("Primacy", LOST, "leaderships", lostInBusyStart());
+    }
     return samples.figures();
+  }
+
+  /** The only candidate leads each lost election again, so each further leadership is a loss. */
+  private static int lostInBusyStart() throws Exception {
+    ElectionLibrary primacy = new PrimacyLibrary(Backend.ZOOKEEPER);
+    Path folder = MeasurementProcess.createFolder();
+    try (ZooKeeperServer server = new ZooKeeperServer()) {
+      BusyProcessors busy = BusyProcessors.start(LIMIT);
+      try (busy;
+        CrowdParticipant crowd =
+            new CrowdParticipant(primacy, server.connect(), "a", BUSY_SESSION, COUNT, folder)) {
+      crowd.awaitLeaderships(COUNT, LIMIT);
+      Steps.pause(BUSY_SESSION.multipliedBy(2));
+      return crowd.leaderships() - COUNT;
+    }}
   }
 
   private static void measureBare(Samples samples) throws Exception {
@@ -110,7 +136,7 @@ final class ManyElections extends Measurement {
     for (int i = 0; i < count; i++) {
       candidates.add(client.campaign(prefix + i, LeaderTask.onStart(led::countDown)));
     }
-    if (!led.await(LIMIT_MINUTES, TimeUnit.MINUTES)) {
+    if (!led.await(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
       throw new IllegalStateException(led.getCount() + " elections have no leader");
     }
     return candidates;

@@ -101,7 +101,13 @@ final class Stability extends Measurement {
       progress.at(i, plans.size(), "runs");
       runHour(plans.get(i), hour, samples);
     }
-    return samples.figures();
+    return samples.figures().stream().map(Stability::sum).toList();
+  }
+
+  /** The count of both runs together. */
+  private static Figure sum(Figure runs) {
+    double all = runs.values().stream().mapToDouble(Double::doubleValue).sum();
+    return new Figure(runs.peer(), runs.quantity(), runs.unit(), List.of(all));
   }
 
   private static void runHour(List<Disturbance> plan, Duration hour, Samples samples)
@@ -185,24 +191,7 @@ final class Stability extends Measurement {
       case ZOOKEEPER_STALLS -> stores.stallZooKeeper(next.length());
       case POSTGRES_STALLS -> stores.stallPostgres(next.length());
       case ZOOKEEPER_RESTARTS -> stores.restartZooKeeper();
-      case PROCESSORS_BUSY -> keepProcessorsBusy(next.length());
-    }
-  }
-
-  /** Returns at once. */
-  private static void keepProcessorsBusy(Duration time) {
-    long end = System.nanoTime() + time.toNanos();
-    for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
-      Thread thread =
-          new Thread(
-              () -> {
-                while (System.nanoTime() - end < 0) {
-                  Thread.onSpinWait();
-                }
-              },
-              "keeps-a-processor-busy");
-      thread.setDaemon(true);
-      thread.start();
+      case PROCESSORS_BUSY -> BusyProcessors.start(next.length());
     }
   }
 }

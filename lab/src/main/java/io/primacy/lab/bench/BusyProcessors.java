@@ -1,0 +1,34 @@
+package io.primacy.lab.bench;
+
+import java.time.Duration;
+
+/** Keeps all processors busy, with a thread for each. */
+final class BusyProcessors implements AutoCloseable {
+
+  private volatile boolean closed;
+
+  private BusyProcessors() {}
+
+  /** Returns at once. The threads end after this time, or at the close. */
+  static BusyProcessors start(Duration time) {
+    BusyProcessors busy = new BusyProcessors();
+    long end = System.nanoTime() + time.toNanos();
+    for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
+      Thread thread = new Thread(() -> busy.spin(end), "keeps-a-processor-busy");
+      thread.setDaemon(true);
+      thread.start();
+    }
+    return busy;
+  }
+
+  private void spin(long end) {
+    while (!closed && System.nanoTime() - end < 0) {
+      Thread.onSpinWait();
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+  }
+}
