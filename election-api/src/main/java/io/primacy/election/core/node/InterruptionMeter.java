@@ -28,7 +28,7 @@ final class InterruptionMeter {
     this.longestLeaseMillis = longestLeaseMillis;
   }
 
-  /** Adds what an earlier process of this node has recorded. */
+  /** Adds what an earlier process of this node, or another node, has recorded. */
   void remember(SessionRecord recorded) {
     history = history.and(recorded.interruptions());
   }

@@ -109,7 +109,6 @@ public final class Node implements ShardGroupContext.Host, NodeScope {
     StoreClient store =
         new StoreClient(backend, loop, loop.urgent(), environment.time(), timing.callTimeout());
     this.context = new CoreContext(store, loop, environment.time(), timing, safety, callbacks);
-    this.peers = new Peers(context);
     this.session =
         new Session(
             config.node(),
@@ -123,6 +122,7 @@ public final class Node implements ShardGroupContext.Host, NodeScope {
             (config.shortestLease().isPresent() ? timing.lease() : Interruptions.LONGEST_LEASE)
                 .toMillis(),
             new SessionEvents());
+    this.peers = new Peers(context, session::inherit);
     this.otherApplications = new OtherApplications(this::application, peers, context);
     this.pausedElections = new PausedElections(context);
     this.operator = new Operator(this, context, environment::nonce);

@@ -21,6 +21,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Watches the sessions of other nodes, each with one watch and one timer for all elections that
@@ -37,11 +38,16 @@ final class Peers {
   private static final int AT_ONCE = 64;
 
   private final CoreContext context;
+  private final Consumer<SessionRecord> left;
   private final Map<String, Watch> watches = new HashMap<>();
   private final Map<String, Peer> seen = new ConcurrentHashMap<>(); // By node, for other threads.
 
-  Peers(CoreContext context) {
+  /**
+   * @param left receives the last session record of each node that is not watched any more
+   */
+  Peers(CoreContext context, Consumer<SessionRecord> left) {
     this.context = context;
+    this.left = left;
   }
 
   /** What was seen of a node. */
@@ -96,6 +102,7 @@ final class Peers {
           watch.close();
           watches.remove(node);
           seen.remove(node);
+          watch.peer.session().ifPresent(left);
         }
       }
     }

@@ -242,6 +242,14 @@ final class Session implements RecordClient.Listener<SessionRecord> {
     return interruptions.history().interruptions();
   }
 
+  /**
+   * Keeps what another node has learned about interruptions, when this one stops watching it. If
+   * nodes copied that from each other all the time, no interruption would ever be forgotten.
+   */
+  void inherit(SessionRecord ofOther) {
+    interruptions.remember(ofOther);
+  }
+
   /** The same as other nodes see it. From any thread. */
   NodeView asNode() {
     SessionStatus now = status;

@@ -65,7 +65,7 @@ public record InterruptionHistory(Week present, Week before, long ageMillis) {
         : new InterruptionHistory(Week.EMPTY, next, 0);
   }
 
-  /** This history, with what another process of the same node has recorded. */
+  /** This history, with what another process has recorded. */
   public InterruptionHistory and(InterruptionHistory other) {
     return new InterruptionHistory(
         present.and(other.present), before.and(other.before), Math.max(ageMillis, other.ageMillis));

@@ -89,6 +89,25 @@ class AdaptiveLeaseTest extends HandDriven {
     assertTrue(text(SESSION).contains(" lease=10000ms"), text(SESSION));
   }
 
+  /** A node that does not lead renews its session seldom, so it notices little by itself. */
+  @Test
+  void theNextLeaderKnowsWhatACrashedOneHasLearned() {
+    RecordKey ofCrashed = new RecordKey("sessions", "a0");
+    putSession("a0", "open");
+    store.put(ofCrashed, text(ofCrashed).strip() + " interruptions=600:604800000:0:0:604000000\n");
+    store.put(
+        new RecordKey("elections", "ledger"),
+        "primacy/1\nelection epoch=1 reborn=0ms\nholder node=a0 incarnation=3 lease=4000ms\n"
+            + candidate("a0", 1));
+    adaptive.election("ledger").campaign(Candidacy.plain(), nobody);
+
+    pass(20_000);
+
+    assertTrue(leads(adaptive));
+    assertEquals(Duration.ofMillis(1_800), adaptive.session().lease());
+    assertTrue(text(SESSION).contains(" interruptions=600:6048"), text(SESSION));
+  }
+
   /** A losing session would move all shards of the node. */
   @Test
   void shardGroupsNeedAFixedLease() {
