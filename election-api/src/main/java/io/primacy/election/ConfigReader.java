@@ -285,7 +285,8 @@ final class ConfigReader {
     }
   }
 
-  private static Problem ofLongestLease(Problem problem) {
+  /** The same problem of a lease, for the setting that an adaptive one has instead. */
+  static Problem ofLongestLease(Problem problem) {
     String lease = PREFIX + LEASE.name();
     String longest = PREFIX + LONGEST_LEASE.name();
     return new Problem(
@@ -293,7 +294,11 @@ final class ConfigReader {
   }
 
   private static Duration lease(String text) {
-    return text.equalsIgnoreCase("auto") ? AUTO : Setting.duration("lease", "").parse(text);
+    try {
+      return text.equalsIgnoreCase("auto") ? AUTO : Setting.duration("lease", "").parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(e.getMessage() + ", or auto", e);
+    }
   }
 
   /* With the bounds of the program, the file sets no times at all. */
@@ -307,8 +312,22 @@ final class ConfigReader {
   private void requireBounds(boolean adapts, Settings general, Set<String> keys) {
     if (adapts) {
       Duration longest = general.get(LONGEST_LEASE);
-      if (Timing.isLease(longest)) {
-        problems.addAll(Timing.notShortest(general.get(SHORTEST_LEASE), longest));
+      Duration shortest = general.get(SHORTEST_LEASE);
+      if (!Timing.isLease(longest)) {
+        return;
+      }
+      if (keys.contains(SHORTEST_LEASE.name())) {
+        problems.addAll(Timing.notShortest(shortest, longest));
+      } else if (longest.compareTo(shortest) < 0) {
+        String key = PREFIX + LONGEST_LEASE.name();
+        problem(
+            key,
+            "%s = %s is below the shortest lease, which is %s: write a longer one, or set %s."
+                .formatted(
+                    key,
+                    Timing.text(longest),
+                    Timing.text(shortest),
+                    PREFIX + SHORTEST_LEASE.name()));
       }
       return;
     }

@@ -284,11 +284,15 @@ public final class ElectionsConfig {
      * @throws ConfigurationException if one is out of bounds, or the shortest is longer
      */
     public Builder adaptiveLease(Duration shortest, Duration longest) {
-      lease(longest);
-      List<Problem> problems = Timing.notShortest(shortest, longest);
+      requireNonNull(shortest, "shortest");
+      List<Problem> problems =
+          Timing.isLease(requireNonNull(longest, "longest"))
+              ? Timing.notShortest(shortest, longest)
+              : List.of(ConfigReader.ofLongestLease(Timing.notALease(longest)));
       if (!problems.isEmpty()) {
         throw ConfigurationException.of(problems);
       }
+      lease(longest);
       shortestLease = shortest;
       return this;
     }

@@ -138,7 +138,7 @@ public record Timing(
                 + "."));
   }
 
-  private static Problem notALease(Duration lease) {
+  static Problem notALease(Duration lease) {
     return problem(
         "lease",
         text(lease),

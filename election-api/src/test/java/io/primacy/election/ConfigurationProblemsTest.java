@@ -64,7 +64,7 @@ class ConfigurationProblemsTest extends LakeConfigurations {
             "election.timing.call-timeout = '2 days'" + duration,
             "election.timing.clock-drift = '1%': write a fraction, for example 0.01.",
             "election.timing.drain-limit = '-1s'" + duration,
-            "election.timing.lease = '10'" + duration,
+            "election.timing.lease = '10'" + duration.replace("500ms", "500ms, or auto"),
             "election.timing.margin = ''" + duration,
             "election.timing.renew-every = '1.5s'" + duration,
             "election.timing.stagger = '1S'" + duration,

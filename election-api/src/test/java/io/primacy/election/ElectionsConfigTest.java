@@ -86,6 +86,28 @@ class ElectionsConfigTest extends LakeConfigurations {
   }
 
   @Test
+  void anErrorOfAnAdaptiveLeaseNamesWhatWasWritten() {
+    assertEquals(
+        List.of(
+            "election.timing.lease = 'automatic': write a number followed by ms, s, m or h, for"
+                + " example 500ms, or auto."),
+        problems(with("election.timing.lease", "automatic")));
+    assertEquals(
+        List.of(
+            "election.timing.longest-lease = 500ms is below the shortest lease, which is 1s: write a"
+                + " longer one, or set election.timing.shortest-lease."),
+        problems(with("election.timing.lease", "auto", "election.timing.longest-lease", "500ms")));
+    assertEquals(
+        List.of("election.timing.longest-lease = 3600s: write 100ms to 600s."),
+        assertThrows(
+                ConfigurationException.class,
+                () ->
+                    ElectionsConfig.builder()
+                        .adaptiveLease(Duration.ofSeconds(1), Duration.ofHours(1)))
+            .problems());
+  }
+
+  @Test
   void theBoundsOfAnAdaptiveLeaseMustFit() {
     assertEquals(
         List.of(

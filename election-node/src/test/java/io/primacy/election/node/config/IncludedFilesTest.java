@@ -117,7 +117,7 @@ class IncludedFilesTest {
     assertEquals(
         List.of(
             "conf.d/site.conf:2: election.timing.lease = 'soon': write a number followed by ms, s,"
-                + " m or h, for example 500ms."),
+                + " m or h, for example 500ms, or auto."),
         problems(main("include \"conf.d/site.conf\"")));
   }
 

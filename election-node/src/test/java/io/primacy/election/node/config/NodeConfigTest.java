@@ -154,7 +154,7 @@ class NodeConfigTest {
                 + " r7 }.",
             "node.conf:13: primacy.elections[4]: write an object, for example { name = ledger }.",
             "node.conf:15: election.timing.lease = '3': write a number followed by ms, s, m or h, for"
-                + " example 500ms.",
+                + " example 500ms, or auto.",
             "node.conf:16: primacy.elektions is not a setting. Closest: primacy.elections.",
             "node.conf:18: prmacy is not a setting. Closest: primacy."),
         problems(bad));
