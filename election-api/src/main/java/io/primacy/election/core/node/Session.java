@@ -74,6 +74,9 @@ final class Session implements RecordClient.Listener<SessionRecord> {
 
   private static final Logger LOG = System.getLogger(Session.class.getName());
 
+  /** Has a name of its own, because a node shows its lines without the others of this level. */
+  private static final Logger LEASE_LOG = System.getLogger("primacy.lease");
+
   private static final long REPORT_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final String run;
@@ -458,7 +461,7 @@ final class Session implements RecordClient.Listener<SessionRecord> {
     long chosen = choice.leaseMillis();
     if (Math.abs(chosen - reportedMillis) >= reportedMillis / 4) {
       String change = "from " + reportedMillis + " ms to " + chosen + " ms: ";
-      LOG.log(Level.INFO, "The lease changes " + change + choice.why());
+      LEASE_LOG.log(Level.INFO, "The lease changes " + change + choice.why());
       reportedMillis = chosen;
     }
   }

@@ -38,7 +38,7 @@ class AdaptiveLeaseTest extends HandDriven {
 
   @Test
   void theLeaseOfALeaderBecomesShortAndItsFailoverFast() {
-    LoggedLines lines = new LoggedLines(Session.class, Level.INFO);
+    LoggedLines lines = new LoggedLines("primacy.lease", Level.INFO);
     lines.begin();
     try {
       leadAfterACalmWeek();

@@ -17,7 +17,11 @@ final class LoggedLines extends Handler {
   private final List<String> lines = new ArrayList<>();
 
   LoggedLines(Class<?> type, Level expected) {
-    this.logger = Logger.getLogger(type.getName());
+    this(type.getName(), expected);
+  }
+
+  LoggedLines(String name, Level expected) {
+    this.logger = Logger.getLogger(name);
     this.expected = expected;
   }
 
