@@ -11,9 +11,22 @@
 
   <artifactId>primacy-kubernetes-server</artifactId>
   <name>Primacy API server of Kubernetes for tests</name>
-  <description>Starts a real API server of Kubernetes on loopback; .ci/kubernetes-server builds it</description>
+  <description>Starts kube-apiserver and etcd on loopback; .ci/kubernetes-server installs them</description>
 
   <properties>
     <not.published>true</not.published>
   </properties>
+
+  <build>
+    <resources>
+      <!-- Nodes in tests have the rights of the example. -->
+      <resource>
+        <directory>../../examples/kubernetes</directory>
+        <includes>
+          <include>rights.yaml</include>
+        </includes>
+        <targetPath>io/primacy/kubernetes</targetPath>
+      </resource>
+    </resources>
+  </build>
 </project>

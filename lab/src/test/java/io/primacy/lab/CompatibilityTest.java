@@ -27,7 +27,7 @@ class CompatibilityTest {
   private static final String SERVICE =
       "src/main/resources/META-INF/services/io.primacy.election.spi.ElectionProvider";
 
-  /** Their kits are tagged 'soak', or need a server that is built once. */
+  /** Their kits are tagged 'soak'. */
   private static final Set<String> WITHOUT_REPORT =
       Set.of("election-atomix", "election-kubernetes", "etcd");
 

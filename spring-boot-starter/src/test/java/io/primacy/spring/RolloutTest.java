@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.kubernetes.KubernetesProcesses;
+import io.primacy.kubernetes.KubernetesServer;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,7 +33,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 @Tag("service")
 @EnabledIf(
     value = "io.primacy.kubernetes.KubernetesServer#isInstalled",
-    disabledReason = "the API server was not built: run .ci/kubernetes-server")
+    disabledReason = KubernetesServer.MISSING)
 final class RolloutTest {
 
   private static final int GRACE_SECONDS = 60; // As in the example.
@@ -89,6 +90,8 @@ final class RolloutTest {
   void theLeaderHandsOverBeforeItsPodEnds() throws Exception {
     try (KubernetesProcesses kubernetes = new KubernetesProcesses(directory)) {
       kubernetes.start();
+      KubernetesServer server = kubernetes.server();
+      Files.writeString(directory.resolve("pod.yaml"), server.kubeconfig(server.address()));
       start();
       Instance.await("a payment", () -> !pods.get(0).payments().isEmpty());
       start();
@@ -120,7 +123,7 @@ final class RolloutTest {
             "--spring.application.name=payments",
             "--primacy.election.provider=kubernetes");
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-    builder.environment().put("KUBECONFIG", directory.resolve("kubeconfig").toString());
+    builder.environment().put("KUBECONFIG", directory.resolve("pod.yaml").toString());
     Pod pod = new Pod(builder.redirectOutput(log.toFile()).start(), log);
     pods.add(pod);
     Instance.await("the application is ready", () -> pod.text().contains("Started "));

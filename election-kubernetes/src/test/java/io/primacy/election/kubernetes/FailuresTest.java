@@ -1,7 +1,6 @@
 package io.primacy.election.kubernetes;
 
 import static io.primacy.election.kubernetes.Stores.LEDGER;
-import static io.primacy.election.kubernetes.Stores.NAME;
 import static io.primacy.election.kubernetes.Stores.commit;
 import static io.primacy.election.kubernetes.Stores.read;
 import static io.primacy.election.kubernetes.Stores.text;
@@ -25,7 +24,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -43,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("service")
 @EnabledIf(
     value = "io.primacy.kubernetes.KubernetesServer#isInstalled",
-    disabledReason = "the API server was not built: run .ci/kubernetes-server")
+    disabledReason = KubernetesServer.MISSING)
 final class FailuresTest {
 
   /* Long enough for a busy machine, short enough to wait for the end of a call. */
@@ -58,15 +56,9 @@ final class FailuresTest {
   void start() throws Exception {
     processes = new KubernetesProcesses(directory);
     server = processes.server();
-    server.setUsers(Map.of("first", KubernetesServer.ADMINISTRATOR));
     processes.start();
-    Files.writeString(directory.resolve("token"), "first");
     Path config =
-        Files.writeString(
-            directory.resolve("store"),
-            server
-                .kubeconfig("https://127.0.0.1:" + server.tls())
-                .replace("token: \"" + KubernetesServer.TOKEN + "\"", "tokenFile: token"));
+        Files.writeString(directory.resolve("store"), server.kubeconfig(server.address()));
     store = Stores.open(config, CALL_TIMEOUT);
   }
 
@@ -90,15 +82,16 @@ final class FailuresTest {
   @Test
   void aReplacedTokenIsUsedWithoutARestart() throws Exception {
     long version = commit(store, 0, "one");
+    String token = server.token("second");
+    server.revoke("first");
     processes.stop();
-    server.setUsers(Map.of("new", KubernetesServer.ADMINISTRATOR));
     processes.start();
     Stores.await(
         "refusal",
         () -> cause(write(store, version, "wrong")).getMessage().contains("answered 401"));
     assertTrue(cause(write(store, version, "wrong")).isRefusal());
 
-    Files.writeString(directory.resolve("token"), "new");
+    Files.writeString(directory.resolve("token"), token);
 
     commit(store, version, "two");
   }
@@ -151,7 +144,7 @@ final class FailuresTest {
   void aBusyServerIsNamedAndUsedAgain() throws Exception {
     long version = commit(store, 0, "one");
     processes.stop();
-    processes.start("--max-mutating-requests-inflight=1");
+    processes.start("--max-requests-inflight=1", "--max-mutating-requests-inflight=1");
     processes.signalEtcd("STOP");
     List<CompletableFuture<WriteOutcome>> writes = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
@@ -176,7 +169,7 @@ final class FailuresTest {
   @Test
   void aMissingRightIsNamedWithTheRuleToAdd() throws Exception {
     long version = commit(store, 0, "one");
-    server.deny(List.of("patch default/"));
+    server.allow(List.of("get", "list", "watch", "create"));
 
     BackendException cause = cause(write(store, version, "two"));
 
@@ -185,7 +178,7 @@ final class FailuresTest {
         cause.getMessage().contains("Add this rule to the Role of this process in the namespace"),
         cause.getMessage());
     assertTrue(cause.getMessage().contains("cannot patch resource \"leases\""), cause.getMessage());
-    server.deny(List.of());
+    server.allow(List.of("get", "list", "watch", "create", "patch"));
     commit(store, version, "two");
   }
 
@@ -207,17 +200,24 @@ final class FailuresTest {
     assertTrue(message.contains("restored from a backup"), message);
     assertTrue(cause(write(store, first, "wrong")).isRefusal());
 
-    // What the commands of the message do.
-    String added = message.replaceAll("(?s).*" + LeaseObject.ADDED + "=(\\d+).*", "$1");
-    server.change(
-        LeaseObject.name("default"),
-        "{\"metadata\":{\"annotations\":{\"" + LeaseObject.ADDED + "\":\"" + added + "\"}}}");
-    server.change(NAME, "");
+    accept(message);
 
     assertEquals("none", text(read(store)));
     long next = commit(store, 0, "new");
     assertTrue(next > last, next + " > " + last);
     assertTrue(commit(store, next, "newer") > next);
+  }
+
+  /* The commands of the message, with the Role for that. No leader runs, so they need not wait. */
+  private void accept(String message) throws Exception {
+    server.shell(
+        """
+        kubectl create rolebinding alice --role=primacy-administrator --user=alice
+        until kubectl auth can-i delete leases --as=alice; do sleep 0.1; done
+        kubectl() { command kubectl --as=alice "$@"; }
+        sleep() { :; }
+        """
+            + message.substring(message.indexOf("kubectl ")));
   }
 
   private static void copy(Path from, Path to) throws IOException {

@@ -11,66 +11,46 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the kit on one API server with one etcd. The nodes use HTTP, so that the kit can count their
- * requests; with {@code -Dkubernetes.tls=true}, they use HTTPS.
+ * Runs the kit on one API server with one etcd, with the service account of the example. The nodes
+ * use a {@link PlainPort}; with {@code -Dkubernetes.tls=true}, they use HTTPS.
  */
 final class KubernetesHarness extends ServersHarness {
 
   private static final boolean USES_TLS = Boolean.getBoolean("kubernetes.tls");
 
-  private final Set<String> denied = ConcurrentHashMap.newKeySet();
+  private KubernetesServer program;
+  private @Nullable PlainPort plain;
 
   KubernetesHarness() {
     super(new KubernetesProvider(), 1);
   }
 
   /* The port for clients is the one behind the proxies. */
-  private static KubernetesServer program(Server server) {
-    return new KubernetesServer(
-        server.directory(),
-        USES_TLS ? server.port("other") : server.port(),
-        USES_TLS ? server.port() : server.port("other"),
-        server.port("etcd"),
-        server.port("peers"));
-  }
-
-  private KubernetesServer program() {
-    return program(servers().get(0));
-  }
-
   @Override
   protected void prepare(Server server) throws Exception {
-    program(server).prepare();
+    int port = USES_TLS ? server.port() : server.port("tls");
+    program =
+        new KubernetesServer(server.directory(), port, server.port("etcd"), server.port("peers"));
+    plain = USES_TLS ? null : new PlainPort(server.port(), program);
   }
 
   @Override
   protected List<String> command(Server server) {
-    return program(server).command();
+    return program.command();
   }
 
   @Override
   protected boolean isReady(Server server) throws Exception {
-    return program(server).isReady();
+    return program.isReady();
   }
 
   @Override
   protected String version() throws Exception {
-    return KubernetesServer.version();
-  }
-
-  /* The libraries contain no built-in types. */
-  @Override
-  public Map<String, String> about() {
-    return Map.of(
-        "objects",
-        "custom resources with the URLs of the built-in type Lease, which was not tested",
-        "server",
-        super.about().getOrDefault("server", ""));
+    return program.version();
   }
 
   @Override
@@ -78,7 +58,7 @@ final class KubernetesHarness extends ServersHarness {
     Path file = servers().get(0).directory().resolve(node + ".yaml");
     try {
       Files.writeString(
-          file, program().kubeconfig((USES_TLS ? "https://" : "http://") + connect(node)));
+          file, program.kubeconfig((USES_TLS ? "https://" : "http://") + connect(node)));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -97,27 +77,24 @@ final class KubernetesHarness extends ServersHarness {
 
   @Override
   public void deleteRecord(String namespace, RecordKey key) throws Exception {
-    program().change(LeaseObject.name(namespace + "/" + key), "");
+    program.delete(LeaseObject.name(namespace + "/" + key));
   }
 
   @Override
   public void compactLog() throws Exception {
-    program().compact();
+    program.compact();
   }
 
-  /* Kubernetes cannot forbid a creation by its name. All records exist before. */
   @Override
   public Outage refuseWrites(String namespace) throws Exception {
-    String rule = "patch default/primacy-" + namespace + "-";
-    denied.add(rule);
-    deny();
-    return () -> {
-      denied.remove(rule);
-      deny();
-    };
+    return program.refuseWrites(LeaseObject.NAMESPACE, LeaseObject.label(namespace))::close;
   }
 
-  private synchronized void deny() throws IOException {
-    program().deny(denied);
+  @Override
+  public void close() throws Exception {
+    if (plain != null) {
+      plain.close();
+    }
+    super.close();
   }
 }

@@ -10,10 +10,8 @@ import org.junit.jupiter.api.condition.EnabledIf;
  * On a server of this test; or on the reader's own cluster, with the name of a namespace for the
  * test: {@code -Dkubernetes.namespace=primacy-tck}.
  */
-@Tag("service")
-@EnabledIf(
-    value = "isPossible",
-    disabledReason = "the API server was not built: run .ci/kubernetes-server")
+@Tag("soak")
+@EnabledIf(value = "isPossible", disabledReason = KubernetesServer.MISSING)
 final class KubernetesTckTest extends ElectionTck {
 
   private static boolean usesOwnCluster() {

@@ -10,26 +10,17 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.MappingIterator;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.Registration;
 import io.primacy.kubernetes.KubernetesProcesses;
 import io.primacy.kubernetes.KubernetesServer;
-import java.io.IOException;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletionException;
@@ -48,15 +39,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("service")
 @EnabledIf(
     value = "io.primacy.kubernetes.KubernetesServer#isInstalled",
-    disabledReason = "the API server was not built: run .ci/kubernetes-server")
+    disabledReason = KubernetesServer.MISSING)
 final class PodTest {
 
-  private static final Path RIGHTS = Path.of("..", "examples", "kubernetes", "rights.yaml");
-  private static final String ACCOUNT = "system:serviceaccount:default:payments";
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(8);
 
   @TempDir Path directory;
-  private final Map<String, JsonNode> roles = new HashMap<>(); // By name.
   private KubernetesProcesses processes;
   private KubernetesServer server;
   private Path account;
@@ -65,18 +53,11 @@ final class PodTest {
   void start() throws Exception {
     processes = new KubernetesProcesses(directory);
     server = processes.server();
-    server.setUsers(Map.of("first", ACCOUNT, "second", ACCOUNT));
     processes.start();
     account = Files.createDirectory(directory.resolve("serviceaccount"));
-    mount("first");
+    mount("old");
     for (String file : List.of("token", "ca.crt", "namespace")) {
       Files.createSymbolicLink(account.resolve(file), Path.of("..data", file));
-    }
-    try (MappingIterator<JsonNode> objects =
-        new YAMLMapper().readerFor(JsonNode.class).readValues(Files.readString(RIGHTS))) {
-      while (objects.hasNext()) {
-        apply(objects.next());
-      }
     }
   }
 
@@ -86,9 +67,9 @@ final class PodTest {
   }
 
   /* As kubelet does: it replaces the link to the folder with the files. */
-  private void mount(String token) throws IOException {
-    Path files = Files.createDirectory(account.resolve("..of-" + token));
-    Files.writeString(files.resolve("token"), token);
+  private void mount(String pod) throws Exception {
+    Path files = Files.createDirectory(account.resolve("..of-" + pod));
+    Files.writeString(files.resolve("token"), server.token(pod));
     Files.copy(directory.resolve("ca.crt"), files.resolve("ca.crt"));
     Files.writeString(files.resolve("namespace"), "default");
     Path link = Files.createSymbolicLink(account.resolve("..next"), files.getFileName());
@@ -99,32 +80,12 @@ final class PodTest {
         StandardCopyOption.REPLACE_EXISTING);
   }
 
-  /* The server has no ServiceAccount objects. Its users are in a file. */
-  private void apply(JsonNode object) throws Exception {
-    String kind = object.path("kind").asText();
-    if (kind.equals("Role")) {
-      roles.put(object.path("metadata").path("name").asText(), object);
-    }
-    if (!kind.equals("ServiceAccount")) {
-      send("POST", kind, "", object);
-    }
-  }
-
-  private void send(String method, String kind, String name, JsonNode object) throws Exception {
-    String path =
-        "/apis/rbac.authorization.k8s.io/v1/namespaces/default/"
-            + kind.toLowerCase(Locale.ROOT)
-            + "s"
-            + name;
-    HttpResponse<String> answer = server.request(method, path, object.toString());
-    assertEquals(method.equals("POST") ? 201 : 200, answer.statusCode(), answer.body());
-  }
-
-  /* Lets the pod have this Role. */
-  private void allow(JsonNode role) throws Exception {
-    ObjectNode rules = new YAMLMapper().createObjectNode();
-    rules.set("rules", role.path("rules"));
-    send("PATCH", "Role", "/primacy-node", rules);
+  /* Of a Role of the example. */
+  private List<String> verbs(String role) throws Exception {
+    return List.of(
+        server
+            .shell("kubectl get role " + role + " -o 'jsonpath={.rules[*].verbs[*]}'")
+            .split(" "));
   }
 
   private ElectionBackend open() {
@@ -133,7 +94,7 @@ final class PodTest {
             "KUBERNETES_SERVICE_HOST",
             "127.0.0.1",
             "KUBERNETES_SERVICE_PORT_HTTPS",
-            Integer.toString(server.tls()));
+            Integer.toString(server.port()));
     BackendContext context = Stores.context(Map.of(), CALL_TIMEOUT);
     return new KubernetesBackend(
         context, () -> Access.find(context.settings(), variables::get, account));
@@ -146,9 +107,9 @@ final class PodTest {
       long version = commit(store, 0, "one");
       try (Registration unused = store.watch(LEDGER, hints::add)) {
         Stores.await("hint", () -> !hints.isEmpty());
-        mount("second");
+        mount("new");
+        server.revoke("old");
         processes.stop();
-        server.setUsers(Map.of("second", ACCOUNT));
         processes.start();
 
         assertEquals("one", text(read(store)));
@@ -168,7 +129,12 @@ final class PodTest {
     try (ElectionBackend node = open()) {
       commit(node, 0, "one");
     }
-    allow(roles.get("primacy-reader"));
+    server.shell(
+        """
+        kubectl delete rolebinding payments-elections
+        kubectl create rolebinding reader --role=primacy-reader --serviceaccount=default:payments
+        """);
+    server.awaitAllowed(verbs("primacy-reader"));
     Queue<Long> hints = new ConcurrentLinkedQueue<>();
     try (ElectionBackend store = open()) {
       long version = read(store).orElseThrow().version();
@@ -187,24 +153,20 @@ final class PodTest {
   /** Without one of its verbs, something fails, and the message names the rule to add. */
   @Test
   void theRoleOfANodeContainsNothingUnnecessary() throws Exception {
-    JsonNode complete = roles.get("primacy-node");
-    JsonNode verbs = complete.path("rules").path(0).path("verbs");
+    List<String> verbs = verbs("primacy-node");
     assertEquals(5, verbs.size());
     long version;
     try (ElectionBackend store = open()) {
       version = commit(store, 0, "one");
     }
-    for (int i = 0; i < verbs.size(); i++) {
-      String verb = verbs.path(i).asText();
-      JsonNode incomplete = complete.deepCopy();
-      ((ArrayNode) incomplete.path("rules").path(0).path("verbs")).remove(i);
-      allow(incomplete);
+    for (String verb : verbs) {
+      server.allow(verbs.stream().filter(other -> !other.equals(verb)).toList());
       try (ElectionBackend store = open()) {
         String problem =
             switch (verb) {
               case "get" -> assertThrows(CompletionException.class, () -> read(store)).getMessage();
               case "create" -> {
-                server.change(Stores.NAME, "");
+                server.delete(Stores.NAME);
                 yield problem(write(store, 0, "two"));
               }
               case "patch" -> problem(write(store, version, "two"));

@@ -30,16 +30,13 @@ public final class KubernetesStore extends SingleServerStore {
   public Optional<String> missing() {
     return KubernetesServer.isInstalled()
         ? Optional.empty()
-        : Optional.of(
-            "The API server of Kubernetes was not built. Run .ci/kubernetes-server, which takes 5 to"
-                + " 15 minutes.");
+        : Optional.of("The API server of Kubernetes is not installed. Run .ci/kubernetes-server.");
   }
 
   @Override
   Installation install(Path directory, int port) throws IOException, InterruptedException {
     KubernetesServer installed =
-        new KubernetesServer(directory, FreePorts.one(), port, FreePorts.one(), FreePorts.one());
-    installed.prepare();
+        new KubernetesServer(directory, port, FreePorts.one(), FreePorts.one());
     program = installed;
     return new Installation(installed.command(), List.of());
   }
@@ -62,7 +59,7 @@ public final class KubernetesStore extends SingleServerStore {
     return installed;
   }
 
-  /** The kubeconfig for clients that need no proxy. */
+  /** The kubeconfig of an administrator, without a proxy. */
   public Path kubeconfig() {
     return installed().directory().resolve("kubeconfig");
   }

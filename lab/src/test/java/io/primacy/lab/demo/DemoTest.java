@@ -119,8 +119,7 @@ class DemoTest {
 
   private Process start(String backend, String... arguments) throws IOException {
     assumeTrue(
-        !backend.equals("kubernetes") || KubernetesServer.isInstalled(),
-        "the API server was not built: run .ci/kubernetes-server");
+        !backend.equals("kubernetes") || KubernetesServer.isInstalled(), KubernetesServer.MISSING);
     List<String> command =
         Cluster.javaCommand("-Djava.io.tmpdir=" + directory, Main.class.getName(), "demo");
     command.addAll(List.of("--backend", backend));

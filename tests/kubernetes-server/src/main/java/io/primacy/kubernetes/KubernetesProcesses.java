@@ -26,10 +26,8 @@ public final class KubernetesProcesses implements AutoCloseable {
    * @param directory receives its files
    */
   public KubernetesProcesses(Path directory) throws IOException, InterruptedException {
-    List<Integer> ports = freePorts(4);
-    server =
-        new KubernetesServer(directory, ports.get(0), ports.get(1), ports.get(2), ports.get(3));
-    server.prepare();
+    List<Integer> ports = freePorts(3);
+    server = new KubernetesServer(directory, ports.get(0), ports.get(1), ports.get(2));
   }
 
   private static List<Integer> freePorts(int count) throws IOException {
