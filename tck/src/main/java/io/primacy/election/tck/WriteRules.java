@@ -124,9 +124,18 @@ class WriteRules {
       }
       for (int i = 0; i < SEVERAL; i++) {
         int winners = 0;
+        int unknown = 0;
         for (CompletionStage<WriteOutcome> write : sent.get(i)) {
           WriteOutcome outcome = cluster.result("a concurrent write to " + key(i), write);
           winners += outcome instanceof WriteOutcome.Committed ? 1 : 0;
+          unknown += outcome instanceof WriteOutcome.Unknown ? 1 : 0;
+        }
+        if (unknown == clients.size()
+            && versions[i] == 0
+            && clients.get(0).currentIfPresent(key(i)).isEmpty()) {
+          throw LateError.ofCall(
+              "Expected Committed or Conflict without a fault, but the store returned Unknown for each write to "
+                  + key(i));
         }
         if (winners > 1) {
           throw new AssertionError(
