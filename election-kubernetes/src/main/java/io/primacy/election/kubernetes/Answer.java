@@ -20,6 +20,9 @@ record Answer(int status, JsonNode body, Duration retryAfter) {
       "{apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, list, watch, create,"
           + " patch]}";
 
+  /* The cause can be at the end of the text of the server, for example a Role that is missing. */
+  private static final int LONGEST_TEXT = 600;
+
   /** What an answer means for a request about one object. */
   enum Kind {
     /** The body contains the object. */
@@ -76,20 +79,38 @@ record Answer(int status, JsonNode body, Duration retryAfter) {
   BackendException failure(Access access) {
     // The beginning is a long name that says nothing about the cause.
     String said = body.path("message").asText().replaceFirst(".* is forbidden: ", "");
+    String shown = said.replaceAll("\\p{C}", "?");
     String message =
         "Kubernetes at "
             + access.server()
             + " answered "
             + status
-            + (said.isEmpty() ? "" : " (" + Excerpt.of(said.replaceAll("\\p{C}", "?")) + ")")
+            + (said.isEmpty()
+                ? ""
+                : " (" + (shown.length() > LONGEST_TEXT ? Excerpt.of(shown) : shown) + ")")
             + ". "
-            + remedy(access.namespace());
+            + remedy(access.namespace(), said);
     return kind(false) == Kind.REFUSED || kind(true) == Kind.REFUSED
         ? BackendException.refused(message)
         : new BackendException(message);
   }
 
-  private String remedy(String namespace) {
+  /** Whether this is the answer that a namespace does not exist. */
+  boolean isMissingNamespace() {
+    return status == 404 && body.path("details").path("kind").asText().equals("namespaces");
+  }
+
+  private String remedy(String namespace, String said) {
+    // Admission uses the status codes of missing rights and of invalid objects.
+    if (said.contains("ValidatingAdmissionPolicy") || said.contains("admission webhook")) {
+      return "Ask an administrator to exempt the Lease objects of Primacy from the admission policies.";
+    }
+    if (status == 403 && said.matches("(?s)(exceeded|failed|status unknown for) quota.*")) {
+      return "Check the quotas of the namespace " + namespace + ".";
+    }
+    if (status == 403 && said.contains("because it is being terminated")) {
+      return "Use another namespace, or create it again when it is gone.";
+    }
     return switch (status) {
       case 401 -> "Check the token or the certificate of this process.";
       case 403 ->

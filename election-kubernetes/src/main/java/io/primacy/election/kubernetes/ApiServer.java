@@ -5,11 +5,14 @@ import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.Registration;
 import io.primacy.election.spi.TimeSource;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
+import java.nio.channels.UnresolvedAddressException;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Set;
@@ -281,6 +284,17 @@ final class ApiServer {
         each != null;
         each = each.getCause()) { // The last one says most.
       what = each.getMessage() == null ? what : each.getMessage();
+      if (each instanceof CertificateException) {
+        what =
+            "its certificate is not trusted ("
+                + each.getMessage()
+                + "). Check certificate-authority in the kubeconfig, and the name of the server.";
+        break;
+      } else if (each instanceof UnresolvedAddressException) {
+        what = "the name of its host is unknown";
+      } else if (each instanceof ConnectException && each.getMessage() == null) {
+        what = "it accepts no connection";
+      }
     }
     return new BackendException(
         "Kubernetes at "

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.Excerpt;
 import io.primacy.election.spi.ShortFile;
 import java.io.IOException;
 import java.net.URI;
@@ -47,6 +48,10 @@ final class Kubeconfig {
       if (files.size() == 1 || Files.exists(file)) {
         contents.add(new Content(parse(file), directory));
       }
+    }
+    if (contents.isEmpty()) {
+      throw new BackendException(
+          "No file of the kubeconfig " + names + " exists. Check the names of the files.");
     }
   }
 
@@ -107,15 +112,22 @@ final class Kubeconfig {
   }
 
   private Entry entry(String kind, String name) {
+    List<String> others = new ArrayList<>();
     for (Content each : contents) {
       for (JsonNode entry : each.root.path(kind + "s")) {
         if (entry.path("name").asText().equals(name)) {
           return new Entry(entry.path(kind), each.directory);
         }
+        others.add(entry.path("name").asText());
       }
     }
     throw new BackendException(
-        "The kubeconfig " + names + " has no " + kind + " '" + name + "'. Correct the name.");
+        "The kubeconfig %s has no %s '%s'%s. Correct the name."
+            .formatted(
+                names,
+                kind,
+                name,
+                others.isEmpty() ? "" : ", only " + Excerpt.of(others.toString())));
   }
 
   private void requireSupported(JsonNode entry, List<String> unsupported) {

@@ -204,6 +204,22 @@ final class AccessTest {
   }
 
   @Test
+  void anUnknownContextIsShownBesideTheKnownOnes() throws IOException {
+    String problem = problem("kubeconfig", write("config", FILE).toString(), "context", "ofice");
+
+    assertTrue(problem.contains("has no context 'ofice', only [office, other]."), problem);
+  }
+
+  @Test
+  void aListOfMissingFilesIsNoMissingContext() {
+    variables.put("KUBECONFIG", "missing" + File.pathSeparator + "absent");
+
+    assertEquals(
+        "No file of the kubeconfig [missing, absent] exists. Check the names of the files.",
+        problem());
+  }
+
+  @Test
   void withoutAClusterBothPlacesAreNamed() {
     assertEquals(
         "No Kubernetes was found: there is neither a service account in "

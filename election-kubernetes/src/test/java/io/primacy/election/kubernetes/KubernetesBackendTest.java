@@ -117,6 +117,17 @@ final class KubernetesBackendTest {
   }
 
   @Test
+  void aClosedPortIsExplainedInWords() {
+    kubernetes.close();
+
+    String message = assertThrows(CompletionException.class, () -> read(store)).getMessage();
+
+    assertTrue(
+        message.contains(kubernetes.address() + " cannot be used: it accepts no connection. Check"),
+        message);
+  }
+
+  @Test
   void aQuotaIsNoConflict() {
     kubernetes.refuse("POST", 409, "Conflict", "Operation cannot be fulfilled on resourcequotas");
 
