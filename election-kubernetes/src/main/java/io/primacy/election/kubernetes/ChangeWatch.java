@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One watch for all records of a namespace. It begins at the version of a list, and continues at
- * the last change that it has reported. Only if Kubernetes no longer has the changes since then,
- * the list is read again, and all watchers are told that they may have missed something.
+ * the last change that it has reported. Only if Kubernetes no longer has the changes since then, or
+ * a restored cluster was accepted, the list is read again, and all watchers are told that they may
+ * have missed something.
  *
  * <p>The state belongs to the event loop. Hints run on other threads.
  */
@@ -46,11 +47,13 @@ final class ChangeWatch {
   private final class Stream {
 
     final long begun = time.nanoTime();
+    final int era; // Of the position.
     volatile long position; // The version of the last change.
     volatile boolean isGone;
     CompletableFuture<Answer> end = new CompletableFuture<>();
 
-    Stream(long position) {
+    Stream(long position, int era) {
+      this.era = era;
       this.position = position;
     }
 
@@ -67,6 +70,7 @@ final class ChangeWatch {
         isGone = true; // Whatever it is: begin with a list.
         return;
       }
+      problem = "";
       long version = LeaseObject.resourceVersion(object);
       if (type.equals("DELETED")) {
         watchers.hint(LeaseObject.name(object));
@@ -113,6 +117,7 @@ final class ChangeWatch {
 
   private void list() {
     long before = records.latest();
+    int era = records.era();
     CompletableFuture<?> unused =
         api.send(
                 "GET",
@@ -121,7 +126,7 @@ final class ChangeWatch {
                 time.nanoTime() + callTimeout.toNanos())
             .whenComplete(
                 (answer, failure) -> {
-                  if (failure != null) {
+                  if (failure != null || era != records.era()) {
                     again(this::list);
                   } else if (answer.kind(false) != Answer.Kind.DONE) {
                     refused(answer);
@@ -130,13 +135,18 @@ final class ChangeWatch {
                     long version = LeaseObject.resourceVersion(answer.body());
                     records.reached(version, before);
                     Connections.THREADS.execute(watchers::hintAll);
-                    follow(version);
+                    follow(version, era);
                   }
                 });
   }
 
-  private void follow(long position) {
-    Stream started = new Stream(position);
+  private void follow(long position, int era) {
+    if (era != records.era()) { // The server would be silent until it reaches the position again.
+      stream = null;
+      list();
+      return;
+    }
+    Stream started = new Stream(position, era);
     stream = started;
     started.end =
         api.follow(
@@ -165,9 +175,9 @@ final class ChangeWatch {
     }
     boolean isGone = ended.isGone || isRefused;
     if (failure == null && !isGone && time.nanoTime() - ended.begun > callTimeout.toNanos()) {
-      follow(ended.position);
+      follow(ended.position, ended.era);
     } else {
-      again(isGone ? this::list : () -> follow(ended.position));
+      again(isGone ? this::list : () -> follow(ended.position, ended.era));
     }
   }
 
@@ -186,7 +196,7 @@ final class ChangeWatch {
   /* A connection can be dead without an error. */
   private void replace(Stream old) {
     if (old == stream) {
-      follow(old.position);
+      follow(old.position, old.era);
       old.end.cancel(true);
     }
   }
@@ -194,7 +204,9 @@ final class ChangeWatch {
   /** This process has written a record, so the watch must report it soon. */
   void written(long resourceVersion) {
     Stream current = stream;
-    if (!isChecked && current != null && current.position < resourceVersion) {
+    if (current != null && current.era != records.era()) {
+      replace(current);
+    } else if (!isChecked && current != null && current.position < resourceVersion) {
       isChecked = true;
       Registration unused =
           loop.schedule(

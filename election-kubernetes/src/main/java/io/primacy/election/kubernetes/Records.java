@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes records. A write is one request with the expected version, which Kubernetes
@@ -27,6 +28,7 @@ final class Records {
   private final Duration lease;
   private final LongSupplier nonce;
   private final VersionHistory history = new VersionHistory();
+  private @Nullable CompletableFuture<Answer> namespaceCheck;
 
   Records(ApiServer api, EventLoop loop, String namespace, Duration lease, LongSupplier nonce) {
     this.api = api;
@@ -46,7 +48,33 @@ final class Records {
   }
 
   CompletableFuture<Optional<StoredRecord>> read(String path, long deadline) {
-    return whenAccepted(deadline, () -> readNow(path, deadline));
+    return whenAccepted(
+        deadline,
+        () ->
+            readNow(path, deadline)
+                .thenCompose(
+                    found ->
+                        found.isPresent() || history.knowsAny()
+                            ? completedFuture(found)
+                            : requireNamespace(deadline).thenApply(unused -> found)));
+  }
+
+  /* Kubernetes reports an object in a missing namespace like any missing object. A node has no right
+   * to ask for its namespace, and needs none: its Role could not exist without it. */
+  private CompletableFuture<?> requireNamespace(long deadline) {
+    CompletableFuture<Answer> check = namespaceCheck;
+    if (check == null
+        || check.isCompletedExceptionally()
+        || (check.isDone() && check.join().isMissingNamespace())) {
+      check = api.send("GET", "/api/v1/namespaces/" + api.access().namespace(), null, deadline);
+      namespaceCheck = check;
+    }
+    return check.thenAccept(
+        answer -> {
+          if (answer.isMissingNamespace()) {
+            throw answer.failure(api.access());
+          }
+        });
   }
 
   /* Without a resourceVersion, the answer contains everything that was committed before. */
@@ -131,6 +159,11 @@ final class Records {
   /** The cluster had reached a version when a request was answered, which began at another one. */
   void reached(long resourceVersion, long before) {
     history.reached(resourceVersion, before);
+  }
+
+  /** See {@link VersionHistory#era}. */
+  int era() {
+    return history.era();
   }
 
   /** See {@link VersionHistory#latest}. */

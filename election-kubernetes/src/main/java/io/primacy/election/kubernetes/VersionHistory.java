@@ -29,10 +29,20 @@ final class VersionHistory {
   private long latest; // The highest version of Kubernetes.
   private long highest; // The highest version with what was added.
   private String problem = "";
+  private int era;
+
+  /** Increases when a restored cluster is accepted. Versions of different eras are unrelated. */
+  int era() {
+    return era;
+  }
 
   /** The highest version of Kubernetes that this process has seen. */
   long latest() {
     return latest;
+  }
+
+  boolean knowsAny() {
+    return !seen.isEmpty();
   }
 
   boolean knows(String path) {
@@ -99,6 +109,7 @@ final class VersionHistory {
       problem = "";
       seen.clear();
       latest = 0;
+      era++;
     }
   }
 

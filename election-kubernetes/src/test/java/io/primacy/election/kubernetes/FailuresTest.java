@@ -183,13 +183,42 @@ final class FailuresTest {
   }
 
   @Test
+  void theWarningAboutAMissingRightEndsWithTheNextChange() throws Exception {
+    long version = commit(store, 0, "one");
+    Queue<Long> hints = new ConcurrentLinkedQueue<>();
+    server.allow(List.of("get", "watch", "create", "patch"));
+    try (Registration unused = store.watch(LEDGER, hints::add)) {
+      Stores.await("warning", () -> !warnings().isEmpty());
+      server.allow(List.of("get", "list", "watch", "create", "patch"));
+      Stores.await("first hint", () -> !hints.isEmpty());
+
+      long next = commit(store, version, "two");
+
+      Stores.await("hint for the change", () -> hints.contains(next));
+      assertEquals(List.of(), warnings());
+    }
+  }
+
+  private List<String> warnings() {
+    return store.warnings("n1").toCompletableFuture().join();
+  }
+
+  @Test
   void aRestoredBackupIsRefusedUntilAnAdministratorAcceptsIt() throws Exception {
     long first = commit(store, 0, "one");
     processes.stop();
     copy(server.data(), directory.resolve("backup"));
     processes.start();
     Stores.await("answer", () -> tryRead().isPresent());
-    long last = commit(store, commit(store, first, "two"), "three");
+    Queue<Long> hints = new ConcurrentLinkedQueue<>();
+    Registration unused = store.watch(LEDGER, hints::add); // Ends with the store.
+    Stores.await("first hint", () -> !hints.isEmpty());
+    long version = first;
+    for (int i = 0; i < 50; i++) { // More versions than a start of the server uses.
+      version = commit(store, version, "lost");
+    }
+    long last = version;
+    Stores.await("last hint", () -> hints.contains(last));
     processes.stop();
     Files.move(server.data(), directory.resolve("lost"));
     Files.move(directory.resolve("backup"), server.data());
@@ -201,11 +230,16 @@ final class FailuresTest {
     assertTrue(cause(write(store, first, "wrong")).isRefusal());
 
     accept(message);
+    hints.clear();
 
     assertEquals("none", text(read(store)));
     long next = commit(store, 0, "new");
     assertTrue(next > last, next + " > " + last);
-    assertTrue(commit(store, next, "newer") > next);
+    // The server is silent about all versions before the one at which a watch continues.
+    Stores.await("hint after the restoration", () -> !hints.isEmpty());
+    long newer = commit(store, next, "newer");
+    assertTrue(newer > next);
+    Stores.await("hint for a new version", () -> hints.contains(newer));
   }
 
   /* The commands of the message, with the Role for that. No leader runs, so they need not wait. */

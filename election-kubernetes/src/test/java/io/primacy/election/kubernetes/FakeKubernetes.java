@@ -127,6 +127,10 @@ final class FakeKubernetes implements AutoCloseable {
       String query = String.valueOf(exchange.getRequestURI().getQuery());
       String path = exchange.getRequestURI().getPath();
       byte[] body = exchange.getRequestBody().readAllBytes();
+      if (path.equals("/api/v1/namespaces/shop")) { // As for the Role of a node.
+        answer(exchange, new Answered(403, status(403, "Forbidden", "cannot get namespaces")));
+        return;
+      }
       tokens.add(String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")));
       if (query.contains("watch=true")) {
         requests.add("WATCH");
