@@ -137,6 +137,9 @@ final class VersionHistory {
                     LeaseObject.ADDED,
                     highest + TO_SKIP,
                     seconds,
-                    LeaseObject.NAMESPACE));
+                    LeaseObject.NAMESPACE)
+            // Other messages end this one with a full stop, which must not become part of the
+            // command.
+            + "\nThen the nodes continue by themselves.");
   }
 }

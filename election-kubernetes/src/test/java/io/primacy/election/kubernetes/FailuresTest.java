@@ -251,7 +251,11 @@ final class FailuresTest {
         kubectl() { command kubectl --as=alice "$@"; }
         sleep() { :; }
         """
-            + message.substring(message.indexOf("kubectl ")));
+            + message
+                .lines()
+                .filter(line -> line.startsWith("kubectl "))
+                .findFirst()
+                .orElseThrow());
   }
 
   private static void copy(Path from, Path to) throws IOException {

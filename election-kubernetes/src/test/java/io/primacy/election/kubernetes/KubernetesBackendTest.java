@@ -189,6 +189,7 @@ final class KubernetesBackendTest {
             assertThrows(CompletionException.class, () -> read(store)).getCause());
     assertTrue(refusal.isRefusal());
     assertTrue(refusal.getMessage().contains("restored from a backup"), refusal.getMessage());
+    assertTrue(refusal.getMessage().contains("namespace=default\nThen "), refusal.getMessage());
     assertTrue(cause(write(store, first, "wrong")).isRefusal());
 
     String added = refusal.getMessage().replaceAll("(?s).*added-to-versions=(\\d+).*", "$1");
