@@ -23,7 +23,7 @@ final class KubernetesHarness extends ServersHarness {
   private static final boolean USES_TLS = Boolean.getBoolean("kubernetes.tls");
 
   private KubernetesServer program;
-  private @Nullable PlainPort plain;
+  private @Nullable Process plain;
 
   KubernetesHarness() {
     super(new KubernetesProvider(), 1);
@@ -35,7 +35,7 @@ final class KubernetesHarness extends ServersHarness {
     int port = USES_TLS ? server.port() : server.port("tls");
     program =
         new KubernetesServer(server.directory(), port, server.port("etcd"), server.port("peers"));
-    plain = USES_TLS ? null : new PlainPort(server.port(), program);
+    plain = USES_TLS ? null : PlainPort.open(server.port(), program);
   }
 
   @Override
@@ -93,7 +93,7 @@ final class KubernetesHarness extends ServersHarness {
   @Override
   public void close() throws Exception {
     if (plain != null) {
-      plain.close();
+      plain.destroy();
     }
     super.close();
   }

@@ -2,25 +2,64 @@ package io.primacy.election.kubernetes;
 
 import io.primacy.kubernetes.KubernetesServer;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.ProcessBuilder.Redirect;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import javax.net.ssl.SSLSocketFactory;
 
 /**
  * Offers the API server without TLS, inside which the kit cannot count requests. Each connection
- * has one of its own to the server, and ends with it.
+ * has one of its own to the server, and ends with it. A process of its own does this, because the
+ * kit counts the threads and files of the test.
  */
-final class PlainPort implements AutoCloseable {
+final class PlainPort {
 
   private static final int BACKLOG = 1024;
 
-  private final KubernetesServer server;
   private final ServerSocket listener;
+  private final int server;
+  private final SSLSocketFactory tls;
 
-  PlainPort(int port, KubernetesServer server) throws IOException {
+  private PlainPort(ServerSocket listener, int server, SSLSocketFactory tls) {
+    this.listener = listener;
     this.server = server;
-    this.listener = new ServerSocket(port, BACKLOG, InetAddress.getLoopbackAddress());
-    start(this::accept);
+    this.tls = tls;
+  }
+
+  /** Starts the process, and waits until it listens. It ends with this one. */
+  static Process open(int port, KubernetesServer server) throws IOException {
+    Process process =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-cp",
+                System.getProperty("java.class.path"),
+                PlainPort.class.getName(),
+                Integer.toString(port),
+                Integer.toString(server.port()),
+                server.directory().resolve("ca.crt").toString())
+            .redirectError(Redirect.INHERIT)
+            .start();
+    if (process.getInputStream().read() < 0) {
+      throw new IOException("Port " + port + " cannot be opened");
+    }
+    return process;
+  }
+
+  /** The arguments are this port, that of the server, and the file with its certificate. */
+  public static void main(String[] arguments) throws Exception {
+    Tls trusted = new Tls(Files.readString(Path.of(arguments[2])), "", "");
+    ServerSocket listener =
+        new ServerSocket(Integer.parseInt(arguments[0]), BACKLOG, InetAddress.getLoopbackAddress());
+    int server = Integer.parseInt(arguments[1]);
+    start(new PlainPort(listener, server, trusted.context().getSocketFactory())::accept);
+    System.out.println("listening");
+    System.in.transferTo(OutputStream.nullOutputStream());
   }
 
   private static void start(Runnable work) {
@@ -42,11 +81,10 @@ final class PlainPort implements AutoCloseable {
 
   private void connect(Socket client) {
     try (client;
-        Socket wire = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
+        Socket wire = new Socket(InetAddress.getLoopbackAddress(), server)) {
       client.setTcpNoDelay(true);
       wire.setTcpNoDelay(true);
-      Socket secure =
-          server.tls().getSocketFactory().createSocket(wire, "127.0.0.1", server.port(), true);
+      Socket secure = tls.createSocket(wire, "127.0.0.1", server, true);
       start(() -> copy(client, secure, wire));
       copy(secure, client, client);
     } catch (IOException e) {
@@ -60,10 +98,5 @@ final class PlainPort implements AutoCloseable {
     } catch (IOException e) {
       // One side has ended.
     }
-  }
-
-  @Override
-  public void close() throws IOException {
-    listener.close();
   }
 }

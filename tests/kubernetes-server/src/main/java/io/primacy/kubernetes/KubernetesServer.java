@@ -58,7 +58,6 @@ public final class KubernetesServer {
   private final int port;
   private final int etcd;
   private final int peers;
-  private final SSLContext tls;
   private final HttpClient client;
   private boolean hasRights; // Guarded by this.
 
@@ -81,7 +80,7 @@ public final class KubernetesServer {
         "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=test"
             + " -days 30 -keyout tls.key -out ca.crt -addext subjectAltName=IP:127.0.0.1");
     Files.writeString(file("kubeconfig"), kubeconfig(address(), "token: " + ADMINISTRATOR));
-    this.tls = trusting(file("ca.crt"));
+    SSLContext tls = trusting(file("ca.crt"));
     this.client =
         HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(tls).build();
   }
@@ -140,11 +139,6 @@ public final class KubernetesServer {
   /** The URL of the server. */
   public String address() {
     return "https://127.0.0.1:" + port;
-  }
-
-  /** Trusts the server. */
-  public SSLContext tls() {
-    return tls;
   }
 
   /**
