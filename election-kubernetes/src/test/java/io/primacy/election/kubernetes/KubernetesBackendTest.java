@@ -117,6 +117,17 @@ final class KubernetesBackendTest {
   }
 
   @Test
+  void aClosedPortIsExplainedInWords() {
+    kubernetes.close();
+
+    String message = assertThrows(CompletionException.class, () -> read(store)).getMessage();
+
+    assertTrue(
+        message.contains(kubernetes.address() + " cannot be used: it accepts no connection. Check"),
+        message);
+  }
+
+  @Test
   void aQuotaIsNoConflict() {
     kubernetes.refuse("POST", 409, "Conflict", "Operation cannot be fulfilled on resourcequotas");
 
@@ -178,6 +189,7 @@ final class KubernetesBackendTest {
             assertThrows(CompletionException.class, () -> read(store)).getCause());
     assertTrue(refusal.isRefusal());
     assertTrue(refusal.getMessage().contains("restored from a backup"), refusal.getMessage());
+    assertTrue(refusal.getMessage().contains("namespace=default\nThen "), refusal.getMessage());
     assertTrue(cause(write(store, first, "wrong")).isRefusal());
 
     String added = refusal.getMessage().replaceAll("(?s).*added-to-versions=(\\d+).*", "$1");
