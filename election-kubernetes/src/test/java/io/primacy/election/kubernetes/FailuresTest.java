@@ -47,6 +47,10 @@ final class FailuresTest {
   /* Long enough for a busy machine, short enough to wait for the end of a call. */
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(8);
 
+  private static final String WATCH =
+      "/apis/coordination.k8s.io/v1/namespaces/default/leases?watch=true&timeoutSeconds=5"
+          + "&resourceVersion=";
+
   @TempDir Path directory;
   private KubernetesProcesses processes;
   private KubernetesServer server;
@@ -100,13 +104,19 @@ final class FailuresTest {
   void aRestartedServerIsUsedAndWatchedAgainAlsoIfItHasForgottenAllChanges() throws Exception {
     Queue<Long> hints = new ConcurrentLinkedQueue<>();
     long version = commit(store, 0, "one");
-    try (Registration unused = store.watch(LEDGER, hints::add)) {
+    Registration watch = store.watch(LEDGER, hints::add);
+    try (watch) {
       Stores.await("hint", () -> !hints.isEmpty());
+      server.shell("kubectl create configmap other && kubectl delete configmap other");
       server.compact();
       processes.stop();
-      processes.start();
       hints.clear();
+      processes.start();
 
+      String continued = server.shell("kubectl get --raw '" + WATCH + version + "'");
+      assertTrue(continued.contains("\"code\":410"), continued);
+      Stores.await("hint that changes may be missing", () -> hints.contains(0L));
+      hints.clear();
       Stores.await("answer", () -> text(tryRead()).equals("one"));
       long next = commit(store, version, "two");
       Stores.await("hint after the restart", () -> hints.contains(next) || hints.contains(0L));
@@ -126,9 +136,15 @@ final class FailuresTest {
     long version = commit(store, 0, "one");
     processes.signalEtcd("STOP");
 
-    BackendException cause = cause(write(store, version, "two"));
+    // On a busy machine, this process can give up before the answer arrives.
+    Stores.await(
+        "answer 504",
+        () -> {
+          BackendException cause = cause(write(store, version, "two"));
+          assertFalse(cause.isRefusal(), cause.getMessage());
+          return cause.getMessage().contains("answered 504");
+        });
 
-    assertFalse(cause.isRefusal(), cause.getMessage());
     processes.signalEtcd("CONT");
     // Whatever has happened to it: from now on, only the version that was read counts.
     var current = read(store).orElseThrow();
@@ -146,6 +162,7 @@ final class FailuresTest {
     processes.stop();
     processes.start("--max-requests-inflight=1", "--max-mutating-requests-inflight=1");
     processes.signalEtcd("STOP");
+    long begun = System.nanoTime();
     List<CompletableFuture<WriteOutcome>> writes = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       writes.add(store.write(LEDGER, version, new byte[] {(byte) ('a' + i)}).toCompletableFuture());
@@ -158,6 +175,8 @@ final class FailuresTest {
     writes.forEach(CompletableFuture::join);
 
     Stores.await("answer", () -> tryRead().isPresent());
+    Duration waited = Duration.ofNanos(System.nanoTime() - begun);
+    assertTrue(waited.toSeconds() >= 1, "Retry-After asks for 1 s, not " + waited);
     commit(store, read(store).orElseThrow().version(), "two");
   }
 
@@ -187,7 +206,8 @@ final class FailuresTest {
     long version = commit(store, 0, "one");
     Queue<Long> hints = new ConcurrentLinkedQueue<>();
     server.allow(List.of("get", "watch", "create", "patch"));
-    try (Registration unused = store.watch(LEDGER, hints::add)) {
+    Registration watch = store.watch(LEDGER, hints::add);
+    try (watch) {
       Stores.await("warning", () -> !warnings().isEmpty());
       server.allow(List.of("get", "list", "watch", "create", "patch"));
       Stores.await("first hint", () -> !hints.isEmpty());

@@ -160,7 +160,8 @@ final class KubernetesBackendTest {
   void changesAreReportedWithTheirVersionAlsoAfterACompaction() {
     Queue<Long> hints = new ConcurrentLinkedQueue<>();
     long version = commit(store, 0, "one");
-    try (Registration unused = store.watch(LEDGER, hints::add)) {
+    Registration watch = store.watch(LEDGER, hints::add);
+    try (watch) {
       Stores.await("first hint", () -> hints.contains(Hint.UNKNOWN));
       long second = commit(store, version, "two");
       Stores.await("hint for the change", () -> hints.contains(second));

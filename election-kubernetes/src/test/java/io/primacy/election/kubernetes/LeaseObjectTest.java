@@ -23,7 +23,7 @@ final class LeaseObjectTest {
     String name = LeaseObject.name(path);
 
     assertTrue(name.matches("[a-z0-9]([-a-z0-9]*[a-z0-9])?"), name);
-    assertTrue(name.contains(path.toLowerCase(Locale.ROOT).split("[._/]")[0]), name);
+    assertTrue(name.contains(path.toLowerCase(Locale.ROOT).split("[._/]", -1)[0]), name);
     assertNotEquals(name, LeaseObject.name(path + "/"));
     assertNotEquals(name, LeaseObject.name(path.toUpperCase(Locale.ROOT)));
   }

@@ -105,7 +105,8 @@ final class PodTest {
     Queue<Long> hints = new ConcurrentLinkedQueue<>();
     try (ElectionBackend store = open()) {
       long version = commit(store, 0, "one");
-      try (Registration unused = store.watch(LEDGER, hints::add)) {
+      Registration watch = store.watch(LEDGER, hints::add);
+      try (watch) {
         Stores.await("hint", () -> !hints.isEmpty());
         mount("new");
         server.revoke("old");
@@ -138,7 +139,8 @@ final class PodTest {
     Queue<Long> hints = new ConcurrentLinkedQueue<>();
     try (ElectionBackend store = open()) {
       long version = read(store).orElseThrow().version();
-      try (Registration unused = store.watch(LEDGER, hints::add)) {
+      Registration watch = store.watch(LEDGER, hints::add);
+      try (watch) {
         Stores.await("hint", () -> !hints.isEmpty());
       }
       assertTrue(problem(write(store, version, "two")).contains("cannot patch resource"));
@@ -171,7 +173,8 @@ final class PodTest {
               }
               case "patch" -> problem(write(store, version, "two"));
               default -> {
-                try (Registration unused = store.watch(LEDGER, hint -> {})) {
+                Registration watch = store.watch(LEDGER, hint -> {});
+                try (watch) {
                   Stores.await("warning", () -> !warnings(store).isEmpty());
                   yield warnings(store).get(0);
                 }
