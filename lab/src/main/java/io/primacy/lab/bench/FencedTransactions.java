@@ -41,11 +41,12 @@ final class FencedTransactions extends Measurement {
   /** When the token of a transaction is checked. */
   private enum Fence {
     NONE("no fence"),
+    ROW("only a lock on a row"),
     COMMIT("checked with the commit"),
     GUARD("guarded at the beginning"),
     BOTH("guarded, and checked at the commit");
 
-    static final List<Fence> ON_POSTGRES = List.of(NONE, COMMIT, GUARD);
+    static final List<Fence> ON_POSTGRES = List.of(NONE, ROW, COMMIT, GUARD);
     static final List<Fence> ON_MYSQL = List.of(NONE, BOTH);
 
     private final String title;
@@ -64,8 +65,9 @@ final class FencedTransactions extends Measurement {
     return """
         One connection to one PostgreSQL server that flushes each commit, in blocks of %d \
         transactions, the variants in turns; each value is the mean of a block. *TPC-B* has the five \
-        statements of `pgbench`."""
-        .formatted(BLOCK);
+        statements of `pgbench`. *%s* is the lower limit: `select ... for share` in one round trip \
+        with the commit, without any check."""
+        .formatted(BLOCK, Fence.ROW.title);
   }
 
   @Override
@@ -181,6 +183,8 @@ final class FencedTransactions extends Measurement {
         work.run();
         if (fence == Fence.COMMIT || fence == Fence.BOTH) {
           entry.commit(connection);
+        } else if (fence == Fence.ROW) {
+          run("select 1 from primacy_fence where election = ? for share; commit", "ledger");
         } else {
           connection.commit();
         }

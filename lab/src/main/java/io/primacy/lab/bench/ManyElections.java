@@ -6,9 +6,9 @@ import io.primacy.lab.bench.library.ElectionLibrary.Backend;
 import io.primacy.lab.bench.library.ElectionLibrary.Candidate;
 import io.primacy.lab.bench.library.ElectionLibrary.Client;
 import io.primacy.lab.bench.library.ElectionLibrary.LeaderTask;
+import io.primacy.lab.bench.library.PrimacyLibrary;
 import io.primacy.lab.bench.report.Result.Figure;
 import io.primacy.lab.bench.report.Result.Goal;
-import io.primacy.lab.bench.library.PrimacyLibrary;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,7 +55,8 @@ final class ManyElections extends Measurement {
             BareZooKeeper.NAME,
             1.5),
         Goal.limit("Heap for each of 1,000 elections, in bytes", "Primacy", HEAP, 2_048),
- Goal.never("Leaderships lost while 1,000 elections start on busy processors", "Primacy", LOST));
+        Goal.never(
+            "Leaderships lost while 1,000 elections start on busy processors", "Primacy", LOST));
   }
 
   /** One measured library, or the bare client. */
@@ -92,12 +93,13 @@ final class ManyElections extends Measurement {
     try (ZooKeeperServer server = new ZooKeeperServer()) {
       BusyProcessors busy = BusyProcessors.start(LIMIT);
       try (busy;
-        CrowdParticipant crowd =
-            new CrowdParticipant(primacy, server.connect(), "a", BUSY_SESSION, COUNT, folder)) {
-      crowd.awaitLeaderships(COUNT, LIMIT);
-      Steps.pause(BUSY_SESSION.multipliedBy(2));
-      return crowd.leaderships() - COUNT;
-    }}
+          CrowdParticipant crowd =
+              new CrowdParticipant(primacy, server.connect(), "a", BUSY_SESSION, COUNT, folder)) {
+        crowd.awaitLeaderships(COUNT, LIMIT);
+        Steps.pause(BUSY_SESSION.multipliedBy(2));
+        return crowd.leaderships() - COUNT;
+      }
+    }
   }
 
   private static void measureBare(Samples samples) throws Exception {
