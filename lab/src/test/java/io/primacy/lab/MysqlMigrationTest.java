@@ -1,5 +1,6 @@
 package io.primacy.lab;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.primacy.election.Candidacy;
@@ -143,9 +144,9 @@ class MysqlMigrationTest {
     }
 
     @Override
-    public void close() throws Exception {
+    public void close() {
       while (!parts.isEmpty()) {
-        parts.pop().close();
+        assertDoesNotThrow(parts.pop()::close);
       }
     }
   }

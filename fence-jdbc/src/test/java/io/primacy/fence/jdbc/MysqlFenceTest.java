@@ -285,14 +285,13 @@ class MysqlFenceTest {
 
   /* It may read the table, and so knows the names of the locks. */
   @Test
-  void theLocksOfAStrangerStopNobody() throws Exception {
+  void theLocksOfAnotherUserStopNoLeader() throws Exception {
     administrator.run("drop user if exists stranger");
     administrator.run("create user stranger");
     administrator.run("grant select on app.primacy_fence to stranger");
     String url = url().replace("user=primacy", "user=stranger");
     FenceEntry first = ledger.fence().enter(token(41), "n1");
-    try (Connection stranger = MysqlServer.dataSource(url).getConnection();
-        Statement statement = stranger.createStatement()) {
+    try (Connection stranger = MysqlServer.dataSource(url).getConnection()) {
       long own = number(stranger, "select connection_id()");
       for (long id = own; id < own + 50; id++) {
         String name = "concat((select process from primacy_fence), '." + id + "')";

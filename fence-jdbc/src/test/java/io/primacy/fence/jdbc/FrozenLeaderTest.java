@@ -28,7 +28,7 @@ import org.postgresql.ds.PGSimpleDataSource;
  */
 @Timeout(300)
 @Tag("service")
-class FrozenMasterTest {
+class FrozenLeaderTest {
 
   private static final Duration IDLE = Duration.ofSeconds(2);
 
