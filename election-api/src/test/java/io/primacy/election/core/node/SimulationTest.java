@@ -34,7 +34,7 @@ class SimulationTest {
   }
 
   @Test
-  @Tag("service")
+  @Tag("soak")
   void noneOfManySeedsBreaksAPropertyOfTheElection() {
     assumeTrue(Long.getLong("simulation.seeds") == null, "the seeds are given");
     requireSound(false, FEW + 1, MANY - FEW);
