@@ -28,6 +28,8 @@ final class LateWrites extends Measurement {
   private static final Duration SESSION = Duration.ofSeconds(2);
 
   /* Groups of each library that run at the same time, to shorten the measurement. */
+  private static final Duration START_LIMIT = Duration.ofMinutes(1);
+  private static final Duration POLLING = Duration.ofMillis(100);
   private static final int AT_ONCE = 2;
   private static final int ROUNDS = 15;
 
@@ -109,6 +111,7 @@ final class LateWrites extends Measurement {
       Progress progress)
       throws Exception {
     steps.forEach(groups, Group::prepare);
+    steps.forEach(groups, group -> awaitFirstWrite(group, url));
     for (int round = 0; round < rounds; round++) {
       progress.at(round, rounds, "frozen");
       List<Callable<OptionalLong>> freezes = new ArrayList<>();
@@ -120,6 +123,14 @@ final class LateWrites extends Measurement {
       for (int i = 0; i < writes.size(); i++) {
         samples.addWrites(libraries.get(i).name(), quantity, writes.get(i));
       }
+    }
+  }
+
+  /** While all processes start, a leader can need longer for its connection than for its lease. */
+  private static void awaitFirstWrite(Group group, String url) throws Exception {
+    long deadline = System.nanoTime() + START_LIMIT.toNanos();
+    while (written(url, group.leader().node()) == 0 && System.nanoTime() - deadline < 0) {
+      Steps.pause(POLLING);
     }
   }
 
