@@ -23,6 +23,8 @@ final class ManyElections extends Measurement {
   private static final int ROUNDS = 10;
   private static final Duration SESSION = Duration.ofSeconds(10);
   private static final Duration SETTLED = Duration.ofSeconds(2); // The library has no work left.
+  /* What a process loads once, soon after its first session has opened, belongs to no election. */
+  private static final Duration STARTED = SESSION.dividedBy(3);
   private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final int BUSY_ROUNDS = 5;
   private static final Duration BUSY_SESSION = Duration.ofSeconds(4);
@@ -104,6 +106,7 @@ final class ManyElections extends Measurement {
 
   private static void measureBare(Samples samples) throws Exception {
     try (ZooKeeperServer server = new ZooKeeperServer()) {
+      Steps.pause(STARTED); // The server is as old as for the libraries.
       double written = BareZooKeeper.Acquisition.measure(COUNT, server.connect()) / 1e6;
       samples.add(BareZooKeeper.NAME, ACQUIRE, "ms", written / COUNT);
     }
@@ -114,6 +117,7 @@ final class ManyElections extends Measurement {
       Client client = library.connect(server.connect(), "a", SESSION);
       try {
         leadAll(client, "warm", 1);
+        Steps.pause(STARTED);
         long heapBefore = JvmStatistics.reachableBytes();
         long begun = System.nanoTime();
         List<Candidate> candidates = leadAll(client, "e", COUNT);
