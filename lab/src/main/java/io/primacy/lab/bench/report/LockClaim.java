@@ -34,10 +34,10 @@ public final class LockClaim {
 
   private static String sentence(String all, String other, String ours) {
     return """
-        ShedLock locks each run of a periodic job, so the instances take turns: of %s runs, the less \
-        busy one of two instances had %s. With `@LeaderOnly`, it had %s.
+        A lock for each run elects nobody: with its documented settings, ShedLock ran a job that is \
+        due every second on both instances, %s of %s times on the less busy one (`@LeaderOnly`: %s).
         """
-        .formatted(all, other, ours);
+        .formatted(other, all, ours);
   }
 
   private static Optional<String> runs(Result result, String peer, String quantity) {

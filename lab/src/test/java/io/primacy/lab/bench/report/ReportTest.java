@@ -142,8 +142,7 @@ class ReportTest {
         new Result(
             LockClaim.MEASUREMENT, "Jobs", "About.", "ShedLock", SETTING, figures, List.of());
     String text = new Report(List.of(jobs)).readme("docs/bench");
-    assertTrue(text.contains("of 30 runs, the less busy one of two instances had 14. With"), text);
-    assertTrue(text.contains("With `@LeaderOnly`, it had 0.\n"), text);
+    assertTrue(text.contains("14 of 30 times on the less busy one (`@LeaderOnly`: 0)."), text);
     String without = new Report(List.of(result())).readme("docs/bench");
     assertFalse(without.contains("ShedLock"), without);
   }
