@@ -53,8 +53,9 @@ class BlockingBackendTest {
     @Override
     public Map<String, Long> write(Collection<BlockingBackend.Write> writes)
         throws InterruptedException {
+      boolean isLost = isSilent; // Before the test can change it.
       entered.release();
-      if (isSilent) {
+      if (isLost) {
         silence.acquireUninterruptibly();
         return Map.of("space/elections/ledger", LATE_VERSION);
       }
