@@ -14,6 +14,7 @@
 
   <properties>
     <tests.opens>--add-opens java.base/java.util=ALL-UNNAMED --add-opens java.base/java.util.concurrent.atomic=ALL-UNNAMED</tests.opens>
+    <tests.processes>2</tests.processes>
   </properties>
 
   <dependencies>

@@ -17,6 +17,7 @@ final class ClientReconnectTest {
   private final RefusingVoters refusing = new RefusingVoters();
 
   @Test
+  @Tag("soak")
   void aClientWithoutASessionConnectsLessThanOnceASecond() throws Exception {
     try (ServerSocket n1 = refusing.start(0);
         ServerSocket n2 = refusing.start(0);

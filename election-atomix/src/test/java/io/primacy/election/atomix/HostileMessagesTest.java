@@ -46,6 +46,7 @@ final class HostileMessagesTest {
   }
 
   @Test
+  @Tag("soak")
   void messagesWithoutAnEndUseLimitedMemory() throws Exception {
     assertEquals("serves", after("beginnings"));
   }

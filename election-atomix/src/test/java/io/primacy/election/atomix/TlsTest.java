@@ -73,6 +73,7 @@ final class TlsTest {
 
   /* Only certificates of an authority expire, not those that are trusted themselves. */
   @Test
+  @Tag("soak")
   void anExpiredCertificateIsNamedAndMarkedAsARefusal() throws Exception {
     makeCertificates();
     try (TestVoters voters = TestVoters.of("n1");

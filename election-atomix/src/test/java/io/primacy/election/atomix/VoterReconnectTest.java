@@ -18,6 +18,7 @@ final class VoterReconnectTest {
   private final RefusingVoters refusing = new RefusingVoters();
 
   @Test
+  @Tag("soak")
   void aNewVoterAsksTheOthersOnlyEveryFewSeconds() throws Exception {
     try (TestVoters voters = TestVoters.of("n1", "n2", "w")) {
       assertConnects(voters, 15);

@@ -408,7 +408,7 @@ final class TlsTest {
 
   /* Only certificates of an authority expire, not those that are trusted themselves. */
   @Test
-  @Tag("service")
+  @Tag("soak")
   void bothSidesNameAnExpiredCertificate() throws Exception {
     Path log = directory.resolve("log");
     String authority =

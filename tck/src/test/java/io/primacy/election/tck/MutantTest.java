@@ -9,6 +9,7 @@ import java.util.TreeSet;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -68,16 +69,30 @@ class MutantTest {
 
   @ParameterizedTest
   @MethodSource("storeMutants")
-  @Tag("service")
+  @Tag("soak")
   void theListedRulesDetectAStoreMutant(Mutant mutant) {
     requireDetected(mutant, STORE_RULES);
   }
 
   @ParameterizedTest
   @MethodSource("electionMutants")
-  @Tag("service")
+  @Tag("soak")
   void theListedRulesDetectAnElectionMutant(Mutant mutant) {
     requireDetected(mutant, ELECTION_RULES);
+  }
+
+  static List<Mutant> someMutants() {
+    List<Mutant> all = Stream.concat(storeMutants().stream(), electionMutants().stream()).toList();
+    return IntStream.range(0, all.size()).filter(i -> i % 10 == 0).mapToObj(all::get).toList();
+  }
+
+  /* All mutants need a minute and a half, for which every store would wait. */
+  @ParameterizedTest
+  @MethodSource("someMutants")
+  @Tag("service")
+  void theListedRulesDetectEveryTenthMutant(Mutant mutant) {
+    boolean isOfStore = storeMutants().stream().map(Mutant::name).anyMatch(mutant.name()::equals);
+    requireDetected(mutant, isOfStore ? STORE_RULES : ELECTION_RULES);
   }
 
   /* The full check runs all rules on each mutant, to find rules that are missing in the list. A few

@@ -104,7 +104,7 @@ class ShardsSimulationTest {
   }
 
   @Test
-  @Tag("service")
+  @Tag("soak")
   void noneOfManySeedsDoes() {
     assumeTrue(Long.getLong("simulation.seeds") == null, "the seeds are given");
     requireSound(FEW + 1, 400);
