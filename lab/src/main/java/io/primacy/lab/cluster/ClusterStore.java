@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -49,6 +51,29 @@ public interface ClusterStore {
   /** Whether a process serves the nodes, or can serve them as soon as they run. */
   default boolean isReady(ClusterProcess process) {
     return process.isRunning();
+  }
+
+  /**
+   * Waits until the store can lose a process again. A leader does not show this: at the first
+   * start, two voters can elect one while the third has not yet copied their log.
+   *
+   * @throws ClusterException if a process has ended, or is not ready within the limit
+   */
+  default void awaitReady(Duration limit) throws InterruptedException {
+    CountDownLatch never = new CountDownLatch(1); // For interruptible pauses.
+    long deadline = System.nanoTime() + limit.toNanos();
+    while (true) {
+      Optional<ClusterProcess> late = processes().stream().filter(p -> !isReady(p)).findFirst();
+      if (late.isEmpty()) {
+        return;
+      }
+      processes().forEach(ClusterProcess::requireRunning);
+      if (System.nanoTime() - deadline > 0) {
+        throw new ClusterException(
+            late.get().name() + " is not ready after " + Timeline.text(limit) + ".");
+      }
+      var unused = never.await(50, TimeUnit.MILLISECONDS);
+    }
   }
 
   /** How long the store may be unavailable when a node dies. Zero if no node is part of it. */

@@ -12,8 +12,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
@@ -21,8 +19,6 @@ import java.util.stream.Stream;
  * a proxy of its own.
  */
 abstract class SingleServerStore implements ClusterStore {
-
-  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final Map<String, TcpProxy> proxies = new LinkedHashMap<>(); // By the name of the node.
   private final String server;
@@ -124,18 +120,7 @@ abstract class SingleServerStore implements ClusterStore {
                     log -> new ServerProcess(installed.command(), installed.asOwner(), log)));
     servers = List.of(started);
     started.start();
-    long deadline = System.nanoTime() + limit.toNanos();
-    while (!isReady(started)) {
-      started.requireRunning();
-      if (System.nanoTime() - deadline > 0) {
-        throw new ClusterException(
-            "The server of " + server + " is not ready after " + Timeline.text(limit) + ".");
-      }
-      LockSupport.parkNanos(POLL_NANOS);
-      if (Thread.interrupted()) {
-        throw new InterruptedException();
-      }
-    }
+    awaitReady(limit);
   }
 
   @Override

@@ -16,8 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -29,7 +27,6 @@ public final class ZooKeeperStore implements ClusterStore {
   private static final String SERVER = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
   private static final int PORTS_EACH = 3; // For clients, for replication, for elections.
   private static final int REPLY_MILLIS = 1000;
-  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private static final int SHORT_TICK = 500; // Allows sessions of one second.
 
@@ -131,21 +128,6 @@ public final class ZooKeeperStore implements ClusterStore {
     for (ClusterProcess server : servers) {
       server.restart(limit);
       awaitReady(limit);
-    }
-  }
-
-  private void awaitReady(Duration limit) throws InterruptedException {
-    long deadline = System.nanoTime() + limit.toNanos();
-    while (!servers.stream().allMatch(this::isReady)) {
-      servers.forEach(ClusterProcess::requireRunning);
-      if (System.nanoTime() - deadline > 0) {
-        throw new ClusterException(
-            "The ZooKeeper servers are not ready after " + Timeline.text(limit) + ".");
-      }
-      LockSupport.parkNanos(POLL_NANOS);
-      if (Thread.interrupted()) {
-        throw new InterruptedException();
-      }
     }
   }
 

@@ -118,8 +118,11 @@ final class Demo {
     for (Scenario scenario : Scenario.values()) {
       if (results.stream().allMatch(ScenarioResult::held)) {
         results.add(play(scenario));
-        if (opensPage && results.size() == 1 && results.get(0).held()) {
-          openStatusPage();
+        if (results.size() == 1 && results.get(0).held()) {
+          store.awaitReady(STORE_LIMIT);
+          if (opensPage) {
+            openStatusPage();
+          }
         }
       }
     }

@@ -39,7 +39,6 @@ final class Torture {
 
   private static final Duration STORE_LIMIT = Duration.ofSeconds(30);
   private static final Duration APPEND_INTERVAL = Duration.ofMillis(20);
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final int STABLE_APPENDS = 3;
 
   /**
@@ -248,6 +247,7 @@ final class Torture {
     for (ClusterProcess node : nodes) {
       awaitCandidate(node, "the start");
     }
+    store.awaitReady(STORE_LIMIT);
     recordFault(Kind.FAULT_ENDED, "no node runs");
   }
 
@@ -303,7 +303,8 @@ final class Torture {
     for (Fault fault : window.faults()) {
       faults.put(fault.text(), faults.getOrDefault(fault.text(), Effect.NONE).add(single));
     }
-    awaitReady();
+    nodes.forEach(ClusterProcess::requireRunning);
+    store.awaitReady(STORE_LIMIT);
     for (ClusterProcess node : nodes) {
       awaitCandidate(node, window.text());
     }
@@ -376,21 +377,6 @@ final class Torture {
 
   private void recordFault(Kind kind, String text) {
     history.add("", "", kind, 0, text);
-  }
-
-  private void awaitReady() throws InterruptedException {
-    nodes.forEach(ClusterProcess::requireRunning);
-    long deadline = System.nanoTime() + STORE_LIMIT.toNanos();
-    for (ClusterProcess server : store.processes()) {
-      while (!store.isReady(server)) {
-        server.requireRunning();
-        if (System.nanoTime() - deadline > 0) {
-          throw new ClusterException(
-              server.name() + " is not ready " + Timeline.text(STORE_LIMIT) + " after a repair.");
-        }
-        pause(POLL_INTERVAL);
-      }
-    }
   }
 
   private void awaitCandidate(ClusterProcess node, String cause) throws InterruptedException {

@@ -229,6 +229,7 @@ public final class UpgradeTestCommand implements Callable<Integer> {
       for (ClusterProcess node : nodes) {
         awaitCandidate(node);
       }
+      store.awaitReady(PROCESS_LIMIT);
       awaitAppends();
       startPeriod();
     }
@@ -347,7 +348,7 @@ public final class UpgradeTestCommand implements Callable<Integer> {
       if (nodes.contains(process)) {
         awaitCandidate(process);
       } else {
-        awaitReady(process);
+        store.awaitReady(PROCESS_LIMIT);
       }
       awaitAppends();
       Duration gap = leaders.longestGap(seenEvents, seenUntil);
@@ -382,16 +383,6 @@ public final class UpgradeTestCommand implements Callable<Integer> {
           node.name() + " is a candidate after its start",
           PROCESS_LIMIT,
           events -> Timeline.isCandidate(events, node.name()));
-    }
-
-    private void awaitReady(ClusterProcess voter) throws InterruptedException {
-      long deadline = System.nanoTime() + PROCESS_LIMIT.toNanos();
-      while (!store.isReady(voter)) {
-        if (System.nanoTime() - deadline > 0) {
-          throw new ClusterException(voter.name() + " does not vote after its start.");
-        }
-        awaitAppends();
-      }
     }
 
     private void awaitAppends() throws InterruptedException {
