@@ -6,6 +6,7 @@ import io.primacy.election.spi.ElectionProvider;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.ref.WeakReference;
 import java.net.MalformedURLException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -14,7 +15,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Enumeration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -39,6 +42,12 @@ public final class InstalledBackends {
 
   private static final String CLASS_PATH = "the class path";
 
+  /*
+   * A second loader would load the libraries again, with their buffers and threads. Weak, because a
+   * node uses only one of its backends. Guarded by itself.
+   */
+  private static final Map<BackendFolder, WeakReference<ClassLoader>> LOADERS = new HashMap<>();
+
   /**
    * A backend, or a folder without one.
    *
@@ -58,7 +67,7 @@ public final class InstalledBackends {
 
   private InstalledBackends() {}
 
-  /** The providers of all backends. Each call creates new class loaders. */
+  /** The providers of all backends. */
   public static Providers providers() {
     return directories().isEmpty()
         ? Providers.onClassPath()
@@ -163,8 +172,20 @@ public final class InstalledBackends {
           .toList();
     }
 
-    /** A loader that finds these jars, and of this program what is shared. Lives as long as it. */
+    /** The loader that finds these jars, and of this program what is shared. */
     ClassLoader loader() {
+      synchronized (LOADERS) {
+        WeakReference<ClassLoader> known = LOADERS.get(this);
+        ClassLoader loader = known == null ? null : known.get();
+        if (loader == null) {
+          loader = newLoader();
+          LOADERS.put(this, new WeakReference<>(loader));
+        }
+        return loader;
+      }
+    }
+
+    private ClassLoader newLoader() {
       String name = "backend-" + place.getFileName();
       ClassLoader program = BackendFolder.class.getClassLoader();
       return isOnClassPath()

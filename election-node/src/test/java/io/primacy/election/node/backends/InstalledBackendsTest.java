@@ -1,6 +1,7 @@
 package io.primacy.election.node.backends;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.primacy.election.ConfigurationException;
@@ -66,6 +67,18 @@ class InstalledBackendsTest {
         InstalledBackends.list());
     assertEquals("vendor.Lake", InstalledBackends.providers().get("lake").getClass().getName());
     assertEquals(List.of(second.resolve("lake/lake.jar")), InstalledBackends.jarsOf("lake"));
+  }
+
+  /**
+   * Each copy of a library has its own static state. Netty's keeps 12 MiB of direct memory, so a
+   * process that read its configuration again and again could soon open no connection.
+   */
+  @Test
+  void aFolderIsLoadedOnlyOnce() throws IOException {
+    vendor(first.resolve("lake"), "2.1");
+    ElectionProvider inUse = InstalledBackends.providers().get("lake");
+
+    assertSame(inUse.getClass(), InstalledBackends.providers().get("lake").getClass());
   }
 
   /** As in an installed package, where Java's archive contains the classes of the stores. */
