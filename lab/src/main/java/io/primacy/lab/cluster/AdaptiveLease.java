@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
@@ -55,6 +56,16 @@ public final class AdaptiveLease {
     operator.run(node, limit, CalmWeek.NAME);
   }
 
+  /**
+   * The same for all nodes of a cluster, none of which runs. One after the other is not enough: the
+   * first one would inherit the interruptions of the second one when that ends.
+   */
+  public static void pretendCalmWeek(Operator operator, List<ClusterProcess> all, Duration limit)
+      throws InterruptedException {
+    String names = all.stream().map(ClusterProcess::name).collect(Collectors.joining(","));
+    operator.run(all.get(all.size() - 1), limit, CalmWeek.NAME, "--all", names);
+  }
+
   /** The hidden command that does this for the node of a configuration. */
   @Command(
       name = CalmWeek.NAME,
@@ -79,20 +90,27 @@ public final class AdaptiveLease {
     @Option(names = "--config", required = true)
     private @Nullable Path config;
 
+    @Option(names = "--all", split = ",", description = "The nodes, if none of them runs.")
+    private List<String> all = List.of();
+
     @Override
     public Integer call() throws InterruptedException {
-      ElectionsConfig visitor = NodeConfig.read(requireNonNull(config)).asVisitor();
-      RecordKey session = new RecordKey("sessions", visitor.node());
+      NodeConfig node = NodeConfig.read(requireNonNull(config));
+      // If the nodes are voters and none runs, the store has a majority only with this one.
+      ElectionsConfig user = all.isEmpty() ? node.asVisitor() : node.elections();
       long end = System.nanoTime() + LIMIT.toNanos();
       try (ElectionBackend store =
-          visitor.provider().open(visitor.backendContext(Environment.system()))) {
-        Optional<String> problem = change(store, session, visitor);
-        while (problem.isPresent()) {
-          if (System.nanoTime() - end > 0) {
-            throw new ClusterException(session + " was not changed: " + problem.get());
+          user.provider().open(user.backendContext(Environment.system()))) {
+        for (String name : all.isEmpty() ? List.of(user.node()) : all) {
+          RecordKey session = new RecordKey("sessions", name);
+          Optional<String> problem = change(store, session, user);
+          while (problem.isPresent()) {
+            if (System.nanoTime() - end > 0) {
+              throw new ClusterException(session + " was not changed: " + problem.get());
+            }
+            var unused = never.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS);
+            problem = change(store, session, user);
           }
-          var unused = never.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS);
-          problem = change(store, session, visitor);
         }
         return ExitCode.OK;
       }

@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Injects faults into a cluster, repairs them, and requires a leader after each repair. */
@@ -251,15 +252,18 @@ final class Torture {
     recordFault(Kind.FAULT_ENDED, "no node runs");
   }
 
-  /* Restarts each node without its interruptions, and waits until the lease is short. */
+  /* Restarts the nodes without their interruptions, and waits until the lease is short. */
   private void passCalmWeek() throws InterruptedException {
     recordFault(Kind.FAULT_BEGAN, "a calm week");
     for (ClusterProcess node : nodes) {
       terminate(node);
-      AdaptiveLease.pretendCalmWeek(operator.orElseThrow(), node, STORE_LIMIT);
-      node.start();
+    }
+    AdaptiveLease.pretendCalmWeek(operator.orElseThrow(), nodes, STORE_LIMIT);
+    nodes.forEach(ClusterProcess::start);
+    for (ClusterProcess node : nodes) {
       awaitCandidate(node, "a calm week");
     }
+    store.awaitReady(STORE_LIMIT);
     awaitLeader("a node leads after a calm week", recoveryLimit());
     recordFault(Kind.FAULT_ENDED, "a calm week");
     pause(schedule.longestLease());
@@ -424,7 +428,29 @@ final class Torture {
             "without a fault, at most " + Timeline.text(failover) + " without a leader",
             longestQuietGap.compareTo(failover) <= 0,
             Timeline.text(longestQuietGap)));
+    if (schedule.isAdaptive()) {
+      checks.add(ofShortLeases(schedule, leases));
+    }
     return checks;
+  }
+
+  /**
+   * A run in which the faults meet only the longest lease shows nothing about an adaptive one. Not
+   * each calm week is enough: the start of a node on a busy machine is an interruption, too.
+   *
+   * @param leases of the leader when each window began
+   */
+  static Check ofShortLeases(FaultSchedule schedule, List<Duration> leases) {
+    List<Duration> met =
+        IntStream.range(0, leases.size())
+            .filter(i -> schedule.followsCalmWeek(i + 1))
+            .mapToObj(leases::get)
+            .toList();
+    long shorter = met.stream().filter(one -> one.compareTo(schedule.longestLease()) < 0).count();
+    return new Check(
+        "at least half of the faults after a calm week meet a shortened lease",
+        2 * shorter >= met.size(),
+        shorter + " of " + met.size());
   }
 
   private void pause(Duration length) throws InterruptedException {

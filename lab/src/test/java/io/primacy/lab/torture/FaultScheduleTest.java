@@ -11,6 +11,8 @@ import io.primacy.lab.torture.FaultSchedule.Network;
 import io.primacy.lab.torture.FaultSchedule.Target;
 import io.primacy.lab.torture.FaultSchedule.Window;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -129,6 +131,19 @@ class FaultScheduleTest {
     assertEquals(
         List.of(1, 4, 7),
         IntStream.rangeClosed(1, 9).filter(adaptive::followsCalmWeek).boxed().toList());
+  }
+
+  @Test
+  void calmWeeksMustShortenTheLease() {
+    Duration longest = LEASE.multipliedBy(4);
+    FaultSchedule adaptive = new FaultSchedule(7, LEASE, longest, 3, Network.LOOPBACK);
+    List<Duration> leases = new ArrayList<>(Collections.nCopies(9, longest));
+    leases.set(0, LEASE);
+    leases.set(1, LEASE); // Does not follow a calm week.
+    assertFalse(Torture.ofShortLeases(adaptive, leases).held());
+
+    leases.set(6, LEASE.multipliedBy(2));
+    assertTrue(Torture.ofShortLeases(adaptive, leases).held());
   }
 
   @ParameterizedTest
