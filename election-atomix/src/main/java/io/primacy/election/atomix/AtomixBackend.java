@@ -101,7 +101,11 @@ final class AtomixBackend implements EmbeddedBackend {
         opened.push(network::close);
       }
       AtomixBackend backend = new AtomixBackend(context, loop, tls, network, voter);
-      backend.records.start();
+      if (voter == null) {
+        backend.records.start();
+      } else {
+        var unused = voter.usable().thenRun(backend.records::start);
+      }
       return backend;
     } catch (RuntimeException e) {
       opened.forEach(Runnable::run);

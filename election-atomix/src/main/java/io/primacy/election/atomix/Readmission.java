@@ -17,13 +17,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
@@ -32,20 +33,27 @@ import java.util.zip.CRC32C;
  * entries that it acknowledged and its votes; it cannot know which. Therefore it asks every other
  * voter for its term and its last entry. It votes when it has all these entries, and only in later
  * terms. A voter that has its directory does not ask.
+ *
+ * <p>Its process uses the store only from then on, although the other voters could answer earlier:
+ * operators stop the next voter as soon as they see that this one works.
  */
 final class Readmission {
 
   private static final Logger LOG = System.getLogger(Readmission.class.getName());
   private static final String SUBJECT = "primacy-how-far";
+  private static final Duration LOOK_EVERY = Duration.ofMillis(25); // While it catches up.
 
   private final Network network;
   private final TermFile file;
   private final VoteGuard voteGuard;
   private final EventLoop loop;
 
-  // Both only on the loop.
+  private final CompletableFuture<Void> usable = new CompletableFuture<>();
+
+  // All three only on the loop.
   private final Map<MemberId, Reached> answers = new HashMap<>();
   private final ReconnectPause pause = new ReconnectPause(Duration.ofMillis(100));
+  private int earlyQuestions; // How many more are permitted during this pause.
 
   private volatile boolean asking;
   private volatile boolean closed;
@@ -79,18 +87,35 @@ final class Readmission {
 
   /** Starts to answer the other voters. Runs {@code takePart} when this voter may take part. */
   void begin(RaftContext raft, Runnable takePart) {
+    Runnable admit =
+        () -> {
+          takePart.run();
+          awaitEntries(raft);
+        };
     var unused =
         network
             .messenger()
-            .subscribe(SUBJECT, bytes -> bytes, question -> reached(raft), Readmission::bytes);
+            .subscribe(
+                SUBJECT,
+                bytes -> bytes,
+                question -> {
+                  loop.execute(() -> askEarly(admit));
+                  return reached(raft);
+                },
+                Readmission::bytes);
     String until = file.read().orElse("0 0");
     if (until.isEmpty()) {
       asking = true;
-      loop.execute(() -> askUntilAllAnswered(takePart));
+      loop.execute(() -> askRegularly(admit));
     } else {
       oblige(Reached.parse(until).and(new Reached(raft.getTerm(), 0)));
-      takePart.run();
+      admit.run();
     }
+  }
+
+  /** Completes when the process of this voter may use the store. */
+  CompletionStage<Void> usable() {
+    return usable;
   }
 
   /**
@@ -127,11 +152,9 @@ final class Readmission {
   /** Why this voter does not vote yet, as a sentence; empty if it may vote. */
   String found() {
     if (asking) {
-      List<MemberId> missing = new ArrayList<>(network.membership().others());
-      missing.removeAll(Map.copyOf(answers).keySet());
       return "this voter's directory is new, so it waits until each of the others reports its last"
           + " log entry; missing: "
-          + missing;
+          + missing();
     }
     return index > 0 ? "this voter's directory was empty; it votes when it has caught up" : "";
   }
@@ -141,33 +164,71 @@ final class Readmission {
     network.messenger().unsubscribe(SUBJECT);
   }
 
-  private void askUntilAllAnswered(Runnable takePart) {
-    List<MemberId> missing =
-        network.membership().others().stream().filter(id -> !answers.containsKey(id)).toList();
-    if (closed) {
-      return;
-    }
-    if (missing.isEmpty()) {
-      Reached all = answers.values().stream().reduce(new Reached(0, 0), Reached::and);
-      oblige(all);
-      asking = false;
-      takePart.run();
-      return;
-    }
-    missing.forEach(this::ask);
-    Duration length = pause.begin(System.nanoTime(), false); // A new voter has no lease.
-    loop.schedule(length, () -> askUntilAllAnswered(takePart));
+  private List<MemberId> missing() {
+    Set<MemberId> answered = Map.copyOf(answers).keySet();
+    return network.membership().others().stream().filter(id -> !answered.contains(id)).toList();
   }
 
-  private void ask(MemberId other) {
+  private void askRegularly(Runnable admit) {
+    if (closed || !asking) {
+      return;
+    }
+    Duration length = pause.begin(System.nanoTime(), false); // A new voter has no lease.
+    loop.schedule(length, () -> askRegularly(admit));
+    int others = network.membership().others().size();
+    earlyQuestions = others;
+    // With five voters, the store can work without this one and the one that does not answer.
+    if (answers.size() > (others + 1) / 2 && usable.complete(null)) {
+      LOG.log(Level.WARNING, "This process uses the store, but does not vote: " + found());
+    }
+    askOrAdmit(admit);
+  }
+
+  /* A voter that asks has just started, so this one need not wait for the end of its pause. */
+  private void askEarly(Runnable admit) {
+    if (!closed && asking && earlyQuestions > 0) {
+      earlyQuestions--;
+      askOrAdmit(admit);
+    }
+  }
+
+  private void askOrAdmit(Runnable admit) {
+    missing().forEach(other -> ask(other, admit));
+    admitIfAllAnswered(admit);
+  }
+
+  private void ask(MemberId other, Runnable admit) {
     var unused =
         network
             .ask(other, SUBJECT, new byte[0])
             .thenAccept(
                 bytes -> {
                   Reached reached = Reached.parse(new String(bytes, StandardCharsets.UTF_8));
-                  loop.execute(() -> answers.put(other, reached));
+                  loop.execute(
+                      () -> {
+                        answers.put(other, reached);
+                        admitIfAllAnswered(admit);
+                      });
                 });
+  }
+
+  private void admitIfAllAnswered(Runnable admit) {
+    if (!closed && asking && missing().isEmpty()) {
+      oblige(answers.values().stream().reduce(new Reached(0, 0), Reached::and));
+      asking = false;
+      admit.run();
+    }
+  }
+
+  /* On the voter's thread, because only there is an entry of the log also on the disk. */
+  private void awaitEntries(RaftContext raft) {
+    if (index == 0) {
+      usable.complete(null);
+    } else if (!closed) {
+      var unused =
+          CompletableFuture.supplyAsync(() -> mayVote(raft), raft.getThreadContext())
+              .whenComplete((may, error) -> loop.schedule(LOOK_EVERY, () -> awaitEntries(raft)));
+    }
   }
 
   private synchronized void oblige(Reached reached) {

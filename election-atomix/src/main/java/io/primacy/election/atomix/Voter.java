@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
@@ -147,6 +148,11 @@ final class Voter implements AutoCloseable {
   /** Whether it may vote, because it has all entries that it may have acknowledged. */
   boolean mayVote() {
     return readmission.mayVote(raft);
+  }
+
+  /** Completes when its process may use the store, see {@link Readmission}. */
+  CompletionStage<Void> usable() {
+    return readmission.usable();
   }
 
   /** Describes the state of the voters in a sentence. */

@@ -1,0 +1,120 @@
+package io.primacy.election.atomix;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.atomix.protocols.raft.impl.RaftContext;
+import io.primacy.election.atomix.Network.StaticMembership;
+import io.primacy.election.atomix.Readmission.TermFile;
+import io.primacy.election.atomix.SafeMessages.VoteGuard;
+import io.primacy.election.spi.Environment;
+import io.primacy.election.spi.EventLoop;
+import io.primacy.election.spi.Registration;
+import io.primacy.election.spi.embedded.VoterAddress;
+import io.primacy.election.tck.wire.FreePorts;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A voter with an empty directory. */
+@Tag("service")
+final class ReadmissionTest {
+
+  /** Operators stop the next voter as soon as this one prints "votes" or "candidate". */
+  @Test
+  void aNewVoterUsesTheStoreOnlyWhenItVotes() throws Exception {
+    try (TestVoters voters = TestVoters.started("n1", "n2", "w")) {
+      TestVoters.commitAtLast(voters.voter("n1"), "a", 0, "one");
+      voters
+          .ids()
+          .forEach(id -> TestVoters.await(id + " votes", voters.voter(id).voter()::mayVote));
+      voters.ids().forEach(voters::stop);
+      TestVoters.delete(voters.directory("w"));
+      AtomixBackend witness = voters.start("w");
+      LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(4)); // Then it asks only every few seconds.
+      voters.start("n1");
+      voters.start("n2");
+
+      TestVoters.readAtLast(witness, "a");
+
+      assertTrue(witness.voter().mayVote());
+    }
+  }
+
+  @Test
+  void aNewVoterUsesTheStoreIfItWorksWithoutTheVoterThatIsMissing() throws Exception {
+    try (TestVoters voters = TestVoters.started("n1", "n2", "w1", "w2", "w3")) {
+      long version = TestVoters.commitAtLast(voters.voter("n1"), "a", 0, "one");
+      voters.ids().forEach(id -> TestVoters.readAtLast(voters.voter(id), "a"));
+      voters.stop("n1");
+      voters.stop("n2");
+      TestVoters.delete(voters.directory("n2"));
+
+      AtomixBackend node = voters.start("n2");
+
+      assertEquals(version, TestVoters.readAtLast(node, "a").version());
+      assertFalse(node.voter().mayVote());
+    }
+  }
+
+  @Test
+  void newVotersWaitForNoPauseAfterTheLastOneHasStarted(@TempDir Path directory) throws Exception {
+    List<VoterAddress> all =
+        Stream.of("a", "b", "c")
+            .map(id -> new VoterAddress(id, "127.0.0.1", FreePorts.one()))
+            .toList();
+    CountDownLatch admitted = new CountDownLatch(all.size());
+    List<Network> networks = new ArrayList<>();
+    try (TestVoters other = TestVoters.started("log");
+        EventLoop loop = Environment.system().newLoop("readmission")) {
+      RaftContext raft = other.raft("log"); // Only for its term and its last entry.
+      for (VoterAddress self : all) {
+        Network network =
+            Network.open(
+                "new",
+                StaticMembership.ofVoter(self, all),
+                self.host(),
+                Optional.empty(),
+                Duration.ofSeconds(30),
+                loop);
+        networks.add(network);
+        TermFile file = new TermFile(Files.createDirectory(directory.resolve(self.id())));
+        file.write(""); // The directory is new.
+        new Readmission(network, file, new VoteGuard(0), new EndlessPauses(loop))
+            .begin(raft, admitted::countDown);
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(300)); // Its first questions fail.
+      }
+
+      assertTrue(admitted.await(30, TimeUnit.SECONDS), admitted.getCount() + " still wait");
+    } finally {
+      networks.forEach(Network::close);
+    }
+  }
+
+  private record EndlessPauses(EventLoop loop) implements EventLoop {
+
+    @Override
+    public void execute(Runnable task) {
+      loop.execute(task);
+    }
+
+    @Override
+    public Registration schedule(Duration delay, Runnable task) {
+      return () -> {};
+    }
+
+    @Override
+    public void close() {}
+  }
+}
