@@ -10,8 +10,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.zookeeper.KeeperException.Code;
-import org.apache.zookeeper.client.ZKClientConfig;
-import org.apache.zookeeper.common.ZKConfig;
 import org.apache.zookeeper.data.Stat;
 
 /**
@@ -24,14 +22,6 @@ final class RecordReader {
 
   /** Limits the memory for versions. A write of a forgotten record costs one more round trip. */
   static final int MAX_VERSIONS = 32_768;
-
-  /*
-   * ZooKeeper's client closes the connection when an answer has more than a megabyte, and so all
-   * other calls would fail, too. Therefore, the size of a znode is read first if it is not known.
-   */
-  private static final int LARGEST_ANSWER = ZKClientConfig.CLIENT_MAX_PACKET_LENGTH_DEFAULT;
-
-  private static final int METADATA = 1024; // At most, in an answer.
 
   /** Lets ZooKeeper's client notice that the connection is lost before the next attempt. */
   private static final Duration PAUSE = Duration.ofMillis(20);
@@ -75,23 +65,26 @@ final class RecordReader {
   }
 
   /*
-   * A znode can have grown since it was read. Then the client closes the connection instead of
-   * answering, so a read without an answer counts as a sign of that.
+   * A znode can have grown since it was read. If it is too large for an answer, the client closes
+   * the connection, so a read without an answer counts as a sign of that.
    */
-  private boolean mayBeTooLarge(String path) {
+  private Size beginToRead(String path) {
     synchronized (versions) {
       CachedVersion seen = versions.get(path);
-      return seen == null || !seen.readable();
+      if (seen == null) {
+        return Size.UNKNOWN;
+      }
+      versions.put(
+          path, new CachedVersion(seen.version(), seen.dataVersion(), seen.markId(), false));
+      return seen.readable() ? Size.FITS : Size.DOUBTFUL;
     }
   }
 
-  private void beginToRead(String path) {
-    synchronized (versions) {
-      versions.computeIfPresent(
-          path,
-          (same, seen) ->
-              new CachedVersion(seen.version(), seen.dataVersion(), seen.markId(), false));
-    }
+  /** What is known about the size of a znode. */
+  private enum Size {
+    UNKNOWN,
+    FITS,
+    DOUBTFUL
   }
 
   /** What a write needs to replace this version, if it is the last one seen. */
@@ -156,13 +149,17 @@ final class RecordReader {
     }
 
     private void read(ZookeeperSession session) {
-      if (mayBeTooLarge(path)) {
+      Size size = beginToRead(path);
+      if (size != Size.DOUBTFUL && session.readShared(path, answerFrom(session), this::refused)) {
+        return;
+      }
+      if (size == Size.FITS) {
+        session.read(path, answerFrom(session), this::refused);
+      } else {
         session.readStat(
             path,
             stat -> ifLatest(session, () -> readUnlessTooLarge(session, stat)),
             this::refused);
-      } else {
-        readData(session);
       }
     }
 
@@ -172,10 +169,9 @@ final class RecordReader {
         return;
       }
       int length = stat.get().getDataLength();
-      int accepted =
-          session.zooKeeper().getClientConfig().getInt(ZKConfig.JUTE_MAXBUFFER, LARGEST_ANSWER);
-      if (length <= Math.min(accepted, LARGEST_ANSWER) - METADATA) {
-        readData(session);
+      if (length <= session.largestAnswer() - ZookeeperSession.METADATA) {
+        var unused = beginToRead(path);
+        session.read(path, answerFrom(session), this::refused);
       } else if (length > Layout.Content.LARGEST) {
         found(stat.get(), Layout.Content.unread(length), false);
       } else {
@@ -184,13 +180,12 @@ final class RecordReader {
                 ("Request 'read %s' failed: the record has %d bytes, and ZooKeeper's client accepts"
                         + " answers of %d. Remove election.zookeeper.client.jute.maxbuffer or the"
                         + " system property jute.maxbuffer.")
-                    .formatted(path, length, accepted)));
+                    .formatted(path, length, session.largestAnswer())));
       }
     }
 
-    private void readData(ZookeeperSession session) {
-      beginToRead(path);
-      session.read(path, znode -> ifLatest(session, () -> answered(znode)), this::refused);
+    private Consumer<Optional<ZookeeperSession.Znode>> answerFrom(ZookeeperSession session) {
+      return znode -> ifLatest(session, () -> answered(znode));
     }
 
     /* The answer of an earlier session may be older than what the latest one has shown. */

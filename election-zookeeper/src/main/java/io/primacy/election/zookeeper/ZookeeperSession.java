@@ -11,9 +11,12 @@ import org.apache.zookeeper.AsyncCallback.MultiCallback;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
+import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.Watcher.WatcherType;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ZKClientConfig;
+import org.apache.zookeeper.common.ZKConfig;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
@@ -35,11 +38,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class ZookeeperSession {
 
+  /** The most bytes that an answer has besides the data of a znode. */
+  static final int METADATA = 1024;
+
   private final ZooKeeper zooKeeper;
   private final String root;
   private final List<ACL> acl;
   private final Consumer<Error> failed;
   private final WriteBatcher writes;
+  private final ReadBatcher reads;
   private final AtomicBoolean catchingUp = new AtomicBoolean();
 
   private volatile boolean caughtUp; // Written by ZooKeeper's event thread.
@@ -55,6 +62,17 @@ final class ZookeeperSession {
     this.acl = acl;
     this.failed = failed;
     this.writes = new WriteBatcher(this::transact);
+    this.reads =
+        new ReadBatcher(this::transact, largestAnswer() / (Layout.Content.LARGEST + METADATA));
+  }
+
+  /**
+   * ZooKeeper's client closes the connection when an answer has more bytes, and so all other calls
+   * fail, too.
+   */
+  int largestAnswer() {
+    int usual = ZKClientConfig.CLIENT_MAX_PACKET_LENGTH_DEFAULT;
+    return Math.min(usual, zooKeeper.getClientConfig().getInt(ZKConfig.JUTE_MAXBUFFER, usual));
   }
 
   private void transact(List<Op> operations, MultiCallback answered) {
@@ -94,11 +112,13 @@ final class ZookeeperSession {
   /** Reads the metadata of a znode, which tell how large its data are. */
   void readStat(String path, Consumer<Optional<Stat>> then, Consumer<Code> refused) {
     beginToCatchUp();
+    reads.sentAlone();
     zooKeeper.exists(
         path,
         false,
         (int rc, String asked, Object context, Stat stat) -> {
           try {
+            reads.endedAlone();
             answerRead(code(rc), null, stat, znode -> then.accept(znode.map(Znode::stat)), refused);
           } catch (Error e) {
             failed.accept(e);
@@ -110,11 +130,13 @@ final class ZookeeperSession {
 
   void read(String path, Consumer<Optional<Znode>> then, Consumer<Code> refused) {
     beginToCatchUp();
+    reads.sentAlone();
     zooKeeper.getData(
         path,
         false,
         (int rc, String asked, Object context, byte[] data, Stat stat) -> {
           try {
+            reads.endedAlone();
             answerRead(code(rc), data, stat, then, refused);
           } catch (Error e) {
             failed.accept(e);
@@ -122,6 +144,22 @@ final class ZookeeperSession {
           }
         },
         null);
+  }
+
+  /** Reads together with others if there are many. Returns false if it does not. */
+  boolean readShared(String path, Consumer<Optional<Znode>> then, Consumer<Code> refused) {
+    beginToCatchUp();
+    return reads.offer(
+        new ReadBatcher.Read(
+            path,
+            result -> {
+              if (result instanceof OpResult.GetDataResult found) {
+                answerRead(Code.OK, found.getData(), found.getStat(), then, refused);
+              } else {
+                Code code = code(((OpResult.ErrorResult) result).getErr());
+                answerRead(code, null, new Stat(), then, refused);
+              }
+            }));
   }
 
   private void beginToCatchUp() {
