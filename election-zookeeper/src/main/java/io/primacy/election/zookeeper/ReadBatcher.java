@@ -69,6 +69,10 @@ final class ReadBatcher {
     ended(1);
   }
 
+  synchronized boolean isBusy() {
+    return unanswered > 0;
+  }
+
   private void ended(int reads) {
     List<Read> batch;
     synchronized (this) {

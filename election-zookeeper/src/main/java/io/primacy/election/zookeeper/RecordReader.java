@@ -29,6 +29,7 @@ final class RecordReader {
   private final ZookeeperConnection connection;
   private final ZookeeperErrors errors;
   private final EventLoop loop;
+  private final Consumer<String> exists;
 
   private final Map<String, CachedVersion> versions = // Guarded by itself.
       new LinkedHashMap<>(16, 0.75f, true) {
@@ -40,7 +41,15 @@ final class RecordReader {
         }
       };
 
-  RecordReader(ZookeeperConnection connection, ZookeeperErrors errors, EventLoop loop) {
+  /**
+   * @param exists receives the path of each record that is found, before the reader does
+   */
+  RecordReader(
+      ZookeeperConnection connection,
+      ZookeeperErrors errors,
+      EventLoop loop,
+      Consumer<String> exists) {
+    this.exists = exists;
     this.connection = connection;
     this.errors = errors;
     this.loop = loop;
@@ -214,6 +223,7 @@ final class RecordReader {
     }
 
     private void found(Stat stat, Layout.Content content, boolean readable) {
+      exists.accept(path);
       long version = stat.getMzxid();
       CachedVersion found =
           new CachedVersion(version, stat.getVersion(), content.markId(), readable);

@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A watch belongs to a session. When a session reconnects, ZooKeeper's client sets its watches
  * again but does not report missed changes, so each listener gets a hint. A new session needs new
  * watches, and each listener gets a hint when its watch is set.
+ *
+ * <p>A node that creates many elections would get an event for each of its own writes, which delays
+ * its leaderships. So from {@link #MANY} records on, a new watch is set when a read has found its
+ * record, when the session is idle, or after a second.
  */
 final class RecordWatches {
 
@@ -34,6 +38,10 @@ final class RecordWatches {
   static final Duration FIRST_PAUSE = Duration.ofMillis(250);
 
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+
+  private static final int MANY = 32;
+  private static final Duration LOOK_EVERY = Duration.ofMillis(100); // Whether the session is idle.
+  private static final int MOST_LOOKS = 10;
 
   /** The answer of a server whose watch manager supports no persistent watches. */
   private static final Code UNSUPPORTED = Code.MARSHALLINGERROR;
@@ -49,6 +57,7 @@ final class RecordWatches {
   private final Map<String, WatchedRecord> records = new HashMap<>(); // Guarded by lock.
   private @Nullable ZookeeperSession session; // Guarded by lock.
   private boolean persistent = true; // Until the connected server refuses it. Guarded by lock.
+  private boolean postpones; // Whether it will look for postponed watches. Guarded by lock.
 
   RecordWatches(ZookeeperErrors errors, EventLoop loop) {
     this.errors = errors;
@@ -62,7 +71,9 @@ final class RecordWatches {
       List<Listener> more = new ArrayList<>(record.listeners);
       more.add(listener);
       record.listeners = List.copyOf(more);
-      if (record.listeners.size() == 1) {
+      if (record.listeners.size() == 1 && records.size() > MANY) {
+        postpone(record);
+      } else if (record.listeners.size() == 1) {
         watch(record);
       } else if (record.watchedBy != null) {
         loop.execute(() -> listener.hint(Hint.UNKNOWN));
@@ -81,13 +92,47 @@ final class RecordWatches {
       for (WatchedRecord record : records.values()) {
         if (record.watchedBy == now && (asked || !record.persistent)) {
           hinted.add(record);
-        } else {
+        } else if (!record.postponed) {
           asked = true;
           watch(record);
         }
       }
     }
     hinted.forEach(record -> hint(record, Hint.UNKNOWN));
+  }
+
+  /** A read has found this record, so other nodes may use it. */
+  void exists(String path) {
+    synchronized (lock) {
+      WatchedRecord record = records.get(path);
+      if (record != null && record.postponed) {
+        watch(record);
+      }
+    }
+  }
+
+  /* Called with the lock held. */
+  private void postpone(WatchedRecord record) {
+    record.postponed = true;
+    if (!postpones) {
+      postpones = true;
+      watchPostponedLater(MOST_LOOKS);
+    }
+  }
+
+  private void watchPostponedLater(int looks) {
+    var unused = loop.schedule(LOOK_EVERY, () -> watchPostponed(looks - 1));
+  }
+
+  private void watchPostponed(int looksLeft) {
+    synchronized (lock) {
+      if (looksLeft > 0 && (session == null || session.isBusy())) {
+        watchPostponedLater(looksLeft);
+        return;
+      }
+      postpones = false;
+      records.values().stream().filter(record -> record.postponed).forEach(this::watch);
+    }
   }
 
   void close() {
@@ -98,6 +143,7 @@ final class RecordWatches {
 
   /* Called with the lock held. */
   private void watch(WatchedRecord record) {
+    record.postponed = false;
     ZookeeperSession now = session;
     if (now == null) {
       return;
@@ -237,6 +283,7 @@ final class RecordWatches {
     private List<Listener> listeners = List.of(); // Replaced as a whole.
     private @Nullable ZookeeperSession watchedBy; // The session that has set the watch.
     private boolean persistent; // The kind of this watch.
+    private boolean postponed;
     private boolean retries; // After a refusal.
     private Duration pause = FIRST_PAUSE; // Before the next retry.
 

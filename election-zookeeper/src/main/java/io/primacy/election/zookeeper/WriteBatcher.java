@@ -67,6 +67,10 @@ final class WriteBatcher {
     sendNext();
   }
 
+  synchronized boolean isBusy() {
+    return inFlight > 0;
+  }
+
   private void sendNext() {
     List<Write> batch;
     synchronized (this) {

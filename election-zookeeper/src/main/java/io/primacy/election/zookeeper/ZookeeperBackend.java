@@ -35,7 +35,7 @@ final class ZookeeperBackend implements ElectionBackend {
     this.watches = new RecordWatches(errors, loop);
     this.connection = new ZookeeperConnection(context, loop, errors, watches::connected);
     this.calls = new Calls(context.callTimeout(), loop, connection::describe);
-    this.reader = new RecordReader(connection, errors, loop);
+    this.reader = new RecordReader(connection, errors, loop, watches::exists);
     this.writes =
         new ConditionalWrite.Context(
             connection, reader, errors, layout.root(), context.environment()::nonce);

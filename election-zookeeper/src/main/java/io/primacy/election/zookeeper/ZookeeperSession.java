@@ -93,6 +93,11 @@ final class ZookeeperSession {
     return zooKeeper;
   }
 
+  /** Whether a read or a write has no answer yet. */
+  boolean isBusy() {
+    return reads.isBusy() || writes.isBusy();
+  }
+
   /** Waits until the server has applied all transactions before this call. */
   void catchUp(Runnable then, Consumer<Code> refused) {
     transact(

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.zookeeper.ZooDefs.Ids;
@@ -98,6 +99,24 @@ final class ManyReadsTest {
         }
       }
       assertTrue(losses(logged) <= 1, logged.messages().toString());
+    }
+  }
+
+  @Test
+  void aRecordThatWasFoundIsWatchedBeforeTheNextRequest() throws Exception {
+    try (ZookeeperBackend other = open("watched");
+        ZookeeperBackend node = open("watched")) {
+      long version = committed(write(other, "e" + LAST, 0, "theirs"));
+      AtomicInteger hints = new AtomicInteger();
+      for (int i = 0; i < LAST; i++) {
+        var unused = node.watch(Nodes.key("e" + i), changed -> {});
+      }
+      var unused = node.watch(Nodes.key("e" + LAST), changed -> hints.incrementAndGet());
+
+      Nodes.read(node, "e" + LAST);
+      committed(write(node, "e" + LAST, version, "ours"));
+
+      assertTrue(hints.get() > 0);
     }
   }
 
