@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /** How much longer a Spring Boot application takes to start if it elects a leader. */
 final class ApplicationStart extends Measurement {
 
-  private static final int ROUNDS = 10;
+  private static final int ROUNDS = 40; // The difference of one round varies by over 100 ms.
   private static final int ROUNDS_QUICK = 3;
   private static final String START = "start";
   private static final String MORE = "more than without Primacy";

@@ -4,6 +4,7 @@ import io.primacy.lab.bench.LibraryParticipant.Behavior;
 import io.primacy.lab.bench.library.ElectionLibrary;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
 import io.primacy.lab.bench.report.Result.Figure;
+import io.primacy.lab.cluster.Pause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,7 +76,7 @@ abstract class BackendComparison extends Measurement {
             for (Group group : Steps.order(closes * round + Math.max(0, turn), groups)) {
               kept.addGap(peer(libraries.get(groups.indexOf(group))), CLOSE, group.leave());
             }
-            Steps.pause(timeout.dividedBy(2)); // As in the handover on ZooKeeper.
+            Pause.take(timeout.dividedBy(2)); // As in the handover on ZooKeeper.
           }
           progress.at(round, rounds, KILLED);
           List<Callable<OptionalLong>> kills = new ArrayList<>();

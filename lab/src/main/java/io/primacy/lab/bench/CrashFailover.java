@@ -5,6 +5,7 @@ import io.primacy.lab.bench.library.ElectionLibrary;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
 import io.primacy.lab.bench.report.Result.Figure;
 import io.primacy.lab.bench.report.Result.Goal;
+import io.primacy.lab.cluster.Pause;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -119,7 +120,7 @@ final class CrashFailover extends Measurement {
 
     /** Kills the leader after a pause; returns the time until the other process leads. */
     OptionalLong kill(Duration before, Duration session) throws Exception {
-      Steps.pause(before);
+      Pause.take(before);
       Participant leader = pair.leader();
       Participant follower = pair.follower();
       long killed = leader.kill();

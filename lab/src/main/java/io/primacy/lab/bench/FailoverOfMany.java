@@ -4,6 +4,7 @@ import io.primacy.lab.bench.library.ElectionLibrary;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
 import io.primacy.lab.bench.report.Result.Figure;
 import io.primacy.lab.bench.report.Result.Goal;
+import io.primacy.lab.cluster.Pause;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -72,7 +73,7 @@ final class FailoverOfMany extends Measurement {
       try (CrowdParticipant second =
           new CrowdParticipant(library, server.connect(), "b", SESSION, count, folder)) {
         second.awaitCandidate(LIMIT);
-        Steps.pause(before);
+        Pause.take(before);
         long killed = first.kill();
         return Collections.max(second.awaitLeaderships(count, LIMIT)) - killed;
       }

@@ -3,6 +3,7 @@ package io.primacy.lab.bench;
 import io.primacy.lab.bench.LibraryParticipant.Behavior;
 import io.primacy.lab.bench.library.ElectionLibrary;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
+import io.primacy.lab.cluster.Pause;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,10 +43,10 @@ final class FirstHandover {
             contests.add(contest(library, server.connect(), "first" + round, folder));
           }
           steps.forEach(contests, contest -> contest.pair.start());
-          Steps.pause(STANDBY);
+          Pause.take(STANDBY);
           for (Contest contest : Steps.order(round, contests)) {
             samples.addGap(contest.library.name(), QUANTITY, handOver(contest.pair));
-            Steps.pause(REST);
+            Pause.take(REST);
           }
         } finally {
           contests.forEach(contest -> contest.pair.close());

@@ -1,5 +1,6 @@
 package io.primacy.lab.bench;
 
+import io.primacy.lab.cluster.Pause;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -51,7 +52,7 @@ final class Group implements AutoCloseable {
 
   /** Kills the leader; returns the time until another one leads, empty if there is none. */
   OptionalLong kill(Duration before) throws Exception {
-    Steps.pause(before);
+    Pause.take(before);
     LibraryParticipant leader = leader();
     since = leader.kill();
     OptionalLong next = nextLeader(since, limit());
@@ -85,11 +86,11 @@ final class Group implements AutoCloseable {
   boolean freeze(LibraryParticipant leader, Interlude beforeItContinues) throws Exception {
     long frozen = System.nanoTime();
     leader.freeze();
-    Steps.pause(session.multipliedBy(2));
+    Pause.take(session.multipliedBy(2));
     boolean replaced = nextLeader(frozen, limit()).isPresent();
     beforeItContinues.run();
     leader.thaw();
-    Steps.pause(session);
+    Pause.take(session);
     return replaced;
   }
 
@@ -136,7 +137,7 @@ final class Group implements AutoCloseable {
               .filter(since -> since - after > 0)
               .min();
       if (first.isEmpty()) {
-        Steps.pause(POLLING);
+        Pause.take(POLLING);
       }
     }
     return first;

@@ -4,6 +4,7 @@ import io.primacy.lab.bench.library.LockTableLibrary;
 import io.primacy.lab.bench.report.LockClaim;
 import io.primacy.lab.bench.report.Result.Figure;
 import io.primacy.lab.bench.report.Result.Goal;
+import io.primacy.lab.cluster.Pause;
 import io.primacy.postgres.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -101,9 +102,9 @@ final class Jobs extends Measurement {
         long first = System.currentTimeMillis() / 1000 + 1;
         for (int run = 0; run < count; run++) {
           progress.at(run, count, LockClaim.RUNS);
-          Steps.pause(Duration.ofSeconds(1));
+          Pause.take(Duration.ofSeconds(1));
         }
-        Steps.pause(Duration.ofSeconds(1)); // For a run that begins late.
+        Pause.take(Duration.ofSeconds(1)); // For a run that begins late.
         return figures(outputs, first, count);
       } finally {
         instances.forEach(instance -> instance.destroyForcibly().onExit().join());
@@ -118,7 +119,7 @@ final class Jobs extends Measurement {
       if (System.nanoTime() - end > 0) {
         throw new TimeoutException("The jobs did not begin within " + LIMIT + "; see " + outputs);
       }
-      Steps.pause(Duration.ofMillis(50));
+      Pause.take(Duration.ofMillis(50));
     }
   }
 

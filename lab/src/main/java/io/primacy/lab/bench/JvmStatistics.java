@@ -1,5 +1,6 @@
 package io.primacy.lab.bench;
 
+import io.primacy.lab.cluster.Pause;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
@@ -34,7 +35,7 @@ final class JvmStatistics {
     // Repeated, because finalizers and cleaners make more objects unreachable after a collection.
     long least = histogramTotal();
     for (int i = 0; i < COLLECTIONS; i++) {
-      Steps.pause(REST);
+      Pause.take(REST);
       long now = histogramTotal();
       if (now >= least) {
         return now;
@@ -77,7 +78,7 @@ final class JvmStatistics {
   /* A busy thread uses at least a quarter of the time; several may share one core. */
   private static List<String> busyThreads() throws InterruptedException {
     Map<Long, Long> before = processorTimes();
-    Steps.pause(OBSERVED);
+    Pause.take(OBSERVED);
     TreeSet<String> busy = new TreeSet<>();
     processorTimes()
         .forEach(

@@ -8,6 +8,7 @@ import io.primacy.lab.bench.report.Result.Figure;
 import io.primacy.lab.bench.report.Result.Goal;
 import io.primacy.lab.cluster.Cluster;
 import io.primacy.lab.cluster.KubernetesStore;
+import io.primacy.lab.cluster.Pause;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -87,10 +88,10 @@ final class KubernetesElections extends BackendComparison {
       throws Exception {
     try (Group group = group(library, "idle", IDLE_LEASE, Behavior.PLAIN)) {
       group.prepare();
-      Steps.pause(IDLE_LEASE.dividedBy(3)); // Until the entry into the election is over.
+      Pause.take(IDLE_LEASE.dividedBy(3)); // Until the entry into the election is over.
       long before = server.requests();
       long begun = System.nanoTime();
-      Steps.pause(time);
+      Pause.take(time);
       double seconds = (System.nanoTime() - begun) / 1e9;
       samples.add(
           library.name(),
@@ -141,7 +142,7 @@ final class KubernetesElections extends BackendComparison {
   private static OptionalLong freeze(Group group, Duration before) throws Exception {
     try (group) {
       group.prepare();
-      Steps.pause(before);
+      Pause.take(before);
       LibraryParticipant leader = group.leader();
       boolean replaced = group.freeze(leader, () -> {});
       return TwoLeaders.shared(leader, group.others(leader), replaced);

@@ -5,6 +5,7 @@ import io.primacy.lab.bench.LibraryParticipant.Behavior;
 import io.primacy.lab.bench.library.ElectionLibrary;
 import io.primacy.lab.bench.report.Result.Figure;
 import io.primacy.lab.bench.report.Result.Goal;
+import io.primacy.lab.cluster.Pause;
 import io.primacy.postgres.PostgresServer;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -130,7 +131,7 @@ final class LateWrites extends Measurement {
   private static void awaitFirstWrite(Group group, String url) throws Exception {
     long deadline = System.nanoTime() + START_LIMIT.toNanos();
     while (written(url, group.leader().node()) == 0 && System.nanoTime() - deadline < 0) {
-      Steps.pause(POLLING);
+      Pause.take(POLLING);
     }
   }
 
@@ -155,7 +156,7 @@ final class LateWrites extends Measurement {
    *     shows nothing
    */
   private static OptionalLong freeze(Group group, Duration before, String url) throws Exception {
-    Steps.pause(before);
+    Pause.take(before);
     LibraryParticipant leader = group.leader();
     long[] written = new long[1];
     boolean replaced = group.freeze(leader, () -> written[0] = written(url, leader.node()));

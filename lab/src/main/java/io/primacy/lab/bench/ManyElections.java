@@ -9,6 +9,7 @@ import io.primacy.lab.bench.library.ElectionLibrary.LeaderTask;
 import io.primacy.lab.bench.library.PrimacyLibrary;
 import io.primacy.lab.bench.report.Result.Figure;
 import io.primacy.lab.bench.report.Result.Goal;
+import io.primacy.lab.cluster.Pause;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -98,7 +99,7 @@ final class ManyElections extends Measurement {
           CrowdParticipant crowd =
               new CrowdParticipant(primacy, server.connect(), "a", BUSY_SESSION, COUNT, folder)) {
         crowd.awaitLeaderships(COUNT, LIMIT);
-        Steps.pause(BUSY_SESSION.multipliedBy(2));
+        Pause.take(BUSY_SESSION.multipliedBy(2));
         return crowd.leaderships() - COUNT;
       }
     }
@@ -106,7 +107,7 @@ final class ManyElections extends Measurement {
 
   private static void measureBare(Samples samples) throws Exception {
     try (ZooKeeperServer server = new ZooKeeperServer()) {
-      Steps.pause(STARTED); // The server is as old as for the libraries.
+      Pause.take(STARTED); // The server is as old as for the libraries.
       double written = BareZooKeeper.Acquisition.measure(COUNT, server.connect()) / 1e6;
       samples.add(BareZooKeeper.NAME, ACQUIRE, "ms", written / COUNT);
     }
@@ -117,13 +118,13 @@ final class ManyElections extends Measurement {
       Client client = library.connect(server.connect(), "a", SESSION);
       try {
         leadAll(client, "warm", 1);
-        Steps.pause(STARTED);
+        Pause.take(STARTED);
         long heapBefore = JvmStatistics.reachableBytes();
         long begun = System.nanoTime();
         List<Candidate> candidates = leadAll(client, "e", COUNT);
         double acquired = (System.nanoTime() - begun) / 1e6;
         samples.add(library.name(), ACQUIRE, "ms", acquired / COUNT);
-        Steps.pause(SETTLED);
+        Pause.take(SETTLED);
         double heap = (JvmStatistics.reachableBytes() - heapBefore) / (double) COUNT;
         samples.add(library.name(), HEAP, "bytes", heap);
         if (!candidates.stream().allMatch(Candidate::isLeader)) {

@@ -6,6 +6,7 @@ import io.primacy.lab.bench.ShardParticipant.FencedResource;
 import io.primacy.lab.bench.ShardParticipant.Ownership;
 import io.primacy.lab.bench.report.Result.Figure;
 import io.primacy.lab.bench.report.Result.Goal;
+import io.primacy.lab.cluster.Pause;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -109,7 +110,7 @@ final class ManyShards extends Measurement {
       if (System.nanoTime() - deadline > 0) {
         throw new TimeoutException("The shards are not balanced after " + LIMIT + ": " + sizes);
       }
-      Steps.pause(POLLING);
+      Pause.take(POLLING);
     }
   }
 

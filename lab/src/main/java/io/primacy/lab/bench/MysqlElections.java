@@ -6,6 +6,7 @@ import io.primacy.lab.bench.library.ElectionLibrary.Backend;
 import io.primacy.lab.bench.library.PrimacyLibrary;
 import io.primacy.lab.bench.report.Result.Figure;
 import io.primacy.lab.bench.report.Result.Goal;
+import io.primacy.lab.cluster.Pause;
 import io.primacy.mysql.MysqlServer;
 import io.primacy.postgres.PostgresServer;
 import java.sql.Connection;
@@ -93,7 +94,7 @@ final class MysqlElections extends DatabaseElections {
         Statement statement = connection.createStatement()) {
       long begun = System.nanoTime();
       long before = statements(statement);
-      Steps.pause(time);
+      Pause.take(time);
       long received = statements(statement) - before - 1; // Without this question.
       return received * 1e9 / (System.nanoTime() - begun);
     }

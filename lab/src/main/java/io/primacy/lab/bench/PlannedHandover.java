@@ -9,6 +9,7 @@ import io.primacy.lab.bench.library.ElectionLibrary.LeaderTask;
 import io.primacy.lab.bench.library.ElectionLibrary.TargetedCandidate;
 import io.primacy.lab.bench.report.Result.Figure;
 import io.primacy.lab.bench.report.Result.Goal;
+import io.primacy.lab.cluster.Pause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,14 +89,14 @@ final class PlannedHandover extends Measurement {
         warmUp(contests, bare, quick ? QUICK_WARM_UP : WARM_UP);
         for (int round = 0; round < rounds; round++) {
           progress.at(round, rounds, "round " + (round + 1) + " of " + rounds);
-          Steps.pause(STANDBY);
+          Pause.take(STANDBY);
           for (Turn turn : Steps.order(round, turns)) {
-            Steps.pause(REST);
+            Pause.take(REST);
             turn.take(measured);
           }
-          Steps.pause(STANDBY);
+          Pause.take(STANDBY);
           for (Contest contest : Steps.order(round, contests)) {
-            Steps.pause(REST);
+            Pause.take(REST);
             contest.handOver(measured);
           }
         }

@@ -5,6 +5,7 @@ import io.primacy.lab.bench.library.BareZooKeeper;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
 import io.primacy.lab.bench.report.Result.Figure;
 import io.primacy.lab.bench.report.Result.Goal;
+import io.primacy.lab.cluster.Pause;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -131,7 +132,7 @@ final class Stability extends Measurement {
           reports.scheduleAtFixedRate(
               () -> report(begin, all), REPORT.toSeconds(), REPORT.toSeconds(), TimeUnit.SECONDS);
       int failures = disturb(plan, stores, begin);
-      Steps.pause(Duration.ofNanos(begin + hour.toNanos() - System.nanoTime()));
+      Pause.take(Duration.ofNanos(begin + hour.toNanos() - System.nanoTime()));
       if (failures > 0) {
         samples.add("disturbances", "failed", "count", failures);
       }
@@ -169,7 +170,7 @@ final class Stability extends Measurement {
     int failures = 0;
     try (BareZooKeeper.Traffic traffic = new BareZooKeeper.Traffic(stores.zooKeeperAddresses())) {
       for (Disturbance next : plan) {
-        Steps.pause(Duration.ofNanos(begin + next.at().toNanos() - System.nanoTime()));
+        Pause.take(Duration.ofNanos(begin + next.at().toNanos() - System.nanoTime()));
         LOG.log(Level.INFO, "{0}", next);
         try {
           execute(next, stores);

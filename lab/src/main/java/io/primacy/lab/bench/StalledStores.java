@@ -4,6 +4,7 @@ import io.primacy.election.Timing;
 import io.primacy.lab.bench.library.LockTableLibrary;
 import io.primacy.lab.cluster.Cluster;
 import io.primacy.lab.cluster.ClusterProcess;
+import io.primacy.lab.cluster.Pause;
 import io.primacy.lab.cluster.PostgresStore;
 import io.primacy.lab.cluster.ZooKeeperStore;
 import io.primacy.postgres.PostgresServer;
@@ -61,7 +62,7 @@ final class StalledStores implements AutoCloseable {
     long end = System.nanoTime() + time.toNanos();
     try {
       processes.forEach(ClusterProcess::freeze);
-      Steps.pause(Duration.ofNanos(end - System.nanoTime()));
+      Pause.take(Duration.ofNanos(end - System.nanoTime()));
     } finally {
       processes.forEach(ClusterProcess::resume);
     }

@@ -10,7 +10,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.locks.LockSupport;
 
 /** The order, the random moments and the concurrency of the steps of a measurement. */
 final class Steps implements AutoCloseable {
@@ -34,17 +33,6 @@ final class Steps implements AutoCloseable {
       Collections.reverse(order);
     }
     return order;
-  }
-
-  /** Waits. */
-  static void pause(Duration time) throws InterruptedException {
-    long deadline = System.nanoTime() + time.toNanos();
-    for (long left = time.toNanos(); left > 0; left = deadline - System.nanoTime()) {
-      LockSupport.parkNanos(left);
-      if (Thread.interrupted()) {
-        throw new InterruptedException();
-      }
-    }
   }
 
   /** A uniformly distributed part of a time. */

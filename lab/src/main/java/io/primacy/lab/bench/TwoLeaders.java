@@ -7,6 +7,7 @@ import io.primacy.lab.bench.library.ElectionLibrary;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
 import io.primacy.lab.bench.report.Result.Figure;
 import io.primacy.lab.bench.report.Result.Goal;
+import io.primacy.lab.cluster.Pause;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -138,18 +139,18 @@ final class TwoLeaders extends Measurement {
               new Pair<>(
                   node -> start(node, node.equals(Pair.FIRST) ? connectionOfA : connectionOfB))) {
         pair.start();
-        Steps.pause(before);
+        Pause.take(before);
         LibraryParticipant leader = pair.leader();
         LibraryParticipant follower = pair.follower();
         TcpProxy connection =
             leader.node().equals(node(Pair.FIRST)) ? connectionOfA : connectionOfB;
         long begun = System.nanoTime();
         fault.begin(leader, connection);
-        Steps.pause(SESSION.multipliedBy(2));
+        Pause.take(SESSION.multipliedBy(2));
         boolean replaced =
             follower.awaitLeader(begun, SESSION.multipliedBy(Pair.MOST_SESSIONS)).isPresent();
         fault.end(leader, connection);
-        Steps.pause(SESSION);
+        Pause.take(SESSION);
         return shared(leader, List.of(follower), replaced);
       }
     }

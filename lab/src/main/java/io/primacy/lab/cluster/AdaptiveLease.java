@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -85,8 +84,6 @@ public final class AdaptiveLease {
     private static final Duration LIMIT = Duration.ofSeconds(25);
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    private final CountDownLatch never = new CountDownLatch(1); // For interruptible pauses.
-
     @Option(names = "--config", required = true)
     private @Nullable Path config;
 
@@ -108,7 +105,7 @@ public final class AdaptiveLease {
             if (System.nanoTime() - end > 0) {
               throw new ClusterException(session + " was not changed: " + problem.get());
             }
-            var unused = never.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS);
+            Pause.take(PAUSE);
             problem = change(store, session, user);
           }
         }

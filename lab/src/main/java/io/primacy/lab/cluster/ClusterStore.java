@@ -9,8 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -60,7 +58,6 @@ public interface ClusterStore {
    * @throws ClusterException if a process has ended, or is not ready within the limit
    */
   default void awaitReady(Duration limit) throws InterruptedException {
-    CountDownLatch never = new CountDownLatch(1); // For interruptible pauses.
     long deadline = System.nanoTime() + limit.toNanos();
     while (true) {
       Optional<ClusterProcess> late = processes().stream().filter(p -> !isReady(p)).findFirst();
@@ -72,7 +69,7 @@ public interface ClusterStore {
         throw new ClusterException(
             late.get().name() + " is not ready after " + Timeline.text(limit) + ".");
       }
-      var unused = never.await(50, TimeUnit.MILLISECONDS);
+      Pause.take(Duration.ofMillis(50));
     }
   }
 

@@ -13,6 +13,7 @@ import io.primacy.lab.cluster.ClusterStore;
 import io.primacy.lab.cluster.Ledger;
 import io.primacy.lab.cluster.LedgerNode;
 import io.primacy.lab.cluster.Operator;
+import io.primacy.lab.cluster.Pause;
 import io.primacy.lab.cluster.Timeline;
 import io.primacy.lab.torture.FaultSchedule.Fault;
 import io.primacy.lab.torture.FaultSchedule.Target;
@@ -27,8 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -164,7 +163,6 @@ final class Torture {
   private final Path historyFile;
   private final HistoryFile history;
   private final AppendCounter appends = new AppendCounter();
-  private final CountDownLatch never = new CountDownLatch(1); // For interruptible pauses.
   private final Map<String, Effect> faults = new TreeMap<>();
   private final List<Duration> leases = new ArrayList<>(); // When each window began.
   private Optional<Operator> operator = Optional.empty(); // With an adaptive lease.
@@ -266,7 +264,7 @@ final class Torture {
     store.awaitReady(STORE_LIMIT);
     awaitLeader("a node leads after a calm week", recoveryLimit());
     recordFault(Kind.FAULT_ENDED, "a calm week");
-    pause(schedule.longestLease());
+    Pause.take(schedule.longestLease());
   }
 
   private void run(Window window) throws InterruptedException {
@@ -286,14 +284,14 @@ final class Torture {
     Duration begin = timeline.now();
     for (int i = 0; i < targets.size(); i++) {
       Fault fault = window.faults().get(i);
-      pause(begin.plus(fault.duration()).minus(timeline.now()));
+      Pause.take(begin.plus(fault.duration()).minus(timeline.now()));
       if (fault.kind() == FaultSchedule.Kind.POWER_OFF // The only fault in its window.
           && targets.get(i).stream().noneMatch(store::isRequired)) {
         awaitLeader("a node leads during " + window.text(), recoveryLimit());
       }
       if (fault.kind() == FaultSchedule.Kind.NO_THREADS) {
         targets.get(i).forEach(ClusterProcess::resume);
-        pause(schedule.longestLease());
+        Pause.take(schedule.longestLease());
       }
       for (ClusterProcess process : targets.get(i)) {
         repair(fault.kind(), process);
@@ -315,7 +313,7 @@ final class Torture {
     recordFault(Kind.FAULT_ENDED, "window " + window.number());
     awaitLeader("the leader continues to append", failoverLimit());
     appends.takeLongestGap(timeline.now());
-    pause(window.quiet());
+    Pause.take(window.quiet());
     longestQuietGap = max(longestQuietGap, appends.takeLongestGap(timeline.now()));
   }
 
@@ -451,10 +449,6 @@ final class Torture {
         "at least half of the faults after a calm week meet a shortened lease",
         2 * shorter >= met.size(),
         shorter + " of " + met.size());
-  }
-
-  private void pause(Duration length) throws InterruptedException {
-    var unused = never.await(Math.max(0, length.toNanos()), TimeUnit.NANOSECONDS);
   }
 
   /* The worst case, one more lease for the end of the last leader, and time for a busy machine. */
