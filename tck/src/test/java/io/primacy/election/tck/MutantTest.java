@@ -81,8 +81,12 @@ class MutantTest {
     requireDetected(mutant, ELECTION_RULES);
   }
 
+  private static List<Mutant> allMutants() {
+    return Stream.concat(storeMutants().stream(), electionMutants().stream()).toList();
+  }
+
   static List<Mutant> someMutants() {
-    List<Mutant> all = Stream.concat(storeMutants().stream(), electionMutants().stream()).toList();
+    List<Mutant> all = allMutants();
     return IntStream.range(0, all.size()).filter(i -> i % 10 == 0).mapToObj(all::get).toList();
   }
 
@@ -108,9 +112,7 @@ class MutantTest {
   @Test
   void theListContainsAllMutants() {
     Set<String> names =
-        Stream.concat(storeMutants().stream(), electionMutants().stream())
-            .map(Mutant::name)
-            .collect(Collectors.toCollection(TreeSet::new));
+        allMutants().stream().map(Mutant::name).collect(Collectors.toCollection(TreeSet::new));
 
     assertEquals(names, new TreeSet<>(LISTED.keySet()));
   }
