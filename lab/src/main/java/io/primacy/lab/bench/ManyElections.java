@@ -42,7 +42,8 @@ final class ManyElections extends Measurement {
   String about() {
     return """
         *acquire*: from the first call until all %,d elections are led, divided by their number; all \
-        are requested without waiting. *heap*: additional reachable objects, divided by the number \
+        are requested without waiting. They are new, so Primacy sets its watches after this time; \
+        bare ZooKeeper sets none. *heap*: additional reachable objects, divided by the number \
         of elections. *lost*: a new process with a lease of %d s starts all elections while other \
         threads keep all processors busy; the highest value of %d starts counts."""
         .formatted(COUNT, BUSY_SESSION.toSeconds(), BUSY_ROUNDS);
