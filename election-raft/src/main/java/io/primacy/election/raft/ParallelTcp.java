@@ -8,6 +8,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -128,6 +129,21 @@ public final class ParallelTcp extends TCP {
   }
 
   /**
+   * Closes the connections to all others. The library would forget a connection that is added
+   * meanwhile without closing it, and the other voter would then refuse the next one.
+   */
+  @Override
+  public void retainAll(Collection<Address> members) {
+    TcpServer server = srv;
+    server.forAllConnections(
+        (address, connection) -> {
+          if (!members.contains(address)) {
+            server.removeConnectionIfPresent(address, connection);
+          }
+        });
+  }
+
+  /**
    * Suspects a voter whose connection has ended, unless there is another. The library's protocol
    * for this, FD_SOCK2, needs another port, which has neither TLS nor limits.
    */
@@ -217,19 +233,28 @@ public final class ParallelTcp extends TCP {
       }
       Address from = connection.peerAddress();
       if (!server.hasConnection(from) || server.localAddress().compareTo(from) < 0) {
-        server.replaceConnection(from, connection);
-        connection.start();
+        use(connection, server);
       } else {
         connection.close();
-      }
-      if (!server.running()) { // As in sendNow().
-        server.closeConnection(connection);
       }
       return () -> {};
     } catch (IOException e) {
       throw e;
     } catch (Exception e) {
       throw new IOException(e);
+    }
+  }
+
+  /*
+   * A server that stops closes its connections, and then forgets them. One that is added meanwhile
+   * or later would stay open, and the other voter would refuse connections of the next voter at
+   * this address.
+   */
+  private static void use(TcpConnection connection, TcpServer server) {
+    server.replaceConnection(connection.peerAddress(), connection);
+    connection.start();
+    if (!server.running()) {
+      server.closeConnection(connection);
     }
   }
 
@@ -363,8 +388,7 @@ public final class ParallelTcp extends TCP {
         }
         ParallelTcp.super.send(to, message, 0, message.length);
       } finally {
-        // A server that stops closes its connections. One that is added later would stay open, and
-        // the other voter would refuse connections of the next voter at this address.
+        // As in use(), because the library connects itself if the connection has just ended.
         if (!server.running()) {
           server.closeConnection(to);
         }
@@ -383,8 +407,7 @@ public final class ParallelTcp extends TCP {
         if (server.connectionEstablishedTo(to) && server.localAddress().compareTo(to) < 0) {
           mine.close();
         } else {
-          server.replaceConnection(to, mine);
-          mine.start();
+          use(mine, server);
         }
       } catch (Exception e) {
         mine.close();

@@ -2,6 +2,7 @@ package io.primacy.election.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
@@ -14,8 +15,13 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
+import java.util.AbstractCollection;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jgroups.Address;
 import org.jgroups.Event;
@@ -23,8 +29,10 @@ import org.jgroups.JChannel;
 import org.jgroups.Version;
 import org.jgroups.blocks.cs.Connection;
 import org.jgroups.blocks.cs.TcpConnection;
+import org.jgroups.blocks.cs.TcpServer;
 import org.jgroups.protocols.TCP;
 import org.jgroups.stack.IpAddress;
+import org.jgroups.util.Util;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -86,7 +94,90 @@ final class ParallelTcpTest {
     }
   }
 
-  /* As above, but the other voter connects. */
+  /* The library closes the connections that it finds, and then forgets all that it has. */
+  @Test
+  void aConnectionThatIsOpenedWhileTheOthersAreClosedIsClosedToo() throws Exception {
+    InetAddress host = InetAddress.getLoopbackAddress();
+    TCP tcp = new ParallelTcp();
+    tcp.setBindAddress(host).setBindPort(FreePorts.one());
+    try (ServerSocket other = new ServerSocket(0, 1, host);
+        JChannel channel = new JChannel(List.of(tcp))) {
+      channel.connect("test");
+      other.setSoTimeout(EVENTUALLY_MILLIS);
+      TcpServer server = server(tcp);
+      CompletableFuture<Void> replaced = new CompletableFuture<>();
+      CompletableFuture<Void> stopped = new CompletableFuture<>();
+      Connection ended =
+          new TcpConnection(new IpAddress(host, other.getLocalPort()), server) {
+            @Override
+            public void close() {
+              if (!replaced.isDone()) {
+                ParallelTcpTest.send(tcp, other);
+                replaced.orTimeout(EVENTUALLY_MILLIS, TimeUnit.MILLISECONDS).join();
+              }
+            }
+
+            /* Called when the new connection takes its place. */
+            @Override
+            public void flush() {
+              replaced.complete(null);
+              stopped.join();
+            }
+          };
+      server.replaceConnection(ended.peerAddress(), ended);
+
+      tcp.down(new Event(Event.DISCONNECT));
+      stopped.complete(null);
+
+      try (Socket connection = other.accept()) {
+        connection.setSoTimeout(EVENTUALLY_MILLIS);
+        connection.getInputStream().readAllBytes(); // Returns when the connection is closed.
+      }
+    }
+  }
+
+  /* The other voter would keep it, and refuse the next connection of this one. */
+  @Test
+  void aConnectionThatIsAddedDuringAChangeOfTheViewIsNotForgotten() throws Exception {
+    InetAddress host = InetAddress.getLoopbackAddress();
+    TCP tcp = new ParallelTcp();
+    tcp.setBindAddress(host).setBindPort(FreePorts.one());
+    try (JChannel channel = new JChannel(List.of(tcp))) {
+      channel.connect("test");
+      TcpServer server = server(tcp);
+      Address other = new IpAddress(host, 1);
+      Connection first = new TcpConnection(other, server);
+      Connection second = new TcpConnection(other, server);
+      server.replaceConnection(other, first);
+
+      tcp.retainAll(
+          new AbstractCollection<>() {
+            @Override
+            public boolean contains(Object address) {
+              if (!first.isClosed()) {
+                Util.close(first);
+                server.replaceConnection(other, second);
+              }
+              return false;
+            }
+
+            @Override
+            public Iterator<Address> iterator() {
+              return Collections.emptyIterator();
+            }
+
+            @Override
+            public int size() {
+              return 0;
+            }
+          });
+
+      assertTrue(first.isClosed());
+      assertTrue(second.isClosed() || server.hasConnection(other), "it is closed or known");
+    }
+  }
+
+  /* The other voter connects during the stop. */
   @Test
   void aConnectionThatIsCheckedDuringTheStopIsClosed() throws Exception {
     InetAddress host = InetAddress.getLoopbackAddress();
@@ -138,6 +229,10 @@ final class ParallelTcpTest {
       other.setSoTimeout(withinMillis);
       other.accept().close();
     }
+  }
+
+  private static TcpServer server(TCP tcp) {
+    return (TcpServer) tcp.getValue("srv");
   }
 
   private static boolean isConnecting() {
