@@ -6,12 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** The options that the installed launcher gives to Java, which is replaced by a script. */
+/** The launchers of an installation and of the source tree. Scripts replace Java and Maven. */
 class LauncherTest {
 
   private static final String STATES = "-Dprimacy.log.transitions=";
@@ -38,13 +42,18 @@ class LauncherTest {
     assertTrue(java.toFile().setExecutable(true));
   }
 
-  private List<String> statesOptions(String... command) throws Exception {
+  private String run(String... command) throws Exception {
     ProcessBuilder start = new ProcessBuilder(command).redirectErrorStream(true);
     start.environment().put("JAVA_HOME", directory.resolve("java").toString());
     start.environment().put("PRIMACY_OPTS", STATES + "INFO");
     Process process = start.start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertEquals(0, process.waitFor(), output);
+    return output;
+  }
+
+  private List<String> statesOptions(String... command) throws Exception {
+    var unused = run(command);
     return Files.readAllLines(options).stream().filter(each -> each.startsWith(STATES)).toList();
   }
 
@@ -56,5 +65,32 @@ class LauncherTest {
     assertEquals(
         List.of(STATES + "WARN", STATES + "INFO"),
         statesOptions("script", "--quiet", "--return", "--command", run, "/dev/null"));
+  }
+
+  /* Otherwise a measurement or a test of faults would run the code from before a change. */
+  @ParameterizedTest
+  @CsvSource({
+    "status, election-raft, true",
+    "status, spring-boot-starter, false",
+    "bench, election-raft, true",
+    "bench, lab, true",
+    "bench, fence-jdbc, true",
+    "bench, spring-boot-starter, true",
+    "bench, tck, true",
+    "bench, tests/spring-application, true"
+  })
+  void aCommandOfTheSourceTreeIsBuiltAgainAfterAChange(
+      String command, String module, boolean usesIt) throws Exception {
+    Path tree = Files.createDirectory(directory.resolve("tree"));
+    String inTree = Files.copy(Path.of("../primacy"), tree.resolve("primacy")).toString();
+    Files.createFile(tree.resolve("pom.xml"));
+    assertTrue(Files.writeString(tree.resolve("mvnw"), "#!/bin/sh\n").toFile().setExecutable(true));
+    Path sources = Files.createDirectories(tree.resolve(module).resolve("src/main"));
+    assertTrue(run("bash", inTree, command).contains("first use"));
+    assertEquals("", run("bash", inTree, command));
+
+    Files.setLastModifiedTime(sources, FileTime.from(Instant.now().plusSeconds(60)));
+
+    assertEquals(usesIt, run("bash", inTree, command).contains("the sources changed"));
   }
 }
