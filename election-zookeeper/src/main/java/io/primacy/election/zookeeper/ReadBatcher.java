@@ -29,7 +29,7 @@ final class ReadBatcher {
    */
   record Read(String path, Consumer<OpResult> answered) {}
 
-  private final WriteBatcher.Sender sender;
+  private final ZookeeperSession.Sender sender;
   private final int mostInRequest;
 
   // All guarded by this.
@@ -40,7 +40,7 @@ final class ReadBatcher {
   /**
    * @param mostInRequest how many of the largest records fit into an answer
    */
-  ReadBatcher(WriteBatcher.Sender sender, int mostInRequest) {
+  ReadBatcher(ZookeeperSession.Sender sender, int mostInRequest) {
     this.sender = sender;
     this.mostInRequest = mostInRequest;
   }

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.apache.zookeeper.AsyncCallback.MultiCallback;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
@@ -33,11 +32,6 @@ final class WriteBatcher {
   /** A server refuses a packet of more than about a megabyte. */
   static final int MAX_BYTES = 128 * 1024;
 
-  /** Sends one transaction. */
-  interface Sender {
-    void send(List<Op> operations, MultiCallback answered);
-  }
-
   /**
    * One write.
    *
@@ -52,11 +46,11 @@ final class WriteBatcher {
       Consumer<List<OpResult>> then,
       Consumer<Code> refused) {}
 
-  private final Sender sender;
+  private final ZookeeperSession.Sender sender;
   private final ArrayDeque<Write> waiting = new ArrayDeque<>(); // Guarded by this.
   private int inFlight; // Guarded by this.
 
-  WriteBatcher(Sender sender) {
+  WriteBatcher(ZookeeperSession.Sender sender) {
     this.sender = sender;
   }
 

@@ -41,10 +41,16 @@ final class ZookeeperSession {
   /** The most bytes that an answer has besides the data of a znode. */
   static final int METADATA = 1024;
 
+  /** Sends several operations in one request. */
+  interface Sender {
+    void send(List<Op> operations, MultiCallback answered);
+  }
+
   private final ZooKeeper zooKeeper;
   private final String root;
   private final List<ACL> acl;
   private final Consumer<Error> failed;
+  private final int largestAnswer;
   private final WriteBatcher writes;
   private final ReadBatcher reads;
   private final AtomicBoolean catchingUp = new AtomicBoolean();
@@ -61,9 +67,12 @@ final class ZookeeperSession {
     this.root = root;
     this.acl = acl;
     this.failed = failed;
+    int usual = ZKClientConfig.CLIENT_MAX_PACKET_LENGTH_DEFAULT;
+    this.largestAnswer =
+        Math.min(usual, zooKeeper.getClientConfig().getInt(ZKConfig.JUTE_MAXBUFFER, usual));
     this.writes = new WriteBatcher(this::transact);
     this.reads =
-        new ReadBatcher(this::transact, largestAnswer() / (Layout.Content.LARGEST + METADATA));
+        new ReadBatcher(this::transact, largestAnswer / (Layout.Content.LARGEST + METADATA));
   }
 
   /**
@@ -71,8 +80,7 @@ final class ZookeeperSession {
    * fail, too.
    */
   int largestAnswer() {
-    int usual = ZKClientConfig.CLIENT_MAX_PACKET_LENGTH_DEFAULT;
-    return Math.min(usual, zooKeeper.getClientConfig().getInt(ZKConfig.JUTE_MAXBUFFER, usual));
+    return largestAnswer;
   }
 
   private void transact(List<Op> operations, MultiCallback answered) {
