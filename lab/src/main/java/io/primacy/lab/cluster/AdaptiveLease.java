@@ -99,17 +99,22 @@ public final class AdaptiveLease {
       try (ElectionBackend store =
           user.provider().open(user.backendContext(Environment.system()))) {
         for (String name : all.isEmpty() ? List.of(user.node()) : all) {
-          RecordKey session = new RecordKey("sessions", name);
-          Optional<String> problem = change(store, session, user);
-          while (problem.isPresent()) {
-            if (System.nanoTime() - end > 0) {
-              throw new ClusterException(session + " was not changed: " + problem.get());
-            }
-            Pause.take(PAUSE);
-            problem = change(store, session, user);
-          }
+          changeBy(end, store, new RecordKey("sessions", name), user);
         }
         return ExitCode.OK;
+      }
+    }
+
+    private static void changeBy(
+        long end, ElectionBackend store, RecordKey session, ElectionsConfig config)
+        throws InterruptedException {
+      Optional<String> problem = change(store, session, config);
+      while (problem.isPresent()) {
+        if (System.nanoTime() - end > 0) {
+          throw new ClusterException(session + " was not changed: " + problem.get());
+        }
+        Pause.take(PAUSE);
+        problem = change(store, session, config);
       }
     }
 
