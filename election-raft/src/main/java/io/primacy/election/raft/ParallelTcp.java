@@ -129,8 +129,8 @@ public final class ParallelTcp extends TCP {
   }
 
   /**
-   * Closes the connections to all others. The library would forget a connection that is added
-   * meanwhile without closing it, and the other voter would then refuse the next one.
+   * Closes the connections to those that are not members. The library would forget a connection
+   * that is added meanwhile without closing it, and the other voter would then refuse the next one.
    */
   @Override
   public void retainAll(Collection<Address> members) {

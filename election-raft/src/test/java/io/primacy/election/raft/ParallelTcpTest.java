@@ -77,8 +77,7 @@ final class ParallelTcpTest {
   @Test
   void aMessageThatIsSentDuringTheStopLeavesNoConnection() throws Exception {
     InetAddress host = InetAddress.getLoopbackAddress();
-    TCP tcp = new ParallelTcp();
-    tcp.setBindAddress(host).setBindPort(FreePorts.one());
+    TCP tcp = transport(host);
     try (ServerSocket other = new ServerSocket(0, 1, host);
         JChannel channel = new JChannel(List.of(tcp))) {
       channel.connect("test");
@@ -86,11 +85,7 @@ final class ParallelTcpTest {
 
       send(tcp, other);
 
-      other.setSoTimeout(EVENTUALLY_MILLIS);
-      try (Socket connection = other.accept()) {
-        connection.setSoTimeout(EVENTUALLY_MILLIS);
-        connection.getInputStream().readAllBytes(); // Returns when the connection is closed.
-      }
+      requireNextConnectionClosed(other);
     }
   }
 
@@ -98,12 +93,10 @@ final class ParallelTcpTest {
   @Test
   void aConnectionThatIsOpenedWhileTheOthersAreClosedIsClosedToo() throws Exception {
     InetAddress host = InetAddress.getLoopbackAddress();
-    TCP tcp = new ParallelTcp();
-    tcp.setBindAddress(host).setBindPort(FreePorts.one());
+    TCP tcp = transport(host);
     try (ServerSocket other = new ServerSocket(0, 1, host);
         JChannel channel = new JChannel(List.of(tcp))) {
       channel.connect("test");
-      other.setSoTimeout(EVENTUALLY_MILLIS);
       TcpServer server = server(tcp);
       CompletableFuture<Void> replaced = new CompletableFuture<>();
       CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -129,10 +122,7 @@ final class ParallelTcpTest {
       tcp.down(new Event(Event.DISCONNECT));
       stopped.complete(null);
 
-      try (Socket connection = other.accept()) {
-        connection.setSoTimeout(EVENTUALLY_MILLIS);
-        connection.getInputStream().readAllBytes(); // Returns when the connection is closed.
-      }
+      requireNextConnectionClosed(other);
     }
   }
 
@@ -140,8 +130,7 @@ final class ParallelTcpTest {
   @Test
   void aConnectionThatIsAddedDuringAChangeOfTheViewIsNotForgotten() throws Exception {
     InetAddress host = InetAddress.getLoopbackAddress();
-    TCP tcp = new ParallelTcp();
-    tcp.setBindAddress(host).setBindPort(FreePorts.one());
+    TCP tcp = transport(host);
     try (JChannel channel = new JChannel(List.of(tcp))) {
       channel.connect("test");
       TcpServer server = server(tcp);
@@ -228,6 +217,20 @@ final class ParallelTcpTest {
 
       other.setSoTimeout(withinMillis);
       other.accept().close();
+    }
+  }
+
+  private static TCP transport(InetAddress host) {
+    TCP tcp = new ParallelTcp();
+    tcp.setBindAddress(host).setBindPort(FreePorts.one());
+    return tcp;
+  }
+
+  private static void requireNextConnectionClosed(ServerSocket other) throws IOException {
+    other.setSoTimeout(EVENTUALLY_MILLIS);
+    try (Socket connection = other.accept()) {
+      connection.setSoTimeout(EVENTUALLY_MILLIS);
+      connection.getInputStream().readAllBytes(); // Returns when the connection is closed.
     }
   }
 
