@@ -53,6 +53,7 @@
     <module>tests/spring-boot-4</module>
     <module>tests/spring-application</module>
     <module>lab</module>
+    <module>bench</module>
   </modules>
 
   <properties>
@@ -658,8 +659,8 @@
               </rules>
             </configuration>
           </execution>
-          <!-- Any module may compile against election-api, and against no other module. The node and the lab
-               are the exceptions. -->
+          <!-- Any module may compile against election-api, and against no other module. Modules that need more
+               name the exceptions themselves. -->
           <execution>
             <id>arrows</id>
             <goals>

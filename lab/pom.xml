@@ -10,7 +10,7 @@
 
   <artifactId>primacy-lab</artifactId>
   <name>Primacy lab</name>
-  <description>Demo, fault tests, benchmarks and test servers; never published</description>
+  <description>Demo, example with shards, and fault tests; never published</description>
 
   <properties>
     <not.published>true</not.published>
@@ -22,7 +22,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- Where the peers and the node ask for different ones. -->
+      <!-- Where the libraries of the tests and the node ask for different ones. -->
       <dependency>
         <groupId>commons-io</groupId>
         <artifactId>commons-io</artifactId>
@@ -49,38 +49,6 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
-      <groupId>io.primacy</groupId>
-      <artifactId>primacy-election-zookeeper</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <!-- The peers, as they were released. -->
-    <dependency>
-      <groupId>org.apache.curator</groupId>
-      <artifactId>curator-recipes</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.integration</groupId>
-      <artifactId>spring-integration-jdbc</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>net.javacrumbs.shedlock</groupId>
-      <artifactId>shedlock-provider-jdbc-template</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.fabric8</groupId>
-      <artifactId>kubernetes-client</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.zaxxer</groupId>
-      <artifactId>HikariCP</artifactId>
-    </dependency>
-    <!-- Curator asks for an older one. -->
-    <dependency>
-      <groupId>org.apache.zookeeper</groupId>
-      <artifactId>zookeeper</artifactId>
-    </dependency>
-    <!-- How figures are summed up and shown. -->
-    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -88,19 +56,7 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
-    <dependency>
-      <groupId>commons-io</groupId>
-      <artifactId>commons-io</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.commons</groupId>
-      <artifactId>commons-statistics-descriptive</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
-    </dependency>
-    <!-- What a fence costs, on the PostgreSQL server of its tests. -->
+    <!-- For the example with shards. -->
     <dependency>
       <groupId>io.primacy</groupId>
       <artifactId>primacy-fence-jdbc</artifactId>
@@ -128,45 +84,6 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- A test reads its classes. Named here so that it is built before; nothing of it is on the class path. -->
-    <dependency>
-      <groupId>io.primacy</groupId>
-      <artifactId>primacy-spring-boot-starter</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <!-- The benchmarks start it with the class path in its folder. Named here so that it is built before. -->
-    <dependency>
-      <groupId>io.primacy</groupId>
-      <artifactId>primacy-spring-application</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <!-- What a ZooKeeper server needs beyond what its client brings. -->
-    <dependency>
-      <groupId>io.dropwizard.metrics</groupId>
-      <artifactId>metrics-core</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.xerial.snappy</groupId>
-      <artifactId>snappy-java</artifactId>
-      <scope>runtime</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -179,18 +96,6 @@
           <systemPropertyVariables>
             <primacy.backends>${project.basedir}/../election-node/target/dist/backends${path.separator}${project.basedir}/../election-node/target/dist-atomix</primacy.backends>
           </systemPropertyVariables>
-        </configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <annotationProcessorPaths combine.children="append">
-            <path>
-              <groupId>org.openjdk.jmh</groupId>
-              <artifactId>jmh-generator-annprocess</artifactId>
-              <version>${jmh.version}</version>
-            </path>
-          </annotationProcessorPaths>
         </configuration>
       </plugin>
       <plugin>
@@ -209,8 +114,6 @@
                     <include>io.primacy:primacy-election-service</include>
                     <include>io.primacy:primacy-election-node</include>
                     <include>io.primacy:primacy-tck</include>
-                    <include>io.primacy:primacy-spring-boot-starter</include>
-                    <include>io.primacy:primacy-spring-application</include>
                   </includes>
                 </bannedDependencies>
               </rules>
@@ -258,6 +161,36 @@
           <artifactId>primacy-election-node</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <!-- A test reads its classes. Named here so that it is built before; nothing of it is on the class path. -->
+        <dependency>
+          <groupId>io.primacy</groupId>
+          <artifactId>primacy-spring-boot-starter</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <!-- The libraries that the migration guide starts from. -->
+        <dependency>
+          <groupId>org.apache.curator</groupId>
+          <artifactId>curator-recipes</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.zookeeper</groupId>
+          <artifactId>zookeeper</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.integration</groupId>
+          <artifactId>spring-integration-jdbc</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

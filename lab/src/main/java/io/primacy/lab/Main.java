@@ -1,6 +1,5 @@
 package io.primacy.lab;
 
-import io.primacy.lab.bench.BenchCommand;
 import io.primacy.lab.cluster.AdaptiveLease;
 import io.primacy.lab.cluster.LedgerNode;
 import io.primacy.lab.cluster.Operator;
@@ -26,7 +25,6 @@ public final class Main {
     primacy.addSubcommand(new FlowsCommand());
     primacy.addSubcommand(new TortureCommand());
     primacy.addSubcommand(new UpgradeTestCommand());
-    primacy.addSubcommand(new BenchCommand());
     primacy.addSubcommand(new TckReportCommand());
     primacy.addSubcommand(new LedgerNode());
     primacy.addSubcommand(new Operator.CommandLoop());

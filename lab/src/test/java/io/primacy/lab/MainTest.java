@@ -23,7 +23,7 @@ class MainTest {
   void helpListsAllCommands() {
     String help = run("--help").out();
     for (String command :
-        new String[] {"run", "demo", "flows", "torture", "upgrade-test", "bench", "tck-report"}) {
+        new String[] {"run", "demo", "flows", "torture", "upgrade-test", "tck-report"}) {
       assertTrue(help.contains("\n  " + command + " "), help);
     }
     assertFalse(help.contains("ledger-node"), help);

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.primacy.kubernetes.KubernetesServer;
-import io.primacy.lab.Main;
 import io.primacy.lab.bench.report.Report;
 import io.primacy.lab.bench.report.Result;
 import io.primacy.lab.bench.report.ResultFolder;
@@ -166,7 +165,7 @@ class BenchTest {
   private static int run(StringWriter output, StringWriter errors, String... arguments) {
     List<String> all = new ArrayList<>(List.of("bench"));
     all.addAll(List.of(arguments));
-    return Main.commandLine()
+    return BenchMain.commandLine()
         .setOut(new PrintWriter(output))
         .setErr(new PrintWriter(errors))
         .execute(all.toArray(String[]::new));

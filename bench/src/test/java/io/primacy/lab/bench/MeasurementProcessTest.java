@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.election.service.health.ProcessTree;
-import io.primacy.lab.Main;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,7 +81,7 @@ class MeasurementProcessTest {
     command.add("-D" + InstalledBackends.DIRECTORIES + "=" + folder.resolve("installed"));
     command.add("-Djava.io.tmpdir=" + folder.resolve("tmp"));
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    command.addAll(List.of(Main.class.getName(), "bench", "--quick"));
+    command.addAll(List.of(BenchMain.class.getName(), "bench", "--quick"));
     command.addAll(List.of("--out", folder.resolve("figures").toString()));
     command.addAll(List.of(arguments));
     bench =
