@@ -17,6 +17,7 @@
     <backends>${project.build.directory}/dist/backends</backends>
     <!-- Not part of the distribution: for maintenance only. -->
     <backends.atomix>${project.build.directory}/dist-atomix</backends.atomix>
+    <backends.of.only.store>${backends}</backends.of.only.store>
     <tests.processes>2</tests.processes>
   </properties>
 
@@ -74,100 +75,6 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
-    </dependency>
-    <!-- Backends are met at run time only, each in a folder with what it needs, and a test reads the
-         classes of all modules. Named here so that they are built before; nothing of them is on this
-         module's class path. -->
-    <dependency>
-      <groupId>io.primacy</groupId>
-      <artifactId>primacy-election-zookeeper</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.primacy</groupId>
-      <artifactId>primacy-election-mysql</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.primacy</groupId>
-      <artifactId>primacy-election-postgres</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.primacy</groupId>
-      <artifactId>primacy-election-kubernetes</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.primacy</groupId>
-      <artifactId>primacy-election-atomix</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.primacy</groupId>
-      <artifactId>primacy-election-raft</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.primacy</groupId>
-      <artifactId>primacy-fence-jdbc</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.primacy</groupId>
@@ -251,98 +158,18 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Before the tests: they meet the backends as the program does. -->
+      <!-- Before the tests: they meet the backends as the program does. The profiles say which ones. -->
       <plugin>
         <artifactId>maven-resources-plugin</artifactId>
         <executions>
           <execution>
-            <id>backend-zookeeper</id>
+            <id>backends</id>
             <phase>process-resources</phase>
             <goals>
               <goal>copy-resources</goal>
             </goals>
             <configuration>
-              <outputDirectory>${backends}/zookeeper</outputDirectory>
-              <resources>
-                <resource>
-                  <directory>${project.basedir}/../election-zookeeper/target/backend</directory>
-                </resource>
-              </resources>
-            </configuration>
-          </execution>
-          <execution>
-            <id>backend-mysql</id>
-            <phase>process-resources</phase>
-            <goals>
-              <goal>copy-resources</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${backends}/mysql</outputDirectory>
-              <resources>
-                <resource>
-                  <directory>${project.basedir}/../election-mysql/target/backend</directory>
-                </resource>
-              </resources>
-            </configuration>
-          </execution>
-          <execution>
-            <id>backend-postgres</id>
-            <phase>process-resources</phase>
-            <goals>
-              <goal>copy-resources</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${backends}/postgres</outputDirectory>
-              <resources>
-                <resource>
-                  <directory>${project.basedir}/../election-postgres/target/backend</directory>
-                </resource>
-              </resources>
-            </configuration>
-          </execution>
-          <execution>
-            <id>backend-kubernetes</id>
-            <phase>process-resources</phase>
-            <goals>
-              <goal>copy-resources</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${backends}/kubernetes</outputDirectory>
-              <resources>
-                <resource>
-                  <directory>${project.basedir}/../election-kubernetes/target/backend</directory>
-                </resource>
-              </resources>
-            </configuration>
-          </execution>
-          <execution>
-            <id>backend-atomix</id>
-            <phase>process-resources</phase>
-            <goals>
-              <goal>copy-resources</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${backends.atomix}/atomix</outputDirectory>
-              <resources>
-                <resource>
-                  <directory>${project.basedir}/../election-atomix/target/backend</directory>
-                </resource>
-              </resources>
-            </configuration>
-          </execution>
-          <execution>
-            <id>backend-raft</id>
-            <phase>process-resources</phase>
-            <goals>
-              <goal>copy-resources</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${backends}/raft</outputDirectory>
-              <resources>
-                <resource>
-                  <directory>${project.basedir}/../election-raft/target/backend</directory>
-                </resource>
-              </resources>
+              <outputDirectory>${project.build.directory}</outputDirectory>
             </configuration>
           </execution>
         </executions>
@@ -359,4 +186,207 @@
       </plugin>
     </plugins>
   </build>
+
+  <!-- The node loads each backend at run time, from a folder with the libraries that it needs. They are dependencies only
+       so that Maven builds them first; nothing of them is on this module's class path. -->
+  <profiles>
+    <!-- The fence is here because a test reads the classes of all modules. -->
+    <profile>
+      <id>all-stores</id>
+      <activation>
+        <property>
+          <name>!only.store</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.primacy</groupId>
+          <artifactId>primacy-election-zookeeper</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.primacy</groupId>
+          <artifactId>primacy-election-mysql</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.primacy</groupId>
+          <artifactId>primacy-election-postgres</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.primacy</groupId>
+          <artifactId>primacy-election-kubernetes</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.primacy</groupId>
+          <artifactId>primacy-election-atomix</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.primacy</groupId>
+          <artifactId>primacy-election-raft</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.primacy</groupId>
+          <artifactId>primacy-fence-jdbc</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>backends</id>
+                <configuration>
+                  <resources>
+                    <resource>
+                      <directory>${project.basedir}/../election-zookeeper/target/backend</directory>
+                      <targetPath>${backends}/zookeeper</targetPath>
+                    </resource>
+                    <resource>
+                      <directory>${project.basedir}/../election-mysql/target/backend</directory>
+                      <targetPath>${backends}/mysql</targetPath>
+                    </resource>
+                    <resource>
+                      <directory>${project.basedir}/../election-postgres/target/backend</directory>
+                      <targetPath>${backends}/postgres</targetPath>
+                    </resource>
+                    <resource>
+                      <directory>${project.basedir}/../election-kubernetes/target/backend</directory>
+                      <targetPath>${backends}/kubernetes</targetPath>
+                    </resource>
+                    <resource>
+                      <directory>${project.basedir}/../election-raft/target/backend</directory>
+                      <targetPath>${backends}/raft</targetPath>
+                    </resource>
+                    <resource>
+                      <directory>${project.basedir}/../election-atomix/target/backend</directory>
+                      <targetPath>${backends.atomix}/atomix</targetPath>
+                    </resource>
+                  </resources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- ./primacy demo builds only the store that it runs on. -->
+    <profile>
+      <id>one-store</id>
+      <activation>
+        <property>
+          <name>only.store</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.primacy</groupId>
+          <artifactId>primacy-election-${only.store}</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>backends</id>
+                <configuration>
+                  <resources>
+                    <resource>
+                      <directory>${project.basedir}/../election-${only.store}/target/backend</directory>
+                      <targetPath>${backends.of.only.store}/${only.store}</targetPath>
+                    </resource>
+                  </resources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>only-atomix</id>
+      <activation>
+        <property>
+          <name>only.store</name>
+          <value>atomix</value>
+        </property>
+      </activation>
+      <properties>
+        <backends.of.only.store>${backends.atomix}</backends.of.only.store>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -72,6 +72,9 @@ class LauncherTest {
   @CsvSource({
     "status, election-raft, true",
     "status, spring-boot-starter, false",
+    "demo, election-zookeeper, true",
+    "demo, lab, true",
+    "bench, bench, true",
     "bench, election-raft, true",
     "bench, lab, true",
     "bench, fence-jdbc, true",
@@ -81,16 +84,58 @@ class LauncherTest {
   })
   void aCommandOfTheSourceTreeIsBuiltAgainAfterAChange(
       String command, String module, boolean usesIt) throws Exception {
-    Path tree = Files.createDirectory(directory.resolve("tree"));
-    String inTree = Files.copy(Path.of("../primacy"), tree.resolve("primacy")).toString();
-    Files.createFile(tree.resolve("pom.xml"));
-    assertTrue(Files.writeString(tree.resolve("mvnw"), "#!/bin/sh\n").toFile().setExecutable(true));
-    Path sources = Files.createDirectories(tree.resolve(module).resolve("src/main"));
+    String inTree = launcherOfASourceTree();
+    Path sources = Files.createDirectories(tree().resolve(module).resolve("src/main"));
     assertTrue(run("bash", inTree, command).contains("first use"));
     assertEquals("", run("bash", inTree, command));
 
     Files.setLastModifiedTime(sources, FileTime.from(Instant.now().plusSeconds(60)));
 
     assertEquals(usesIt, run("bash", inTree, command).contains("the sources changed"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "demo, -Donly.store=zookeeper -Dwith.server.zookeeper -pl lab",
+    "demo --backend mysql, -Donly.store=mysql -Dwith.server.mysql -pl lab",
+    "torture --backend=raft --json, -Donly.store=raft -Dwith.server.raft -pl lab",
+    "demo --backend zokeeper, -Donly.store=zookeeper -Dwith.server.zookeeper -pl lab",
+    "flows, -Donly.store=postgres -Dwith.server.postgres -pl lab",
+    "flows --backend MYSQL, -Donly.store=mysql -Dwith.server.mysql -pl lab",
+    "bench, -Dwith.server.postgres -Dwith.server.mysql -pl bench",
+    "status, -pl election-node"
+  })
+  void aCommandBuildsOnlyWhatItNeeds(String command, String options) throws Exception {
+    var unused = run("bash", "-c", "bash " + launcherOfASourceTree() + " " + command);
+
+    String maven = Files.readString(tree().resolve("arguments"));
+    assertTrue(maven.endsWith("-Dmaven.test.skip=true " + options + " -am package\n"), maven);
+  }
+
+  @Test
+  void aBuildForAnotherStoreKeepsTheFilesOfARunningDemo() throws Exception {
+    String inTree = launcherOfASourceTree();
+    assertTrue(run("bash", inTree, "demo").contains("first use"));
+    Path inLab = Files.createFile(tree().resolve("lab/target/dist/in-use"));
+    Path inNode = Files.createFile(tree().resolve("election-node/target/dist/in-use"));
+
+    assertTrue(run("bash", inTree, "demo", "--backend", "raft").contains("first use"));
+    assertTrue(run("bash", inTree, "status").contains("first use"), "it needs all stores");
+
+    assertTrue(Files.exists(inLab) && Files.exists(inNode));
+    assertEquals("", run("bash", inTree, "demo"));
+  }
+
+  private Path tree() {
+    return directory.resolve("tree");
+  }
+
+  /* Its Maven only records the arguments. */
+  private String launcherOfASourceTree() throws Exception {
+    Files.createFile(Files.createDirectory(tree()).resolve("pom.xml"));
+    Path maven = tree().resolve("mvnw");
+    Files.writeString(maven, "#!/bin/sh\necho \"$*\" >\"${0%/*}/arguments\"\n");
+    assertTrue(maven.toFile().setExecutable(true));
+    return Files.copy(Path.of("../primacy"), tree().resolve("primacy")).toString();
   }
 }
