@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Runs the Maven version of this project and downloads it once. If tests ran, prints the slowest and the failed ones.
+# The goals test and verify print only progress and problems, and keep all output in target/maven.log.
 # Needs a JDK; bash, curl and unzip for the first run.
 #   MVNW_REPOURL      a Maven repository to fetch from, where Central is not reachable
 #   MAVEN_USER_HOME   where Maven is kept, ~/.m2 by default
@@ -68,14 +69,34 @@ chmod 755 "$scratch" # Some tests start processes of another user.
 trap 'rm -rf "$scratch"' EXIT
 started=$scratch/started
 touch "$started"
+
+# A run of one test, or of Maven's debug mode, shows everything.
+log=''
+[[ " $* " != *' test '* && " $* " != *' verify '* ]] || log=$scratch/maven.log
+[[ " $* " != *' -Dtest='* && " $* " != *' -X '* ]] || log=''
+if [[ $log ]]; then
+  shown='Building Primacy|Tests run: .*[0-9]$|.* (SUCCESS|FAILURE|SKIPPED)( \[.*)?$|Total time'
+  mkfifo "$scratch/output"
+  tee "$log" <"$scratch/output" | grep --line-buffered -aE "^([^[]|\[[^I]|\[INFO\] ($shown))" &
+  exec 3>"$scratch/output"
+else
+  exec 3>&1
+fi
 # In the background, so that a signal to this script reaches Maven at once.
-"$maven/bin/mvn" -Dtests.directory="$scratch" "$@" <&0 &
+"$maven/bin/mvn" -Dtests.directory="$scratch" "$@" <&0 >&3 3>&- &
 pid=$!
+exec 3>&-
 trap 'kill "$pid" 2>/dev/null' INT TERM
 status=0
 wait "$pid" || status=$?
 while kill -0 "$pid" 2>/dev/null; do wait "$pid" || status=$?; done
 trap - INT TERM
+if [[ $log ]]; then
+  wait # For the last lines.
+  # Only now, because the goal clean deletes this folder.
+  mkdir -p "$root/target" && cp "$log" "$root/target/maven.log"
+  echo "Maven's output is in target/maven.log, and that of the tests in MODULE/target/surefire-reports."
+fi
 
 mapfile -t reports < <(find "$root" -path '*/target/surefire-reports/*' -name 'TEST-*.xml' -newer "$started")
 if ((${#reports[@]})); then

@@ -78,10 +78,14 @@
     <tests.opens />
     <!-- How many test classes of a module run at once. More than one where they mostly wait. -->
     <tests.processes>1</tests.processes>
-    <!-- Which tests run in which phase, see CONTRIBUTING.md. The profiles 'soak' and 'one-test' change it. -->
-    <tests.not.in.test.phase>service | soak</tests.not.in.test.phase>
-    <tests.in.integration.phase>service &amp; !soak</tests.in.integration.phase>
-    <tests.integration.phase>integration-test</tests.integration.phase>
+    <!-- Which tests run in which phase, see CONTRIBUTING.md. The profiles 'service', 'soak' and 'one-test' change it. -->
+    <tests.unit.phase>test</tests.unit.phase>
+    <tests.not.in.unit.phase>smoke | service | soak</tests.not.in.unit.phase>
+    <tests.smoke.phase>integration-test</tests.smoke.phase>
+    <tests.service.phase>none</tests.service.phase>
+    <tests.in.service.phase>service &amp; !soak</tests.in.service.phase>
+    <!-- What tests print goes to target/surefire-reports. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Fixed, so that the same sources give the same jars. -->
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -734,18 +738,19 @@
         <executions>
           <execution>
             <id>default-test</id>
+            <phase>${tests.unit.phase}</phase>
             <configuration>
-              <excludedGroups>${tests.not.in.test.phase}</excludedGroups>
+              <excludedGroups>${tests.not.in.unit.phase}</excludedGroups>
             </configuration>
           </execution>
           <execution>
             <id>service-tests</id>
-            <phase>${tests.integration.phase}</phase>
+            <phase>${tests.service.phase}</phase>
             <goals>
               <goal>test</goal>
             </goals>
             <configuration>
-              <groups>${tests.in.integration.phase}</groups>
+              <groups>${tests.in.service.phase}</groups>
               <!-- A class may have tests of both kinds. -->
               <reportsDirectory>${project.build.directory}/surefire-reports/service</reportsDirectory>
             </configuration>
@@ -770,7 +775,7 @@
 
   <profiles>
     <!-- The formatter, Error Prone and NullAway, which take four times as long as the compiler itself. Maven does not
-         compile a class again because options changed, so use it with clean: ./mvnw -Plint clean test-compile -->
+         compile a class again because options changed, so .ci/lint applies it to a clean copy. -->
     <profile>
       <id>lint</id>
       <build>
@@ -830,7 +835,21 @@
         </plugins>
       </build>
     </profile>
-    <!-- -Dsoak adds the tests that are long by design. -->
+    <!-- -Dservice runs the tests that start servers or processes, instead of those that "mvnw verify" runs. -->
+    <profile>
+      <id>service</id>
+      <activation>
+        <property>
+          <name>service</name>
+        </property>
+      </activation>
+      <properties>
+        <tests.unit.phase>none</tests.unit.phase>
+        <tests.smoke.phase>none</tests.smoke.phase>
+        <tests.service.phase>integration-test</tests.service.phase>
+      </properties>
+    </profile>
+    <!-- -Dsoak runs all tests, also those that are long by design. -->
     <profile>
       <id>soak</id>
       <activation>
@@ -839,10 +858,11 @@
         </property>
       </activation>
       <properties>
-        <tests.in.integration.phase>service | soak</tests.in.integration.phase>
+        <tests.service.phase>integration-test</tests.service.phase>
+        <tests.in.service.phase>service | soak</tests.in.service.phase>
       </properties>
     </profile>
-    <!-- -Dtest=... runs the named tests whatever their tags are, once, in the test phase. -->
+    <!-- -Dtest=... runs the named tests whatever their tags are, once, in the test phase, and shows their output. -->
     <profile>
       <id>one-test</id>
       <activation>
@@ -851,8 +871,11 @@
         </property>
       </activation>
       <properties>
-        <tests.not.in.test.phase />
-        <tests.integration.phase>none</tests.integration.phase>
+        <tests.not.in.unit.phase />
+        <tests.unit.phase>test</tests.unit.phase>
+        <tests.smoke.phase>none</tests.smoke.phase>
+        <tests.service.phase>none</tests.service.phase>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
         <!-- With -am, most modules have no such test. ./mvnw fails if none has. -->
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>

@@ -97,6 +97,20 @@
             <primacy.backends>${project.basedir}/../election-node/target/dist/backends${path.separator}${project.basedir}/../election-node/target/dist-atomix</primacy.backends>
           </systemPropertyVariables>
         </configuration>
+        <executions>
+          <execution>
+            <id>smoke-tests</id>
+            <phase>${tests.smoke.phase}</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <groups>smoke</groups>
+              <forkCount>1</forkCount>
+              <failIfNoTests>true</failIfNoTests>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
