@@ -23,6 +23,11 @@ record Attempt(
     return problems.isEmpty();
   }
 
+  /** Whether the fault hit the client before it could send its write, and nothing else is wrong. */
+  boolean missedItsWrite() {
+    return thrown instanceof LateError.UnsentWrite && problems.size() == 1;
+  }
+
   /**
    * Whether a correct store can fail like this, because the machine was too slow: a call was late,
    * or a node lost its lease, and then elections do not go as a rule expects. A wrong result of the

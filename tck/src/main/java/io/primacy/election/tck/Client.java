@@ -18,6 +18,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 
 /** A backend as the store rules use it: waits for results, checks them, and logs all calls. */
 final class Client {
@@ -278,6 +279,31 @@ final class Client {
     cluster.until(
         "a read of " + key + " by " + name + " returns version " + version + " or later",
         () -> readNow(key).map(StoredRecord::version).orElse(0L) >= version);
+  }
+
+  /**
+   * Waits until a write has taken effect that another client sent during a fault.
+   *
+   * <p>The fault can hit that client while it is connecting, or waiting for the response to a
+   * request of its own. It then never sends the write, so waiting longer would not help.
+   *
+   * @throws LateError.UnsentWrite if the write has timed out without an effect
+   */
+  void awaitEffect(RecordKey key, String value, CompletionStage<WriteOutcome> write) {
+    CompletableFuture<WriteOutcome> outcome = write.toCompletableFuture();
+    BooleanSupplier isRead = () -> value.equals(text(readNow(key)));
+    BooleanSupplier isUnknown = () -> outcome.getNow(null) instanceof WriteOutcome.Unknown;
+    cluster.until(
+        "the write of '" + value + "' during the fault takes effect",
+        () -> isRead.getAsBoolean() || isUnknown.getAsBoolean());
+    if (isUnknown.getAsBoolean()
+        && !cluster.holdsWithin(callTimeout, isRead) // The request can still be on its way.
+        && !value.equals(text(currentIfPresent(key)))) { // Reads can be stale.
+      throw new LateError.UnsentWrite(
+          "The write never reached the store, although the fault does not lose requests. The backend returned "
+              + CallLog.describe(outcome.join())
+              + ". A connected client must send a write without waiting for another response first");
+    }
   }
 
   /** Waits until the store responds. */

@@ -44,10 +44,11 @@ class FaultRules {
     Client a = cluster.client("a");
     Client b = cluster.client("b");
     long first = a.commit(KEY, 0, "first");
+    cluster.settle(); // A client may send requests of its own after its first write.
     Outage outage = cluster.disturb("a", Fault.LOSE_ANSWERS);
 
     CompletionStage<WriteOutcome> write = a.sendWrite(KEY, first, "second");
-    cluster.until("a write whose response is lost takes effect", () -> reads(b, "second"));
+    b.awaitEffect(KEY, "second", write);
     cluster.settle(); // The response is lost now.
     outage.end();
 

@@ -4,7 +4,7 @@ import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import java.time.Duration;
 
 /** A call failed or took too long, or nothing happened in time. The machine can be the cause. */
-final class LateError extends AssertionError {
+sealed class LateError extends AssertionError {
 
   private static final long serialVersionUID = 1;
 
@@ -28,6 +28,19 @@ final class LateError extends AssertionError {
   /** A wrong outcome of a write. Only an unknown one can be caused by the machine. */
   static AssertionError ofOutcome(WriteOutcome found, String message) {
     return found instanceof WriteOutcome.Unknown ? ofCall(message) : new AssertionError(message);
+  }
+
+  /**
+   * A write that a rule sent during a fault never reached the store. This can happen to a correct
+   * client on an idle machine, so the attempt has tested nothing.
+   */
+  static final class UnsentWrite extends LateError {
+
+    private static final long serialVersionUID = 1;
+
+    UnsentWrite(String message) {
+      super(Duration.ZERO, message);
+    }
   }
 
   /**

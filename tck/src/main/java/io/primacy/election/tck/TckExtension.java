@@ -6,6 +6,9 @@ import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -57,6 +60,11 @@ final class TckExtension
 
   /* After the start of a rule. JUnit ends it after 5 minutes. */
   private static final long LATEST_REPETITION_NANOS = TimeUnit.SECONDS.toNanos(100);
+
+  /* Repetitions. A client that misses its write more often than this is not just unlucky. */
+  private static final int MAX_UNSENT = 4;
+
+  private static final String UNSENT = "the fault hit the client before it had sent its write";
 
   private static final String TOO_SLOW =
       "The machine is too slow for this rule, so it proves nothing about the store: %s."
@@ -184,14 +192,15 @@ final class TckExtension
     long start = System.nanoTime();
     long end = cluster.nanoTime() + LATEST_REPETITION_NANOS;
     Attempt attempt = cluster.finish(failure(invocation::proceed));
-    while (provesNothing(context, attempt)
-        && !rule(context).late() // Its fault has ended.
+    List<String> repetitions = new ArrayList<>();
+    while (!rule(context).late() // Its fault has ended.
         && cluster.nanoTime() - end < 0) {
-      LOG.log(
-          Level.INFO,
-          "{0} is repeated, because the machine was too slow: {1}.",
-          rule(context).value(),
-          attempt.load());
+      Optional<String> reason = reasonToRepeat(context, attempt, repetitions);
+      if (reason.isEmpty()) {
+        break;
+      }
+      repetitions.add(reason.get());
+      LOG.log(Level.INFO, "{0} is repeated, because {1}.", rule(context).value(), reason.get());
       cluster = newCluster(context);
       Object[] arguments = {cluster};
       attempt =
@@ -209,6 +218,16 @@ final class TckExtension
     if (failure != null) {
       throw failure;
     }
+  }
+
+  private static Optional<String> reasonToRepeat(
+      ExtensionContext context, Attempt attempt, List<String> earlier) {
+    if (attempt.missedItsWrite()) {
+      return Optional.of(UNSENT).filter(why -> Collections.frequency(earlier, why) < MAX_UNSENT);
+    }
+    return provesNothing(context, attempt)
+        ? Optional.of("the machine was too slow: " + attempt.load())
+        : Optional.empty();
   }
 
   private static @Nullable Throwable failure(Executable attempt) {

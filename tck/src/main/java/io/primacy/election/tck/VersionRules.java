@@ -93,11 +93,12 @@ class VersionRules {
     }
     Client c = cluster.client("c");
     Outage outage = cluster.disturb("c", Fault.HOLD_REQUESTS);
-    CompletionStage<WriteOutcome> unused = c.sendWrite(DELAYED, 0, "delayed by the network");
+    String value = "delayed by the network";
+    CompletionStage<WriteOutcome> write = c.sendWrite(DELAYED, 0, value);
     cluster.pass(c.callTimeout().dividedBy(4));
     long meanwhile = a.commit(new RecordKey("tck", "version-meanwhile"), 0, "not delayed");
     outage.end();
-    cluster.until("the delayed write takes effect", () -> a.readNow(DELAYED).isPresent());
+    a.awaitEffect(DELAYED, value, write);
 
     long delayed = a.currentVersion(DELAYED);
     if (delayed < meanwhile) {
