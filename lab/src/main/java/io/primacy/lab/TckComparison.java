@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,8 +20,8 @@ import java.util.TreeMap;
 import picocli.CommandLine.Help.Ansi;
 
 /**
- * The reports of the compatibility kit for several backends, side by side. It contains no times, so
- * the same code always gives the same text.
+ * The reports of the compatibility kit for several backends, side by side. The pages contain
+ * nothing that depends on the load of the machine, so the same code always gives the same pages.
  */
 final class TckComparison {
 
@@ -42,7 +43,10 @@ final class TckComparison {
             .allMatch(report -> report.isPassed() && report.rules().size() == titles.size());
   }
 
-  /** The text for a terminal: the backends, and the rules that at least one did not pass. */
+  /**
+   * The text for a terminal: the backends, the rules that at least one did not pass, and what the
+   * kit stretched or repeated.
+   */
   String text(Ansi ansi) {
     Table backends =
         new Table("backend", "status", "passed#", "failed#", "not claimed#", "not run#");
@@ -63,7 +67,38 @@ final class TckComparison {
       text.append("%nNot passed by all:%n".formatted());
       text.append(rules(differing).render(ansi, 2));
     }
+    List<String> lenient = reports.stream().flatMap(report -> leniency(report).stream()).toList();
+    if (!lenient.isEmpty()) {
+      text.append("%nStretched or repeated:%n".formatted());
+      lenient.forEach(line -> text.append(Table.wrapped("  " + line, 4)).append("%n".formatted()));
+    }
     return text.toString();
+  }
+
+  /* A busy machine stretches almost every rule, so these rules are only counted. */
+  private static List<String> leniency(KitReport report) {
+    List<String> lines = new ArrayList<>();
+    Collection<KitReport.Rule> rules = report.rules().values();
+    long stretched = rules.stream().filter(KitReport.Rule::isStretched).count();
+    if (stretched > 0) {
+      lines.add(
+          "%s: %d of %d rules stretched, the lease by a factor of up to %s, time limits up to %s"
+              .formatted(
+                  report.provider(),
+                  stretched,
+                  rules.size(),
+                  rules.stream().mapToDouble(KitReport.Rule::leaseFactor).max().orElseThrow(),
+                  rules.stream().mapToDouble(KitReport.Rule::limitFactor).max().orElseThrow()));
+    }
+    report
+        .rules()
+        .forEach(
+            (id, rule) ->
+                rule.repetitions()
+                    .forEach(
+                        why ->
+                            lines.add(report.provider() + ": " + id + " repeated because " + why)));
+    return lines;
   }
 
   /** The page docs/compatibility.md. */
@@ -160,8 +195,21 @@ final class TckComparison {
       one.put("provider", report.provider()).put("status", report.status());
       ObjectNode verdicts = one.putObject("verdicts");
       titles.keySet().forEach(id -> verdicts.put(id, raw(report, id)));
+      report.rules().forEach((id, rule) -> addLeniency(one, id, rule));
     }
     return Json.line(object);
+  }
+
+  private static void addLeniency(ObjectNode backend, String id, KitReport.Rule rule) {
+    if (rule.isStretched()) {
+      backend
+          .withObjectProperty("stretched")
+          .putObject(id)
+          .put("lease_factor", rule.leaseFactor())
+          .put("limit_factor", rule.limitFactor());
+    }
+    rule.repetitions()
+        .forEach(why -> backend.withObjectProperty("repeated").withArrayProperty(id).add(why));
   }
 
   private Table rules(List<String> ids) {
@@ -222,8 +270,25 @@ final class TckComparison {
       Map<String, String> about,
       Map<String, Rule> rules) {
 
-    /** A rule of the kit and its result. */
-    record Rule(String title, String verdict, String detail) {}
+    /**
+     * A rule of the kit and its result.
+     *
+     * @param leaseFactor how much the kit stretched the lease of the harness; 1 if it did not
+     * @param limitFactor the same for the time limits
+     * @param repetitions the reason for each attempt after the first
+     */
+    record Rule(
+        String title,
+        String verdict,
+        String detail,
+        double leaseFactor,
+        double limitFactor,
+        List<String> repetitions) {
+
+      boolean isStretched() {
+        return leaseFactor > 1 || limitFactor > 1;
+      }
+    }
 
     /** Whether the backend passed all rules that apply to it. */
     boolean isPassed() {
@@ -248,8 +313,6 @@ final class TckComparison {
                   () ->
                       new IOException(
                           file + " is not a report of the compatibility kit. Run the kit again."));
-      List<String> capabilities = new ArrayList<>();
-      json.path("capabilities").forEach(capability -> capabilities.add(capability.asText()));
       Map<String, Rule> rules = new LinkedHashMap<>();
       for (JsonNode rule : json.path("rules")) {
         rules.put(
@@ -257,14 +320,23 @@ final class TckComparison {
             new Rule(
                 rule.path("title").asText(),
                 rule.path("verdict").asText(),
-                rule.path("detail").asText()));
+                rule.path("detail").asText(),
+                rule.path("leaseFactor").asDouble(1), // Reports of earlier kits lack these fields.
+                rule.path("limitFactor").asDouble(1),
+                elements(rule.path("repetitions"))));
       }
       return new KitReport(
           json.path("provider").asText(),
           json.path("status").asText(),
-          capabilities,
+          elements(json.path("capabilities")),
           texts(json.path("about")),
           rules);
+    }
+
+    private static List<String> elements(JsonNode array) {
+      List<String> texts = new ArrayList<>();
+      array.forEach(element -> texts.add(element.asText()));
+      return texts;
     }
 
     private static Map<String, String> texts(JsonNode object) {

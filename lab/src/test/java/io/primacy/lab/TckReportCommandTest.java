@@ -46,6 +46,33 @@ class TckReportCommandTest {
   }
 
   @Test
+  void stretchedAndRepeatedRulesAreShownButDoNotChangeThePages() throws IOException {
+    report("lake", "PASSED", PASSED);
+    String page = run("tck-report", "--markdown", folder.toString()).out();
+    String leniency = ",\"leaseFactor\":2.5,\"limitFactor\":5.0,\"repetitions\":[\"it was late\"]}";
+    report("lake", "PASSED", PASSED.replace("}", leniency));
+
+    Answer text = run("tck-report", folder.toString());
+    Answer json = run("tck-report", "--json", folder.toString());
+
+    assertEquals(0, text.code());
+    assertTrue(
+        text.out()
+            .replaceAll("\\s+", " ")
+            .endsWith(
+                "Stretched or repeated: lake: 1 of 1 rules stretched, the lease by a factor of up to"
+                    + " 2.5, time limits up to 5.0 lake: WRITE-1 repeated because it was late "),
+        text.out());
+    assertTrue(
+        json.out()
+            .contains(
+                "\"stretched\":{\"WRITE-1\":{\"lease_factor\":2.5,\"limit_factor\":5.0}},"
+                    + "\"repeated\":{\"WRITE-1\":[\"it was late\"]}"),
+        json.out());
+    assertEquals(page, run("tck-report", "--markdown", folder.toString()).out());
+  }
+
+  @Test
   void aPartialReportEndsWithOne() throws IOException {
     report(
         "lake",

@@ -36,6 +36,7 @@ final class LongFaults {
   private final TckCluster cluster;
   private final EventLoop loop;
   private long start; // When all faults had begun.
+  private Leniency leniency = Leniency.NONE;
   private final Map<RecordKey, Long> versions = new HashMap<>();
   private @Nullable Client cutOff;
   private @Nullable Outage outage;
@@ -74,6 +75,7 @@ final class LongFaults {
       failure = e;
     }
     start = cluster.nanoTime();
+    leniency = cluster.leniency();
   }
 
   /* Like a node. Some libraries connect only for a call. */
@@ -84,6 +86,11 @@ final class LongFaults {
           var unused = client.backend().read(OF_CLOSED_WRITER);
           keepReading(client);
         });
+  }
+
+  /** How far the lease and the limits were stretched when the faults began. */
+  Leniency leniency() {
+    return leniency;
   }
 
   /** Waits until the faults have lasted for {@link #LENGTH}. */

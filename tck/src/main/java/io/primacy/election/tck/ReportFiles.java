@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Writes a report as JSON for programs, as Markdown for reviews, and as HTML for browsers. */
 final class ReportFiles {
@@ -85,6 +86,8 @@ final class ReportFiles {
     fields.put("failed", report.count(Verdict.FAILED));
     fields.put("notClaimed", report.count(Verdict.NOT_CLAIMED));
     fields.put("notRun", report.count(Verdict.NOT_RUN));
+    fields.put("stretched", report.stretched());
+    fields.put("repeated", report.repeated());
     fields.put("rules", report.results().stream().map(ReportFiles::fields).toList());
     fields.put("mutants", Specification.mutants().stream().map(ReportFiles::fields).toList());
     return fields.entrySet().stream()
@@ -100,6 +103,9 @@ final class ReportFiles {
     fields.put("verdict", result.verdict());
     fields.put("millis", result.millis());
     fields.put("detail", result.detail());
+    fields.put("leaseFactor", result.leniency().leaseFactor());
+    fields.put("limitFactor", result.leniency().limitFactor());
+    fields.put("repetitions", result.leniency().repetitions());
     return fields;
   }
 
@@ -141,7 +147,10 @@ final class ReportFiles {
     text.append(" cannot inject the fault.\n");
     text.append("\n| Rule | Title | Verdict | ms | Detail |\n|---|---|---|---|---|\n");
     for (Result result : report.results()) {
-      String detail = result.detail().lines().findFirst().orElse("").replace("|", "\\|");
+      String detail =
+          Stream.concat(result.detail().lines().limit(1), result.leniency().sentences().stream())
+              .collect(joining(" "))
+              .replace("|", "\\|");
       text.append(
           "| %s | %s | %s | %d | %s |\n"
               .formatted(result.id(), result.title(), result.verdict(), result.millis(), detail));
@@ -205,7 +214,10 @@ final class ReportFiles {
   }
 
   private static String row(Result result, Specification.RuleText text, int mutants) {
-    String detail = result.detail().isEmpty() ? "" : "<pre>" + escape(result.detail()) + "</pre>";
+    String lines =
+        Stream.concat(result.detail().lines(), result.leniency().sentences().stream())
+            .collect(joining("\n"));
+    String detail = lines.isEmpty() ? "" : "<pre>" + escape(lines) + "</pre>";
     return """
         <tr><td>%s</td><td>%s <span class="why">%s</span>%s</td>
         <td class="verdict %s">%s</td><td>%d</td><td>%d</td></tr>

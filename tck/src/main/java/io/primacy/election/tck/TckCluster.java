@@ -32,7 +32,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +72,7 @@ final class TckCluster {
   private final List<TestNode> nodes = new ArrayList<>();
   private final Map<String, Long> forgottenRuns = new HashMap<>(); // By node.
   private final Deque<Undo> undo = new ArrayDeque<>();
+  private final AtomicReference<Leniency> leniency = new AtomicReference<>(Leniency.NONE);
 
   /**
    * Creates a cluster without clients and nodes.
@@ -89,7 +92,7 @@ final class TckCluster {
     this.longFaults = longFaults;
     this.meter = meter;
     this.start = harness.environment().time().nanoTime();
-    this.lease = load().extend(harness.lease());
+    this.lease = stretch(harness.lease(), Leniency::ofLease);
     this.loop = harness.environment().newLoop("tck");
     this.history = new History(harness.environment().time(), loop);
     this.calls = new CallLog(harness.environment().time());
@@ -119,7 +122,9 @@ final class TckCluster {
 
   /** For rules with {@link Rule#late}. */
   LongFaults longFaults() {
-    return requireNonNull(longFaults, "longFaults");
+    LongFaults faults = requireNonNull(longFaults, "longFaults");
+    leniency.accumulateAndGet(faults.leniency(), Leniency::and); // The rule relies on them.
+    return faults;
   }
 
   History history() {
@@ -143,16 +148,24 @@ final class TckCluster {
 
   /** The longest time to wait for an expected event; longer on a busy machine. */
   Duration eventually() {
-    return load().extend(harness.eventually());
+    return stretch(harness.eventually(), Leniency::ofLimit);
   }
 
   /** How long an event that is not allowed must not happen; longer on a busy machine. */
   Duration quietly() {
-    return load().extend(harness.quietly());
+    return stretch(harness.quietly(), Leniency::ofLimit);
   }
 
-  private MachineLoad load() {
-    return meter.of(RECENT);
+  /* The only place that stretches a time, so that the report cannot miss one. */
+  private Duration stretch(Duration usual, BiFunction<Duration, Duration, Leniency> kind) {
+    Duration used = meter.of(RECENT).extend(usual);
+    leniency.accumulateAndGet(kind.apply(usual, used), Leniency::and);
+    return used;
+  }
+
+  /** How far the lease and the limits have been stretched. */
+  Leniency leniency() {
+    return requireNonNull(leniency.get());
   }
 
   /* While the rule waited, or while a lease could expire. */

@@ -6,7 +6,6 @@ import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -106,7 +105,10 @@ final class TckExtension
     }
     TckRun run = run(context);
     try {
-      writeReport(context);
+      TckReport report = writeReport(context);
+      if (report.isLenient()) { // The output of JUnit shows only that the rules have passed.
+        LOG.log(Level.INFO, "{0}: {1}", report.provider(), report.summary());
+      }
       run.end();
     } finally {
       run.harness().close();
@@ -140,7 +142,7 @@ final class TckExtension
   }
 
   /* After every rule, so that a run that is killed leaves a report, too. */
-  private static void writeReport(ExtensionContext context) throws IOException {
+  private static TckReport writeReport(ExtensionContext context) throws IOException {
     TckRun run = run(context);
     String version =
         context
@@ -155,7 +157,9 @@ final class TckExtension
                             .getImplementationVersion()))
             .orElse("unknown");
     synchronized (run) {
-      ReportFiles.write(run.report(version), reports(context));
+      TckReport report = run.report(version);
+      ReportFiles.write(report, reports(context));
+      return report;
     }
   }
 
@@ -192,14 +196,13 @@ final class TckExtension
     long start = System.nanoTime();
     long end = cluster.nanoTime() + LATEST_REPETITION_NANOS;
     Attempt attempt = cluster.finish(failure(invocation::proceed));
-    List<String> repetitions = new ArrayList<>();
+    Leniency leniency = cluster.leniency();
     while (!rule(context).late() // Its fault has ended.
         && cluster.nanoTime() - end < 0) {
-      Optional<String> reason = reasonToRepeat(context, attempt, repetitions);
+      Optional<String> reason = reasonToRepeat(context, attempt, leniency.repetitions());
       if (reason.isEmpty()) {
         break;
       }
-      repetitions.add(reason.get());
       LOG.log(Level.INFO, "{0} is repeated, because {1}.", rule(context).value(), reason.get());
       cluster = newCluster(context);
       Object[] arguments = {cluster};
@@ -211,10 +214,11 @@ final class TckExtension
                           invocationContext.getExecutable(),
                           context.getRequiredTestInstance(),
                           arguments)));
+      leniency = leniency.and(Leniency.ofRepetition(reason.get())).and(cluster.leniency());
     }
     AssertionError failure = attempt.passed() ? null : failure(context, cluster, attempt);
     long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
-    run(context).ended(rule(context), millis, failure);
+    run(context).ended(rule(context), millis, failure, leniency);
     if (failure != null) {
       throw failure;
     }

@@ -70,6 +70,7 @@ record TckReport(
    * @param millis the duration
    * @param detail why the rule failed or was not claimed; empty otherwise
    * @param needs the capabilities and faults without which the rule is not claimed
+   * @param leniency what the kit stretched for the rule, and why it repeated the rule
    */
   record Result(
       String id,
@@ -78,10 +79,15 @@ record TckReport(
       Verdict verdict,
       long millis,
       String detail,
-      List<String> needs) {
+      List<String> needs,
+      Leniency leniency) {
 
     Result ended(Verdict newVerdict, long newMillis, String newDetail) {
-      return new Result(id, chapter, title, newVerdict, newMillis, newDetail, needs);
+      return new Result(id, chapter, title, newVerdict, newMillis, newDetail, needs, leniency);
+    }
+
+    Result with(Leniency granted) {
+      return new Result(id, chapter, title, verdict, millis, detail, needs, granted);
     }
   }
 
@@ -131,15 +137,34 @@ record TckReport(
     return results.stream().filter(result -> result.verdict() == verdict).count();
   }
 
+  /** The number of rules that ran with a longer lease or longer limits than the harness has. */
+  long stretched() {
+    return results.stream().filter(result -> result.leniency().isStretched()).count();
+  }
+
+  /** The number of rules that ran more than once. */
+  long repeated() {
+    return results.stream().filter(result -> result.leniency().isRepeated()).count();
+  }
+
+  /** Whether a rule was stretched or repeated. */
+  boolean isLenient() {
+    return stretched() + repeated() > 0;
+  }
+
   /** The result in one line. */
   String summary() {
-    return "%s%s: %d passed, %d failed, %d not claimed, %d not run."
+    String leniency =
+        " Rules with a stretched lease or time limit: %d. Repeated rules: %d."
+            .formatted(stretched(), repeated());
+    return "%s%s: %d passed, %d failed, %d not claimed, %d not run.%s"
         .formatted(
             status(),
             isComplete() ? "" : " (certifies nothing)",
             count(Verdict.PASSED),
             count(Verdict.FAILED),
             count(Verdict.NOT_CLAIMED),
-            count(Verdict.NOT_RUN));
+            count(Verdict.NOT_RUN),
+            isLenient() ? leniency : "");
   }
 }

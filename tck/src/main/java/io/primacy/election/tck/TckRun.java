@@ -85,7 +85,8 @@ final class TckRun {
             .flatMap(names -> names.map(Enum::name))
             .distinct()
             .toList();
-    return new Result(id, chapter.getSimpleName(), title(method), Verdict.NOT_RUN, 0, "", needs);
+    return new Result(
+        id, chapter.getSimpleName(), title(method), Verdict.NOT_RUN, 0, "", needs, Leniency.NONE);
   }
 
   /* The method name as a sentence. Each capital letter begins a word, also in "cutOffALeader". */
@@ -228,10 +229,11 @@ final class TckRun {
     return "tck-" + name + "-" + time + "-" + NAMESPACES.incrementAndGet();
   }
 
-  synchronized void ended(Rule rule, long millis, @Nullable Throwable failure) {
+  synchronized void ended(Rule rule, long millis, @Nullable Throwable failure, Leniency leniency) {
     Verdict verdict = failure == null ? Verdict.PASSED : Verdict.FAILED;
     String detail = failure == null ? "" : String.valueOf(failure.getMessage());
-    results.computeIfPresent(rule.value(), (id, result) -> result.ended(verdict, millis, detail));
+    results.computeIfPresent(
+        rule.value(), (id, result) -> result.ended(verdict, millis, detail).with(leniency));
   }
 
   /** Records a failure before or after the test method. */

@@ -210,6 +210,41 @@ class KitTest {
 
     String json = Files.readString(reports.resolve("simulated.json"));
     assertTrue(json.contains("\"passed\": " + passed + ","), json);
+    assertTrue(json.contains("\"repeated\": " + passed + ","), json);
+  }
+
+  @Test
+  void everyReportSaysWhatWasStretchedAndWhyARuleWasRepeated() throws Exception {
+    LateOnce.slowdown = 5;
+
+    run(LateOnce.class, "WRITE-1");
+
+    String reason = "the machine was too slow: threads ran 5.0 times slower";
+    String json = Files.readString(reports.resolve("simulated.json"));
+    assertTrue(json.contains("\"stretched\": 1,"), json);
+    assertTrue(
+        json.contains("\"leaseFactor\": 2.5, \"limitFactor\": 2.5, \"repetitions\": [\"" + reason),
+        json);
+    for (String file : List.of("simulated.md", "simulated.html")) {
+      String text = Files.readString(reports.resolve(file));
+      for (String expected :
+          List.of(
+              "not run. Rules with a stretched lease or time limit: 1. Repeated rules: 1.",
+              "Lease stretched by a factor of 2.5.",
+              "Time limits stretched by a factor of 2.5.",
+              "Repeated because " + reason)) {
+        assertTrue(text.contains(expected), text);
+      }
+    }
+  }
+
+  @Test
+  void aReportOfAnIdleMachineMentionsNoLeniency() throws Exception {
+    run(Whole.class, "WRITE-1");
+
+    String json = Files.readString(reports.resolve("simulated.json"));
+    assertTrue(json.contains("\"stretched\": 0,\n  \"repeated\": 0,"), json);
+    assertTrue(Files.readString(reports.resolve("simulated.md")).contains(" not run.\n"));
   }
 
   @Test

@@ -12,6 +12,8 @@ import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.tck.sim.VirtualTime;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,8 +34,15 @@ class UnsentWriteTest {
 
   @ParameterizedTest
   @CsvSource({"FAULT-2, LOSE_ANSWERS", "VERSION-1, HOLD_REQUESTS"})
-  void aRuleIsRepeatedIfItsFaultHitsAClientThatIsStillConnecting(String rule, Fault fault) {
+  void aRuleIsRepeatedIfItsFaultHitsAClientThatIsStillConnecting(String rule, Fault fault)
+      throws IOException {
     assertEquals(List.of(), failures(rule, fault, 1));
+
+    String json = Files.readString(reports.resolve("simulated.json"));
+    assertTrue(
+        json.contains(
+            "\"repetitions\": [\"the fault hit the client before it had sent its write\"]"),
+        json);
   }
 
   @ParameterizedTest
