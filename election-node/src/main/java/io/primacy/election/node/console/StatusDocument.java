@@ -43,13 +43,16 @@ public final class StatusDocument {
   private final ElectionsConfig config;
   private final Clock clock;
 
-  /** Starts a document without elections. */
+  /**
+   * Starts a document without elections. It reads the clock once, so that its fields cannot
+   * contradict each other. Therefore read the sessions first.
+   */
   public StatusDocument(ElectionsConfig config, Clock clock) {
     this.config = config;
-    this.clock = clock;
+    this.clock = Clock.fixed(clock.instant(), clock.getZone());
     document.put("node", config.node()).put("namespace", config.namespace());
     document.put("provider", config.provider().name());
-    document.put("read_at", clock.instant().toString());
+    document.put("read_at", this.clock.instant().toString());
     document.putArray("elections");
   }
 

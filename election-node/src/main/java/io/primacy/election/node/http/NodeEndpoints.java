@@ -99,10 +99,13 @@ public final class NodeEndpoints implements NodeExtension {
       return ofMany(
           ask,
           elections -> {
+            var sessions = elections.stream().map(node::watchedSessions).toList();
             StatusDocument document =
                 new StatusDocument(node.elections().config(), node.clock())
                     .addThisNode(node.session(), node.checks());
-            elections.forEach(election -> document.add(election, node.watchedSessions(election)));
+            for (int i = 0; i < elections.size(); i++) {
+              document.add(elections.get(i), sessions.get(i));
+            }
             return Endpoint.Response.json(Endpoint.Response.OK, document.json());
           });
     }

@@ -98,7 +98,6 @@ final class RecordSnapshot {
     long begun = nanos.getAsLong();
     Operations operations = node.elections().operations();
     List<DamagedRecordException> damaged = new ArrayList<>();
-    StatusDocument status = new StatusDocument(node.elections().config(), clock);
     var unused =
         operations
             .elections()
@@ -106,8 +105,7 @@ final class RecordSnapshot {
             .thenCompose(
                 elections ->
                     inTurn(nodes(elections.values()), operations::node, damaged::add)
-                        .thenApply(
-                            sessions -> encode(status, elections, corrected(sessions), damaged)))
+                        .thenApply(sessions -> encode(elections, corrected(sessions), damaged)))
             .whenComplete((text, failure) -> ended(begun, text, failure));
   }
 
@@ -163,11 +161,11 @@ final class RecordSnapshot {
     return nodes;
   }
 
-  private static String encode(
-      StatusDocument status,
+  private String encode(
       Map<String, ElectionView> elections,
       Map<String, NodeView> sessions,
       List<DamagedRecordException> damaged) {
+    StatusDocument status = new StatusDocument(node.elections().config(), clock);
     elections.values().forEach(election -> status.add(election, sessions));
     return Json.line(status.addUnreadable(damaged).json());
   }

@@ -5,7 +5,6 @@ import io.primacy.election.Candidacy;
 import io.primacy.election.DamagedRecordException;
 import io.primacy.election.Directives.Directive;
 import io.primacy.election.ElectionView;
-import io.primacy.election.NodeView;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Json;
@@ -422,10 +421,7 @@ public final class DirectiveCommands {
     /** The elections that this node leads and that have no other node that could follow. */
     private static List<String> withoutSuccessor(
         OperatorSession operator, List<ElectionView> views, String name) {
-      Map<String, NodeView> sessions = operator.sessions(views);
-      Clock clock = Clock.systemUTC();
-      return views.stream()
-          .map(view -> new SuccessionPreview(view, sessions, clock))
+      return operator.previews(views).stream()
           .filter(preview -> preview.isLedBy(name))
           .filter(preview -> preview.successorOf(name).isEmpty() || preview.pause(name).isPresent())
           .map(preview -> preview.view().election())
@@ -434,10 +430,7 @@ public final class DirectiveCommands {
 
     /** Why the other candidates do not lead, which can change without the operator. */
     private static String whyNot(OperatorSession operator, List<String> elections, String drained) {
-      List<ElectionView> views = operator.views(elections);
-      Map<String, NodeView> sessions = operator.sessions(views);
-      return views.stream()
-          .map(view -> new SuccessionPreview(view, sessions, Clock.systemUTC()))
+      return operator.previews(operator.views(elections)).stream()
           .flatMap(
               preview ->
                   preview.view().candidates().stream()

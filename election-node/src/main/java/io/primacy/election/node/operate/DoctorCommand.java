@@ -19,7 +19,6 @@ import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +51,7 @@ public final class DoctorCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     try (OperatorSession operator = options.openNodeOrWitness()) {
-      List<Finding> findings = new Diagnosis(operator, Clock.systemUTC()).findings();
+      List<Finding> findings = new Diagnosis(operator).findings();
       boolean well = findings.stream().noneMatch(each -> each.verdict() == Verdict.BAD);
       StringBuilder text = new StringBuilder();
       findings.forEach(finding -> text.append(finding.line(options.ansi())));
@@ -102,7 +101,7 @@ public final class DoctorCommand implements Callable<Integer> {
   }
 
   /** The checks. */
-  private record Diagnosis(OperatorSession operator, Clock clock) {
+  private record Diagnosis(OperatorSession operator) {
 
     private List<Finding> findings() {
       List<Finding> findings = new ArrayList<>();
@@ -135,7 +134,7 @@ public final class DoctorCommand implements Callable<Integer> {
         findings.add(interruptions(snapshot));
       }
       for (ElectionView view : snapshot.views()) {
-        findings.add(redundancy(new SuccessionPreview(view, snapshot.sessions(), clock)));
+        findings.add(redundancy(snapshot.preview(view)));
         MixedApplications.in(view, snapshot.sessions())
             .ifPresent(found -> findings.add(Finding.bad("election " + view.election(), found)));
       }

@@ -38,8 +38,7 @@ public final class ExplainCommand implements Callable<Integer> {
   public Integer call() {
     try (OperatorSession operator = options.open()) {
       ElectionView view = operator.view(operator.known(election));
-      SuccessionPreview preview =
-          new SuccessionPreview(view, operator.sessions(List.of(view)), Clock.systemUTC());
+      SuccessionPreview preview = operator.preview(view);
       List<String> sentences = new Explanation(preview, operator.config().timing()).sentences();
       var object = Json.object().put("election", election);
       sentences.forEach(object.putArray("sentences")::add);

@@ -9,7 +9,6 @@ import io.primacy.election.Timing;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.node.operate.CommandOptions.Confirmation;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -208,8 +207,7 @@ public final class HandoverCommands {
           return finish(List.of(), election + " has no leader.");
         }
         String leader = view.leader().get().node();
-        SuccessionPreview preview =
-            new SuccessionPreview(view, operator.sessions(List.of(view)), Clock.systemUTC());
+        SuccessionPreview preview = operator.preview(view);
         Optional<String> next = preview.successorOf(leader).map(ElectionView.Candidate::node);
         if (next.isEmpty()) {
           return finish(List.of(), "No other node can lead " + election + ". Nothing was changed.");
@@ -322,8 +320,7 @@ public final class HandoverCommands {
 
   /** Who leads: a dead node can still be recorded as the leader. */
   private static String leader(OperatorSession operator, ElectionView view) {
-    SuccessionPreview preview =
-        new SuccessionPreview(view, operator.sessions(List.of(view)), Clock.systemUTC());
+    SuccessionPreview preview = operator.preview(view);
     return preview
         .loss()
         .map(loss -> " has no leader: " + loss)

@@ -20,6 +20,7 @@ import io.primacy.election.node.run.StoreProbe;
 import io.primacy.election.spi.Nearest;
 import io.primacy.election.spi.Registration;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -115,12 +116,19 @@ final class OperatorSession implements AutoCloseable {
    * The current elections, sessions and shard groups, and the records that cannot be read.
    *
    * @param groups of those elections that are the election of a shard group
+   * @param readAt when the sessions were read
    */
   record Snapshot(
       List<ElectionView> views,
       Map<String, NodeView> sessions,
       List<ShardGroupView> groups,
-      List<DamagedRecordException> damaged) {
+      List<DamagedRecordException> damaged,
+      Instant readAt) {
+
+    /** Who led an election when the sessions were read. */
+    SuccessionPreview preview(ElectionView view) {
+      return new SuccessionPreview(view, sessions, readAt);
+    }
 
     /** The present leases of the leaders, by node. */
     Map<String, Duration> leases() {
@@ -152,7 +160,24 @@ final class OperatorSession implements AutoCloseable {
     List<DamagedRecordException> damaged = new ArrayList<>();
     List<ElectionView> views = views(names(), damaged::add);
     Map<String, NodeView> sessions = sessions(views, damaged::add);
-    return new Snapshot(views, sessions, shardGroups(damaged::add), damaged);
+    Instant readAt = Instant.now(); // Reading the shards can take longer than a lease.
+    return new Snapshot(views, sessions, shardGroups(damaged::add), damaged, readAt);
+  }
+
+  /**
+   * Reads the sessions of an election, and judges them at that moment.
+   *
+   * @throws DamagedRecordException if a record cannot be read
+   */
+  SuccessionPreview preview(ElectionView view) {
+    return previews(List.of(view)).get(0);
+  }
+
+  /** The same for several elections, in their order. */
+  List<SuccessionPreview> previews(List<ElectionView> views) {
+    Map<String, NodeView> sessions = sessions(views);
+    Instant readAt = Instant.now();
+    return views.stream().map(view -> new SuccessionPreview(view, sessions, readAt)).toList();
   }
 
   /**

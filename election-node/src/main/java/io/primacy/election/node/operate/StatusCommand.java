@@ -21,6 +21,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -63,29 +64,36 @@ public final class StatusCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     try (OperatorSession operator = options.openNodeOrWitness()) {
-      OperatorSession.Snapshot snapshot = operator.snapshot();
-      StatusReport report = new StatusReport(operator.config(), snapshot, Clock.systemUTC());
+      StatusReport report = new StatusReport(operator.config(), operator.snapshot());
       options.print(() -> report.text(options.ansi()).stripTrailing(), report::json);
+      return report.exitCode();
+    }
+  }
+
+  /** The status as text, JSON and exit code. All describe the moment of the snapshot. */
+  record StatusReport(ElectionsConfig config, OperatorSession.Snapshot snapshot) {
+
+    /** So many shards with a problem are listed as text. */
+    private static final int MAX_PROBLEMS = 20;
+
+    int exitCode() {
       boolean allHaveLeaders =
           snapshot.damaged().isEmpty()
               && snapshot.views().stream()
-                  .map(view -> new SuccessionPreview(view, snapshot.sessions(), report.clock()))
-                  .allMatch(preview -> preview.succession().leader().leads())
+                  .allMatch(view -> snapshot.preview(view).succession().leader().leads())
               && snapshot.groups().stream()
                   .flatMap(group -> group.problems().stream())
                   .noneMatch(problem -> problem.kind() == ShardGroupView.Kind.NO_OWNER);
       return allHaveLeaders ? ExitCode.OK : ExitCode.NO;
     }
-  }
 
-  /** The status as text or JSON. */
-  record StatusReport(ElectionsConfig config, OperatorSession.Snapshot snapshot, Clock clock) {
-
-    /** So many shards with a problem are listed as text. */
-    private static final int MAX_PROBLEMS = 20;
+    private Clock clock() {
+      return Clock.fixed(snapshot.readAt(), ZoneOffset.UTC);
+    }
 
     ObjectNode json() {
-      StatusDocument document = new StatusDocument(config, clock).addUnreadable(snapshot.damaged());
+      StatusDocument document =
+          new StatusDocument(config, clock()).addUnreadable(snapshot.damaged());
       snapshot.views().forEach(view -> document.add(view, snapshot.sessions()));
       document.addShardGroups(snapshot.groups()).add(snapshot.interruptions());
       return document.json();
@@ -99,7 +107,7 @@ public final class StatusCommand implements Callable<Integer> {
               + " on "
               + config.provider().name()
               + ", read at "
-              + Texts.moment(clock.millis());
+              + Texts.moment(snapshot.readAt().toEpochMilli());
       text.append(Table.wrapped(title, 2)).append(System.lineSeparator());
       for (DamagedRecordException record : snapshot.damaged()) {
         text.append(System.lineSeparator())
@@ -164,7 +172,7 @@ public final class StatusCommand implements Callable<Integer> {
       }
       if (!view.transitions().isEmpty()) {
         text.append(nl)
-            .append(new TransitionHistory(view, Map.of(), clock).table(5).render(ansi, 2));
+            .append(new TransitionHistory(view, Map.of(), clock()).table(5).render(ansi, 2));
       }
     }
 
@@ -184,7 +192,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     private String headline(ElectionView view, Ansi ansi) {
-      SuccessionPreview preview = new SuccessionPreview(view, snapshot.sessions(), clock);
+      SuccessionPreview preview = snapshot.preview(view);
       LeaderState state = preview.succession().leader();
       String last = view.token().map(token -> ", token " + token).orElse("");
       String leader = view.leader().map(Holder::node).map(preview::withProcess).orElse("");
@@ -195,7 +203,7 @@ public final class StatusCommand implements Callable<Integer> {
                     + leader
                     + last
                     + StatusDocument.leadsSince(view)
-                        .map(at -> ", for " + Texts.length(Duration.between(at, clock.instant())))
+                        .map(at -> ", for " + Texts.length(Duration.between(at, snapshot.readAt())))
                         .orElse("");
             case TAKES_OVER -> "passed to " + leader + ", which has not confirmed yet" + last;
             case SILENT, ENDED ->
@@ -235,7 +243,7 @@ public final class StatusCommand implements Callable<Integer> {
     private List<String> directives(ElectionView view, Ansi ansi) {
       List<String> lines = new ArrayList<>();
       for (Directive directive : view.directives().all()) {
-        String effect = "  " + Texts.directive(directive, clock);
+        String effect = "  " + Texts.directive(directive, clock());
         lines.add(line(ansi, Style.fg_yellow, effect, reason(directive.by()), 4));
       }
       view.request()
@@ -259,8 +267,7 @@ public final class StatusCommand implements Callable<Integer> {
     private Table candidates(ElectionView view) {
       Table table =
           new Table("candidate", "priority#", "may lead", "session", "process", "attributes");
-      boolean isLed =
-          new SuccessionPreview(view, snapshot.sessions(), clock).succession().leader().leads();
+      boolean isLed = snapshot.preview(view).succession().leader().leads();
       for (Candidate candidate : view.candidates()) {
         StringBuilder attributes = new StringBuilder();
         Map<String, String> others = new TreeMap<>(candidate.attributes());
@@ -296,7 +303,7 @@ public final class StatusCommand implements Callable<Integer> {
 
     private String session(String node) {
       NodeView session = snapshot.sessions().get(node);
-      return session == null ? "" : Texts.session(session, clock);
+      return session == null ? "" : Texts.session(session, clock());
     }
   }
 }

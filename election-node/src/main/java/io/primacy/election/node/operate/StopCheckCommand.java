@@ -1,14 +1,11 @@
 package io.primacy.election.node.operate;
 
 import io.primacy.election.ElectionView;
-import io.primacy.election.NodeView;
 import io.primacy.election.ShardGroupView;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Json;
-import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -45,11 +42,8 @@ public final class StopCheckCommand implements Callable<Integer> {
     try (OperatorSession operator = options.open()) {
       List<ElectionView> views = operator.views(operator.names());
       String name = operator.knownNode(node == null ? operator.ownNode() : node, views);
-      Map<String, NodeView> sessions = operator.sessions(views);
-      Clock clock = Clock.systemUTC();
       List<Finding> findings = new ArrayList<>();
-      views.forEach(
-          view -> findings.add(check(new SuccessionPreview(view, sessions, clock), name)));
+      operator.previews(views).forEach(preview -> findings.add(check(preview, name)));
       operator.shardGroups().forEach(group -> findings.add(check(group, name)));
       boolean may = findings.stream().allMatch(Finding::harmless);
       StringBuilder text = new StringBuilder();

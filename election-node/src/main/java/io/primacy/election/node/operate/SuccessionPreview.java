@@ -8,6 +8,8 @@ import io.primacy.election.NodeView;
 import io.primacy.election.service.ElectionService;
 import io.primacy.election.service.Succession;
 import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,12 +19,18 @@ import java.util.Optional;
  * Succession} decides this.
  *
  * @param sessions the sessions of its candidates, by node
- * @param clock decides whether a session or a pause has ended. Only the display depends on it
+ * @param readAt when the sessions were read. They are judged at this moment: with a running clock,
+ *     a slow command would find that a healthy leader has stopped renewing its session
  */
-record SuccessionPreview(ElectionView view, Map<String, NodeView> sessions, Clock clock) {
+record SuccessionPreview(ElectionView view, Map<String, NodeView> sessions, Instant readAt) {
+
+  /** A clock that stands at {@link #readAt}. */
+  Clock clock() {
+    return Clock.fixed(readAt, ZoneOffset.UTC);
+  }
 
   Succession succession() {
-    return new Succession(view, sessions, clock.millis());
+    return new Succession(view, sessions, readAt.toEpochMilli());
   }
 
   boolean isLedBy(String node) {
@@ -124,7 +132,7 @@ record SuccessionPreview(ElectionView view, Map<String, NodeView> sessions, Cloc
 
   String session(String node) {
     NodeView session = sessions.get(node);
-    return session == null ? "missing" : Texts.session(session, clock);
+    return session == null ? "missing" : Texts.session(session, clock());
   }
 
   /* The position among the candidates that do not lead, from 0. */

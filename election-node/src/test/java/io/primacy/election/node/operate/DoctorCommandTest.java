@@ -11,10 +11,8 @@ import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.ElectionView.Holder;
 import io.primacy.election.FencingToken;
 import io.primacy.election.node.operate.DoctorCommand.Verdict;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -87,7 +85,7 @@ class DoctorCommandTest {
             Map.of(
                 "n1", StatusReportTest.session("n1", 1, ageMillis),
                 "n2", StatusReportTest.session("n2", 1, 0)),
-            Clock.fixed(NOW, ZoneOffset.UTC)));
+            NOW));
   }
 
   private static Verdict voters(String... servers) {

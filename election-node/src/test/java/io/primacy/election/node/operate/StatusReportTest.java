@@ -45,6 +45,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine.Help.Ansi;
 
@@ -150,8 +151,8 @@ class StatusReportTest {
   void theLastLivingCandidateOfADeadLeaderMustNotBeStopped() {
     Map<String, NodeView> both = Map.of("n2", session("n2", 4, 0), "n1", session("n1", 3, 0));
     Map<String, NodeView> onlyN1 = Map.of("n1", session("n1", 3, 0));
-    assertTrue(StopCheckCommand.check(new SuccessionPreview(led, both, CLOCK), "n1").harmless());
-    assertFalse(StopCheckCommand.check(new SuccessionPreview(led, onlyN1, CLOCK), "n1").harmless());
+    assertTrue(StopCheckCommand.check(new SuccessionPreview(led, both, NOW), "n1").harmless());
+    assertFalse(StopCheckCommand.check(new SuccessionPreview(led, onlyN1, NOW), "n1").harmless());
   }
 
   private static long atUtc(String time) {
@@ -217,8 +218,7 @@ class StatusReportTest {
     StatusReport report =
         new StatusReport(
             config,
-            new OperatorSession.Snapshot(List.of(led), sessions, List.of(), List.of()),
-            CLOCK);
+            new OperatorSession.Snapshot(List.of(led), sessions, List.of(), List.of(), NOW));
 
     String text = report.text(Ansi.OFF);
     String expected =
@@ -368,12 +368,12 @@ class StatusReportTest {
     Map<String, NodeView> sessions = Map.of("n2", session("n2", 4, 0), "n3", session("n3", 2, 0));
 
     ElectionView afterN1 = withoutLeader(List.of(n2, n3), released, "n1");
-    SuccessionPreview preview = new SuccessionPreview(afterN1, sessions, CLOCK);
+    SuccessionPreview preview = new SuccessionPreview(afterN1, sessions, NOW);
     String why = new ExplainCommand.Explanation(preview, config.timing()).sentences().get(0);
     assertTrue(why.startsWith("ledger has no leader: paused for n1, 5 min 0 s left"), why);
 
     ElectionView pausedN2 = withoutLeader(List.of(n2, n3), released, "n2");
-    preview = new SuccessionPreview(pausedN2, sessions, CLOCK);
+    preview = new SuccessionPreview(pausedN2, sessions, NOW);
     assertEquals(Optional.of(n3), preview.successorOf("n1"));
     why = new ExplainCommand.Explanation(preview, config.timing()).sentences().get(0);
     assertTrue(why.startsWith("ledger has no leader now: n3 takes over within"), why);
@@ -498,7 +498,7 @@ class StatusReportTest {
     assertTrue(history.contains(year), history);
     String why =
         new ExplainCommand.Explanation(
-                new SuccessionPreview(extreme, Map.of(), CLOCK), config.timing())
+                new SuccessionPreview(extreme, Map.of(), NOW), config.timing())
             .sentences()
             .toString();
     assertTrue(why.contains(time < 0 ? " d " : "0 s ago"), why);
@@ -517,7 +517,7 @@ class StatusReportTest {
                 List.of(),
                 List.of()),
             Map.of(),
-            CLOCK);
+            NOW);
 
     assertEquals(
         Optional.of("n1 is not eligible: health check failed: " + UNWELL + "."),
@@ -579,8 +579,22 @@ class StatusReportTest {
     return new StatusReport(
         config,
         new OperatorSession.Snapshot(
-            views, Map.of("n2", n2, "n1", session("n1", 3, 20_000)), groups, damaged),
-        CLOCK);
+            views, Map.of("n2", n2, "n1", session("n1", 3, 20_000)), groups, damaged, NOW));
+  }
+
+  /* The snapshot is much older than a lease, as it can be when a slow machine prints it. */
+  @ParameterizedTest
+  @CsvSource({"9999, led by n2, leads, 0", "10000, no leader: n2, silent, 1"})
+  void textJsonAndExitCodeJudgeTheMomentOfReading(long age, String text, String state, int code) {
+    Map<String, NodeView> sessions = Map.of("n2", session("n2", 4, age));
+    StatusReport report =
+        new StatusReport(
+            config,
+            new OperatorSession.Snapshot(List.of(led), sessions, List.of(), List.of(), NOW));
+
+    assertTrue(report.text(Ansi.OFF).contains(text), report.text(Ansi.OFF));
+    assertEquals(state, report.json().at("/elections/0/leader_state").asText());
+    assertEquals(code, report.exitCode());
   }
 
   /* After kill -9, the record still names the dead node. */
@@ -590,8 +604,7 @@ class StatusReportTest {
         new StatusReport(
             config,
             new OperatorSession.Snapshot(
-                List.of(led), Map.of("n2", session("n2", 4, 10_000)), List.of(), List.of()),
-            CLOCK);
+                List.of(led), Map.of("n2", session("n2", 4, 10_000)), List.of(), List.of(), NOW));
     String text = report.text(Ansi.OFF).replaceAll("\\s+", " ");
     assertTrue(
         text.contains(
@@ -601,7 +614,7 @@ class StatusReportTest {
     assertEquals("silent", report.json().path("elections").path(0).path("leader_state").asText());
 
     SuccessionPreview preview =
-        new SuccessionPreview(led, Map.of("n2", session("n2", 4, 10_000)), CLOCK);
+        new SuccessionPreview(led, Map.of("n2", session("n2", 4, 10_000)), NOW);
     String why = new ExplainCommand.Explanation(preview, config.timing()).sentences().get(0);
     assertTrue(why.startsWith("ledger has no leader"), why);
     assertTrue(why.contains(". n2 led it, and does not renew its session any more"), why);
@@ -620,8 +633,7 @@ class StatusReportTest {
             NOW.toEpochMilli());
     ElectionView view =
         ledger(led.candidates(), Directives.NONE, Optional.empty(), List.of(again), List.of());
-    SuccessionPreview preview =
-        new SuccessionPreview(view, Map.of("n2", session("n2", 4, 0)), CLOCK);
+    SuccessionPreview preview = new SuccessionPreview(view, Map.of("n2", session("n2", 4, 0)), NOW);
     String why = new ExplainCommand.Explanation(preview, config.timing()).sentences().get(0);
     assertTrue(
         why.startsWith(
@@ -686,8 +698,8 @@ class StatusReportTest {
         List.of(
             new StatusReport(
                     config,
-                    new OperatorSession.Snapshot(List.of(view), sessions, List.of(), List.of()),
-                    CLOCK)
+                    new OperatorSession.Snapshot(
+                        List.of(view), sessions, List.of(), List.of(), NOW))
                 .text(Ansi.OFF),
             history.table(10).render(Ansi.OFF, 0),
             history.cleared().render(Ansi.OFF, 0),
@@ -746,8 +758,8 @@ class StatusReportTest {
             List.of(led),
             Map.of("n2", of(ofN2, session("n2", 4, 0)), "n1", of(ofN1, session("n1", 3, 0))),
             List.of(),
-            List.of()),
-        CLOCK);
+            List.of(),
+            NOW));
   }
 
   private static NodeView of(Application application, NodeView session) {
