@@ -31,7 +31,7 @@ final class ClientReconnectTest {
   void aClientWhoseLeaseHasEndedConnectsLessThanOnceASecond() throws Exception {
     try (TestVoters voters = TestVoters.started("n1");
         ElectionBackend client = TestVoters.open("n9", Map.of("members", voters.members()))) {
-      TestVoters.commitAtLast(client, "x", 0, "value");
+      TestVoters.commit(client, "x", 0, "value");
       voters.stop("n1");
       try (ServerSocket n1 = refusing.start(voters.port("n1"))) {
         assertTrue(n1.isBound());

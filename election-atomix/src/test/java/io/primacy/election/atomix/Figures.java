@@ -17,7 +17,7 @@ final class Figures {
       long start = System.nanoTime();
       try (TestVoters voters = TestVoters.started("n1", "n2", "w")) {
         Map<String, Long> versions = new HashMap<>();
-        versions.put("x", TestVoters.commitAtLast(voters.voter("n1"), "x", 0, "0"));
+        versions.put("x", TestVoters.commit(voters.voter("n1"), "x", 0, "0"));
         say("start of three voters to the first write", millis(start));
         writes(voters, versions);
         failover(voters, versions);
@@ -31,7 +31,7 @@ final class Figures {
     for (int i = 0; i < WRITES; i++) {
       long start = System.nanoTime();
       versions.put(
-          "x", TestVoters.commitAtLast(voters.voter("n1"), "x", versions.get("x"), "renewal " + i));
+          "x", TestVoters.commit(voters.voter("n1"), "x", versions.get("x"), "renewal " + i));
       took[i] = millis(start);
     }
     Arrays.sort(took);
@@ -46,7 +46,7 @@ final class Figures {
     long start = System.nanoTime();
     stopping.start();
     TestVoters.await("the leader stopped", () -> !voters.raft(lost).isLeader());
-    TestVoters.commitAtLast(voters.voter(left), "x", versions.get("x"), "after");
+    TestVoters.commit(voters.voter(left), "x", versions.get("x"), "after");
     say("the leader of the voters stops, to the next write", millis(start));
     try {
       stopping.join();

@@ -109,7 +109,7 @@ final class HostileMessagesTest {
                   .handle((answer, error) -> answer)
                   .get(20, TimeUnit.SECONDS);
         }
-        TestVoters.commitAtLast(voters.voter("n1"), "x", 0, "value");
+        TestVoters.commit(voters.voter("n1"), "x", 0, "value");
         System.out.println(System.getProperty("created", "serves"));
       } catch (Exception e) {
         System.out.println(e);

@@ -26,13 +26,13 @@ final class LeaderWatchTest {
   void theOthersElectOneOfThemWhenTheLeaderIsGone() throws Exception {
     try (TestVoters voters = TestVoters.started("a", "b", "w")) {
       String gone = beDeafToSilence(voters);
-      long version = TestVoters.commitAtLast(voters.voter(gone), "x", 0, "first");
+      long version = TestVoters.commit(voters.voter(gone), "x", 0, "first");
 
       end(voters, gone);
 
       String next = voters.awaitLeader();
       assertTrue(begun(voters) > 0);
-      assertTrue(TestVoters.commitAtLast(voters.voter(next), "x", version, "second") > version);
+      assertTrue(TestVoters.commit(voters.voter(next), "x", version, "second") > version);
     }
   }
 

@@ -15,11 +15,11 @@ final class NamedVersionsTest {
       voters.awaitLeader();
       List<Long> own = new CopyOnWriteArrayList<>();
       List<Long> others = new CopyOnWriteArrayList<>();
-      long first = TestVoters.commitAtLast(voters.voter("a"), "x", 0, "first");
+      long first = TestVoters.commit(voters.voter("a"), "x", 0, "first");
       voters.voter("a").watch(TestVoters.key("x"), own::add);
       voters.voter("b").watch(TestVoters.key("x"), others::add);
 
-      long second = TestVoters.commitAtLast(voters.voter("a"), "x", first, "second");
+      long second = TestVoters.commit(voters.voter("a"), "x", first, "second");
 
       TestVoters.await("its own at the writer", () -> own.contains(second));
       TestVoters.await("another's at the other", () -> others.contains(second));

@@ -35,7 +35,7 @@ final class ReadmissionTest {
   @Test
   void aNewVoterUsesTheStoreOnlyWhenItVotes() throws Exception {
     try (TestVoters voters = TestVoters.started("n1", "n2", "w")) {
-      TestVoters.commitAtLast(voters.voter("n1"), "a", 0, "one");
+      TestVoters.commit(voters.voter("n1"), "a", 0, "one");
       voters
           .ids()
           .forEach(id -> TestVoters.await(id + " votes", voters.voter(id).voter()::mayVote));
@@ -55,7 +55,7 @@ final class ReadmissionTest {
   @Test
   void aNewVoterUsesTheStoreIfItWorksWithoutTheVoterThatIsMissing() throws Exception {
     try (TestVoters voters = TestVoters.started("n1", "n2", "w1", "w2", "w3")) {
-      long version = TestVoters.commitAtLast(voters.voter("n1"), "a", 0, "one");
+      long version = TestVoters.commit(voters.voter("n1"), "a", 0, "one");
       voters.ids().forEach(id -> TestVoters.readAtLast(voters.voter(id), "a"));
       voters.stop("n1");
       voters.stop("n2");

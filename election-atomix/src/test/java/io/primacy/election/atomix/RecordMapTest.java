@@ -17,7 +17,7 @@ final class RecordMapTest {
     try (TestVoters voters = TestVoters.started("n1", "n2", "w")) {
       voters.awaitLeader();
       long first = TestVoters.commit(voters.voter("n1"), "x", 0, "first");
-      WriteOutcome refused = TestVoters.write(voters.voter("n2"), "x", 0, "late");
+      WriteOutcome refused = TestVoters.writeUntilKnown(voters.voter("n2"), "x", 0, "late");
       assertInstanceOf(WriteOutcome.Conflict.class, refused);
       long second = TestVoters.commit(voters.voter("w"), "x", first, "second");
 
@@ -34,12 +34,12 @@ final class RecordMapTest {
       long first = TestVoters.commit(voters.voter(left), "x", 0, "first");
       voters.stop(lost);
       voters.awaitLeader();
-      long second = TestVoters.commitAtLast(voters.voter(left), "x", first, "second");
+      long second = TestVoters.commit(voters.voter(left), "x", first, "second");
 
       voters.start(lost);
       TestVoters.await(
           "the lost one takes part",
-          () -> TestVoters.read(voters.voter(lost), "x").orElseThrow().version() == second);
+          () -> TestVoters.readAtLast(voters.voter(lost), "x").version() == second);
     }
   }
 }

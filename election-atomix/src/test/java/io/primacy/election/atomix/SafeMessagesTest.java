@@ -60,7 +60,7 @@ final class SafeMessagesTest {
   void start() throws IOException {
     voters = TestVoters.started("n1", "n2", "w");
     voters.awaitLeader();
-    TestVoters.commitAtLast(voters.voter("n1"), "x", 0, "first");
+    TestVoters.commit(voters.voter("n1"), "x", 0, "first");
     voters.stop("n2");
     voters.stop("w");
     voter = voters.raft("n1");

@@ -88,7 +88,7 @@ final class SlowNameServerTest {
                 .stateAddress(192, 0, 2, 1); // Never looked up, never reached.
           }
         }
-        TestVoters.commitAtLast(first, "written", 0, "value");
+        TestVoters.commit(first, "written", 0, "value");
         end("committed");
       } catch (Exception | AssertionError e) {
         end(e.toString());

@@ -103,8 +103,7 @@ final class SnapshotTest {
     for (int i = 0; i < RECORDS; i++) {
       String name = "x" + i;
       long before = versions.getOrDefault(name, 0L);
-      long version =
-          TestVoters.commitAtLast(voters.voter(through), name, before, value(name, value));
+      long version = TestVoters.commit(voters.voter(through), name, before, value(name, value));
       assertTrue(version > before, () -> name + " went from " + before + " to " + version);
       versions.put(name, version);
     }

@@ -89,7 +89,7 @@ final class TlsTest {
 
         Files.copy(
             Path.of(file("n1")), Path.of(file("alice")), StandardCopyOption.REPLACE_EXISTING);
-        assertTrue(TestVoters.commitAtLast(client, "x", 0, "renewed") > 0);
+        assertTrue(TestVoters.commit(client, "x", 0, "renewed") > 0);
       }
     }
     try (TestVoters voters = TestVoters.of("n1");

@@ -68,7 +68,7 @@ final class UnknownCommandTest {
 
       voters.start("n1");
 
-      TestVoters.commitAtLast(voters.voter("n1"), "x", 0, "value");
+      TestVoters.commit(voters.voter("n1"), "x", 0, "value");
     }
   }
 
@@ -76,7 +76,7 @@ final class UnknownCommandTest {
   void aVoterLeavesTheOthersAtACommandThatItDoesNotKnow() throws Exception {
     try (TestVoters voters = TestVoters.started("n1", "n2", "w")) {
       String leader = voters.awaitLeader();
-      long version = TestVoters.commitAtLast(voters.voter(leader), "x", 0, "1");
+      long version = TestVoters.commit(voters.voter(leader), "x", 0, "1");
       String behind =
           voters.ids().stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
 
@@ -96,7 +96,7 @@ final class UnknownCommandTest {
                   " has the command renameRecord, which only a newer version of Primacy knows, so it"
                       + " has left the other voters. Install that version; nothing was changed"),
           voters.voter(behind).voter().found());
-      assertTrue(TestVoters.commitAtLast(voters.voter(leader), "x", version, "2") > version);
+      assertTrue(TestVoters.commit(voters.voter(leader), "x", version, "2") > version);
       voters.stop(behind);
       voters.start(behind); // Its log does not contain the command.
       TestVoters.await("it has returned", () -> voters.voter(behind).voter().mayVote());
@@ -107,7 +107,7 @@ final class UnknownCommandTest {
   void aVoterLeavesTheOthersAtASnapshotThatItCannotRead() throws Exception {
     try (TestVoters voters = TestVoters.started("n1", "n2", "w")) {
       String leader = voters.awaitLeader();
-      long version = TestVoters.commitAtLast(voters.voter(leader), "x", 0, "1");
+      long version = TestVoters.commit(voters.voter(leader), "x", 0, "1");
       String behind =
           voters.ids().stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
 
@@ -133,7 +133,7 @@ final class UnknownCommandTest {
                   .voter()
                   .found()
                   .contains("the snapshot of entry " + (version + 1000) + " cannot be read"));
-      assertTrue(TestVoters.commitAtLast(voters.voter(leader), "x", version, "2") > version);
+      assertTrue(TestVoters.commit(voters.voter(leader), "x", version, "2") > version);
       voters.stop(behind);
       voters.start(behind); // The snapshot was not stored.
       TestVoters.await("it has returned", () -> voters.voter(behind).voter().mayVote());
@@ -154,7 +154,7 @@ final class UnknownCommandTest {
                   PrimitiveOperation.operation(OperationId.command(LATER), new byte[0]), any -> "");
 
       assertThrows(ExecutionException.class, () -> answer.get(20, TimeUnit.SECONDS));
-      long version = TestVoters.commitAtLast(voters.voter("n1"), "x", 0, "value");
+      long version = TestVoters.commit(voters.voter("n1"), "x", 0, "value");
       voters.stop("n1");
       voters.start("n1");
       assertEquals(version, TestVoters.readAtLast(voters.voter("n1"), "x").version());

@@ -30,8 +30,8 @@ final class UnreachableClientTest {
                     "session-timeout",
                     "2s"))) {
       voters.awaitLeader();
-      TestVoters.commitAtLast(client, "x", 0, "the client has a session");
-      long version = TestVoters.commitAtLast(voters.voter("n1"), "y", 0, "an event");
+      TestVoters.commit(client, "x", 0, "the client has a session");
+      long version = TestVoters.commit(voters.voter("n1"), "y", 0, "an event");
       for (String voter : voters.ids()) {
         await(voter + " forgets the event", () -> hasForgotten(voters, voter, version));
       }

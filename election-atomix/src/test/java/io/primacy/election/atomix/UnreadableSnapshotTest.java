@@ -26,9 +26,9 @@ final class UnreadableSnapshotTest {
     try (TestVoters voters = TestVoters.of("n1").with("segment-size", "131072")) {
       voters.start("n1");
       voters.awaitLeader();
-      long version = TestVoters.commitAtLast(voters.voter("n1"), "x", 0, VALUE);
+      long version = TestVoters.commit(voters.voter("n1"), "x", 0, VALUE);
       for (int i = 0; i < 8; i++) { // Only complete segments are replaced by a snapshot.
-        TestVoters.commitAtLast(voters.voter("n1"), "y" + i, 0, " ".repeat(30_000));
+        TestVoters.commit(voters.voter("n1"), "y" + i, 0, " ".repeat(30_000));
       }
       voters.raft("n1").compact().get(60, TimeUnit.SECONDS);
       voters.stop("n1");

@@ -58,7 +58,7 @@ final class BlockedCallbackTest {
       long version = TestVoters.commit(voters.voter(other), "x", 0, "first");
       assertTrue(begun.await(120, TimeUnit.SECONDS));
 
-      TestVoters.commit(voters.voter(other), "x", version, "second");
+      TestVoters.commitAtOnce(voters.voter(other), "x", version, "second");
 
       CompletableFuture<Boolean> asked =
           CompletableFuture.supplyAsync(voters.raft(leader)::isLeader);

@@ -29,7 +29,7 @@ final class Figures {
     double[] took = new double[WRITES];
     for (int i = 0; i < WRITES; i++) {
       long start = System.nanoTime();
-      version = TestVoters.commit(voters.voter("n1"), "x", version, "renewal " + i);
+      version = TestVoters.commitAtOnce(voters.voter("n1"), "x", version, "renewal " + i);
       took[i] = millis(start);
     }
     Arrays.sort(took);

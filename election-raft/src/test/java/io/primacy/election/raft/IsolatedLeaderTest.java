@@ -65,11 +65,7 @@ final class IsolatedLeaderTest {
       voters.isolate(old);
       var lost = voters.voter(old).write(TestVoters.key("x"), version, TestVoters.bytes("lost"));
       String other = voters.ids().stream().filter(id -> !id.equals(old)).findFirst().orElseThrow();
-      TestVoters.await(
-          "the others go on",
-          () ->
-              TestVoters.write(voters.voter(other), "x", version, "second")
-                  instanceof WriteOutcome.Committed);
+      TestVoters.commit(voters.voter(other), "x", version, "second");
 
       assertInstanceOf(WriteOutcome.Unknown.class, lost.toCompletableFuture().join());
       voters.heal(old);

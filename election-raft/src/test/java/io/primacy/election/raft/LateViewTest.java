@@ -17,10 +17,12 @@ final class LateViewTest {
     try (TestVoters voters = TestVoters.started("a", "b", "w")) {
       String leader = voters.awaitLeader();
       String last = voters.ids().stream().filter(id -> !id.equals(leader)).findAny().orElseThrow();
+      TestVoters.commit(voters.voter(last), "before", 0, "the voters have started");
 
       deliver(voters.channel(leader), viewBefore(voters, leader, last));
 
-      TestVoters.commit(voters.voter(last), "x", 0, "the leader tells it when it is committed");
+      TestVoters.commitAtOnce(
+          voters.voter(last), "x", 0, "the leader tells it when it is committed");
     }
   }
 

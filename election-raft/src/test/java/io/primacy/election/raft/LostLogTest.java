@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.primacy.election.raft.SafeElection.Admission;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
-import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -61,11 +60,7 @@ final class LostLogTest {
 
       voters.stop("n1");
 
-      TestVoters.await(
-          "the two others go on",
-          () ->
-              TestVoters.write(voters.voter("n2"), "x", first, "second")
-                  instanceof WriteOutcome.Committed);
+      TestVoters.commit(voters.voter("n2"), "x", first, "second");
     }
   }
 

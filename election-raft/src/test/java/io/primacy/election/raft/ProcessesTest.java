@@ -159,6 +159,6 @@ final class ProcessesTest {
   }
 
   private static long commit(ElectionBackend client, long expected, String value) {
-    return TestVoters.commitAtLast(client, "x", expected, value);
+    return TestVoters.commit(client, "x", expected, value);
   }
 }

@@ -3,7 +3,6 @@ package io.primacy.election.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -135,11 +134,7 @@ final class TermsTest {
 
   private static void awaitWrites(TestVoters voters) {
     for (String id : voters.ids()) {
-      TestVoters.await(
-          "a write through " + id,
-          () ->
-              !(TestVoters.write(voters.voter(id), "x", 0, "by " + id)
-                  instanceof WriteOutcome.Unknown));
+      TestVoters.writeUntilKnown(voters.voter(id), "x", 0, "by " + id);
     }
   }
 }

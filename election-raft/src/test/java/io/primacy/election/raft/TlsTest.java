@@ -128,7 +128,7 @@ final class TlsTest {
         awaitLog(log, "CN=backup,OU=primacy-writer,O=Bank at 127.0.0.1 changed test/tests/x to");
       }
       try (ElectionBackend reader = client(voters, "reader")) {
-        assertEquals(1, TestVoters.read(reader, "x").map(StoredRecord::version).orElse(0L));
+        assertEquals(1, TestVoters.readAtLast(reader, "x").version());
         WriteOutcome.Unknown refused =
             assertInstanceOf(
                 WriteOutcome.Unknown.class, TestVoters.write(reader, "x", 1, "by the reader"));

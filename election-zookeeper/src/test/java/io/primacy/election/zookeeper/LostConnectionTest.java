@@ -76,7 +76,7 @@ final class LostConnectionTest {
 
     proxy.heal();
     Nodes.await("the answer", () -> answer(far).equals(Optional.of(stored)));
-    Nodes.await("the next write", () -> isStored("three", stored.version()));
+    Nodes.commit(far, "ledger", stored.version(), "three");
   }
 
   @Test
@@ -158,23 +158,13 @@ final class LostConnectionTest {
     ZookeeperSession expired = far.connection().session().orElseThrow();
     Operator.expire(ensemble.connect(), expired.zooKeeper());
     Nodes.await("a new session", () -> isConnected(far) && session(far) != expired);
-    // On a busy machine, an answer can be late. Repeating this write does not change its effect.
-    Nodes.await("a write through the new session", () -> isStored("two", first));
+    Nodes.commit(far, "ledger", first, "two");
   }
 
   /* Through the far backend, which must know the record before answers are lost. */
   private long firstWrite() throws Exception {
-    Nodes.await("the first write", () -> isStored("one", 0));
+    Nodes.commit(far, "ledger", 0, "one");
     return read(near, "ledger").orElseThrow().version();
-  }
-
-  private boolean isStored(String value, long expected) {
-    try {
-      return write(far, "ledger", expected, value) instanceof WriteOutcome.Committed
-          || value.equals(text(read(far, "ledger").orElseThrow()));
-    } catch (Exception e) {
-      return false;
-    }
   }
 
   @Test

@@ -35,6 +35,8 @@ final class Nodes {
   /** A busy machine must not end a session. The test servers grant no longer ones. */
   private static final String SESSION_TIMEOUT = "10s";
 
+  private static final long POLL_NANOS = 5_000_000;
+
   private Nodes() {}
 
   static ZookeeperBackend open(String connect, String... settings) {
@@ -90,6 +92,26 @@ final class Nodes {
     return get(backend.write(key(name), expected, bytes(value)));
   }
 
+  /**
+   * Returns the version of a write that must take effect, and repeats it while its outcome is
+   * unknown, as it may be after a change of the servers or the connection. If an earlier attempt
+   * took effect, the conflict reads back its value.
+   */
+  static long commit(ElectionBackend backend, String name, long expected, String value)
+      throws Exception {
+    long end = System.nanoTime() + PATIENCE.toNanos();
+    WriteOutcome outcome = write(backend, name, expected, value);
+    while (outcome instanceof WriteOutcome.Unknown && System.nanoTime() - end < 0) {
+      LockSupport.parkNanos(POLL_NANOS);
+      outcome = write(backend, name, expected, value);
+      if (outcome instanceof WriteOutcome.Conflict conflict
+          && conflict.current().map(Nodes::text).equals(Optional.of(value))) {
+        return conflict.current().orElseThrow().version();
+      }
+    }
+    return committed(outcome);
+  }
+
   /** The version of a write that must be committed. */
   static long committed(WriteOutcome outcome) {
     if (outcome instanceof WriteOutcome.Committed committed) {
@@ -118,7 +140,7 @@ final class Nodes {
       if (System.nanoTime() - end > 0) {
         throw new AssertionError("Expected within " + PATIENCE + ": " + what);
       }
-      LockSupport.parkNanos(5_000_000);
+      LockSupport.parkNanos(POLL_NANOS);
     }
   }
 }

@@ -137,7 +137,7 @@ final class RecordWatchesTest {
     awaitMore(hints, before);
     Nodes.await("the connection", () -> b.connection().session().isPresent());
     before = hints.get();
-    committed(write(b, "ledger", 0, "one"));
+    Nodes.commit(b, "ledger", 0, "one");
     awaitMore(hints, before);
   }
 

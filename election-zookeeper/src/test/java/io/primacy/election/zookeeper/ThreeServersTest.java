@@ -1,5 +1,6 @@
 package io.primacy.election.zookeeper;
 
+import static io.primacy.election.zookeeper.Nodes.commit;
 import static io.primacy.election.zookeeper.Nodes.committed;
 import static io.primacy.election.zookeeper.Nodes.key;
 import static io.primacy.election.zookeeper.Nodes.read;
@@ -9,8 +10,6 @@ import static io.primacy.election.zookeeper.Nodes.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.primacy.election.spi.ElectionBackend.StoredRecord;
-import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -42,13 +41,12 @@ final class ThreeServersTest {
 
   @Test
   void writesContinueAfterTheLeadingServerIsKilled() throws Exception {
-    long version = committed(write(a, "ledger", 0, "one"));
+    long version = commit(a, "ledger", 0, "one");
     AtomicInteger hints = new AtomicInteger();
     b.watch(key("ledger"), hinted -> hints.incrementAndGet());
     int killed = ensemble.leader();
     ensemble.kill(killed);
-    StoredRecord stored = writeUntilCommitted("two", version);
-    assertTrue(stored.version() > version);
+    assertTrue(commit(a, "ledger", version, "two") > version);
     Nodes.await("the other node sees it", () -> sees(b, "two"));
     assertTrue(hints.get() > 0);
     ensemble.start(killed);
@@ -57,7 +55,7 @@ final class ThreeServersTest {
 
   @Test
   void nothingIsCommittedWithoutAMajorityAndNoRecordIsLost() throws Exception {
-    long version = committed(write(a, "ledger", 0, "one"));
+    long version = commit(a, "ledger", 0, "one");
     int leader = ensemble.leader();
     int other = (leader + 1) % 3;
     ensemble.kill(leader);
@@ -69,32 +67,20 @@ final class ThreeServersTest {
     ensemble.start(other);
     ensemble.awaitServing();
     Nodes.await("the record", () -> sees(a, "one") || sees(a, "never"));
-    StoredRecord stored = writeUntilCommitted("two", read(a, "ledger").orElseThrow().version());
-    assertTrue(stored.version() > version);
+    long found = read(a, "ledger").orElseThrow().version();
+    assertTrue(commit(a, "ledger", found, "two") > version);
     assertEquals("two", text(read(a, "ledger").orElseThrow()));
   }
 
   @Test
   void aVersionWrittenByOneNodeIsValidForAnotherAtOnce() throws Exception {
+    commit(a, "a", 0, "connected"); // Another test may have restarted servers a moment ago.
+    commit(b, "b", 0, "connected");
     long version = 0;
     for (int i = 0; i < 30; i++) {
       version = committed(write(i % 2 == 0 ? a : b, "ledger", version, "v" + i));
     }
     assertTrue(version > 0);
-  }
-
-  private StoredRecord writeUntilCommitted(String value, long version) {
-    Nodes.await("a commit", () -> isCommitted(value, version));
-    return a.read(key("ledger")).toCompletableFuture().join().orElseThrow();
-  }
-
-  private boolean isCommitted(String value, long version) {
-    WriteOutcome outcome =
-        a.write(key("ledger"), version, Nodes.bytes(value)).toCompletableFuture().join();
-    if (outcome instanceof WriteOutcome.Conflict conflict) {
-      return conflict.current().filter(stored -> text(stored).equals(value)).isPresent();
-    }
-    return outcome instanceof WriteOutcome.Committed;
   }
 
   private static boolean sees(ZookeeperBackend backend, String value) {

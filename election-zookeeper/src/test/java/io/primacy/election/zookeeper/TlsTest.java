@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.BackendContext;
-import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.Settings;
 import io.primacy.election.tck.wire.FreePorts;
 import java.io.File;
@@ -210,10 +209,7 @@ final class TlsTest {
 
       Files.copy(Path.of(trusted), keys, StandardCopyOption.REPLACE_EXISTING);
 
-      long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
-      while (!(write(backend, "renewed", 0, "one") instanceof WriteOutcome.Committed)) {
-        assertTrue(System.nanoTime() - end < 0, "never connected with the renewed certificate");
-      }
+      Nodes.commit(backend, "renewed", 0, "one");
     }
   }
 

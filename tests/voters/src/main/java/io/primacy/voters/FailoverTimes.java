@@ -30,7 +30,7 @@ public final class FailoverTimes {
           voters.ids().stream().filter(id -> !id.equals(killed)).findFirst().orElseThrow();
       try (ElectionBackend client = voters.client(other)) {
         String record = "round-" + i;
-        long version = LocalVoters.commitAtLast(client, record, 0, "before");
+        long version = LocalVoters.commit(client, record, 0, "before");
         long settled = System.nanoTime() + SETTLE.toNanos();
         LocalVoters.await("the voters settle", () -> System.nanoTime() - settled >= 0);
         long start = System.nanoTime();

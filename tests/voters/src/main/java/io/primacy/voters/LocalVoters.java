@@ -11,9 +11,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -174,35 +176,50 @@ public abstract class LocalVoters<B extends ElectionBackend> implements AutoClos
     return backend.write(key(name), expected, bytes(value)).toCompletableFuture().join();
   }
 
+  /**
+   * Repeats a write until its outcome is known. Any write may end as {@code Unknown}, and the first
+   * one after a start, a new connection or a change of the voters often does. Repeating it is safe:
+   * at most one attempt finds the expected version, and the conflict of a later one reads back what
+   * that attempt has stored.
+   *
+   * @return {@code Committed} if an attempt took effect, otherwise {@code Conflict}
+   */
+  public static WriteOutcome writeUntilKnown(
+      ElectionBackend backend, String name, long expected, String value) {
+    Deque<WriteOutcome> outcomes = new ArrayDeque<>();
+    await(
+        () -> "a known outcome of a write to " + name + "; the last was " + outcomes.getLast(),
+        EVENTUALLY,
+        () -> {
+          outcomes.add(write(backend, name, expected, value));
+          return !(outcomes.getLast() instanceof WriteOutcome.Unknown);
+        });
+    if (outcomes.size() > 1 && outcomes.getLast() instanceof WriteOutcome.Conflict conflict) {
+      return conflict
+          .current()
+          .filter(found -> Arrays.equals(found.value(), bytes(value)))
+          .<WriteOutcome>map(own -> new WriteOutcome.Committed(own.version()))
+          .orElse(conflict);
+    }
+    return outcomes.getLast();
+  }
+
+  /** Returns the version of a write that must take effect; see {@link #writeUntilKnown}. */
   public static long commit(ElectionBackend backend, String name, long expected, String value) {
-    WriteOutcome outcome = write(backend, name, expected, value);
+    return version(writeUntilKnown(backend, name, expected, value));
+  }
+
+  /** Only for tests and measurements whose subject is the first attempt. */
+  public static long commitAtOnce(
+      ElectionBackend backend, String name, long expected, String value) {
+    return version(write(backend, name, expected, value));
+  }
+
+  private static long version(WriteOutcome outcome) {
     if (outcome instanceof WriteOutcome.Committed committed) {
       return committed.version();
     }
     throw new AssertionError("Expected: committed, found: " + outcome);
-  }
-
-  /** Repeats a write until its outcome is known. */
-  public static long commitAtLast(
-      ElectionBackend backend, String name, long expected, String value) {
-    long[] version = new long[1];
-    await(
-        name + " is committed",
-        () -> {
-          WriteOutcome outcome = write(backend, name, expected, value);
-          if (outcome instanceof WriteOutcome.Committed committed) {
-            version[0] = committed.version();
-          } else if (outcome instanceof WriteOutcome.Conflict conflict) {
-            version[0] =
-                conflict
-                    .current()
-                    .filter(found -> Arrays.equals(found.value(), bytes(value)))
-                    .orElseThrow()
-                    .version();
-          }
-          return version[0] != 0;
-        });
-    return version[0];
   }
 
   public static Optional<StoredRecord> read(ElectionBackend backend, String name) {

@@ -137,7 +137,7 @@ public abstract class RefusedVoters<V extends LocalVoters<?>> {
     voters.startAll();
     voters.awaitLeader();
     write(voters);
-    LocalVoters.await("n1 has it", () -> LocalVoters.read(voters.voter("n1"), "x").isPresent());
+    LocalVoters.readAtLast(voters.voter("n1"), "x");
     voters.stop("n1");
     return voters;
   }
