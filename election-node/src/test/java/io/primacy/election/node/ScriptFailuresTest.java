@@ -1,0 +1,41 @@
+package io.primacy.election.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The scripts that build and check the packages say why they fail, and only if they do. */
+class ScriptFailuresTest {
+
+  @TempDir Path directory;
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '#',
+      textBlock =
+          """
+          grep -q x /dev/null # 1 # line 3 failed with exit code 1: grep -q x /dev/null
+          f() { false; :; }; f # 1 # line 3 failed with exit code 1: false
+          (exit 7) # 7 # line 3 failed with exit code 7: ( exit 7 )
+          x=$(false) # 1 # line 3 failed with exit code 1: x=$(false)
+          false || fail no leader # 1 # no leader
+          (false) || true; : "$(false)" # 0 #
+          """)
+  void aFailureIsReportedOnceAndKeepsItsExitCode(String commands, int code, String message)
+      throws Exception {
+    Path script = Files.createDirectory(directory.resolve("scripts")).resolve("build");
+    Files.writeString(
+        script, "set -euo pipefail\nsource ../packaging/failures\n" + commands + "\n");
+
+    Process bash = new ProcessBuilder("bash", script.toString()).redirectErrorStream(true).start();
+
+    String output = new String(bash.getInputStream().readAllBytes(), UTF_8);
+    assertEquals(message == null ? "" : "error: scripts/build: " + message + "\n", output);
+    assertEquals(code, bash.waitFor());
+  }
+}
