@@ -89,6 +89,22 @@ class InventoryFileTest {
   }
 
   @Test
+  void aReleasedDemandNoLongerNeedsItsReason() {
+    Set<Entry> build = with(RELEASED, "required --user");
+    String reason = "+ required --user  # nobody could use the command without it\n";
+
+    String text = InventoryFile.parse(file + reason).release(build).toString();
+
+    assertTrue(text.contains("\nrequired --user\n"), text);
+    InventoryFile released = InventoryFile.parse(text);
+    assertEquals(List.of(), losses(released, build));
+    assertEquals(List.of(), released.unlisted(build));
+    assertEquals(
+        List.of("Scripts that use 'required --user' of `primacy status` fail."),
+        losses(released, RELEASED));
+  }
+
+  @Test
   void aDeliberateRemovalNeedsAReason() {
     Set<Entry> build = status("--wait=number", "required --config");
     String text = file.toString();
