@@ -67,8 +67,8 @@ class MainTest {
             "",
             "--from = "
                 + directory
-                + ": not built. Run './primacy demo --help' there. See 'primacy upgrade-test"
-                + " --help'.\n"),
+                + ": not built. Run './primacy demo --backend zookeeper --help' there. See"
+                + " 'primacy upgrade-test --help'.\n"),
         run("upgrade-test", "--from", directory.toString()));
   }
 

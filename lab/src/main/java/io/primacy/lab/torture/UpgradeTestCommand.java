@@ -71,7 +71,7 @@ public final class UpgradeTestCommand implements Callable<Integer> {
       names = "--from",
       paramLabel = "DIR",
       required = true,
-      description = "The source tree of the earlier build, with its demo built.")
+      description = "The source tree of the earlier build, with its demo built for this store.")
   private @Nullable Path from;
 
   @Option(
@@ -90,10 +90,10 @@ public final class UpgradeTestCommand implements Callable<Integer> {
     CommandSpec command = requireNonNull(spec);
     Path earlier = requireNonNull(from).toAbsolutePath().normalize();
     ClusterStore store = ClusterStore.find(ClusterStore.redundant(), backend.name, command);
+    String build = "Run './primacy demo --backend " + store.provider() + " --help' there";
     if (!Files.isDirectory(earlier.resolve("lab/target/dist/lib"))) {
       throw new ParameterException(
-          command.commandLine(),
-          "--from = " + earlier + ": not built. Run './primacy demo --help' there.");
+          command.commandLine(), "--from = " + earlier + ": not built. " + build + ".");
     }
     Path node = earlier.resolve("election-node/target");
     if (Stream.of("dist/backends", "dist-atomix")
@@ -104,7 +104,9 @@ public final class UpgradeTestCommand implements Callable<Integer> {
               + store.provider()
               + ": the build in "
               + earlier
-              + " does not have this store. Name a later build.");
+              + " does not have this store. "
+              + build
+              + ", or name a later version.");
     }
     PrintWriter out = command.commandLine().getOut();
     try (Cluster cluster = Cluster.open()) {

@@ -31,7 +31,8 @@ class UpgradeTestCommandTest {
     String expected =
         "--backend = mysql: the build in "
             + build
-            + " does not have this store. Name a later build.";
+            + " does not have this store. Run './primacy demo --backend mysql --help' there, or"
+            + " name a later version.";
     assertTrue(errors.toString().contains(expected), errors.toString());
   }
 }
