@@ -97,7 +97,7 @@ final class LeaderJobsTest {
   @Import({Scheduling.class, Reports.class})
   static class Application {}
 
-  private static Map<String, JobRun> recorded(Instance instance) {
+  static Map<String, JobRun> recorded(Instance instance) {
     return instance
         .bean(Elections.class)
         .election("payments")

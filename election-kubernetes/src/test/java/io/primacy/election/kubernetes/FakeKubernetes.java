@@ -82,6 +82,17 @@ final class FakeKubernetes implements AutoCloseable {
     notifyAll();
   }
 
+  /** Adds objects of another server with their versions. Later changes get higher ones. */
+  synchronized void load(List<ObjectNode> stored) {
+    for (ObjectNode object : stored) {
+      objects.put(LeaseObject.name(object), object.deepCopy());
+      while (events.size() < LeaseObject.resourceVersion(object)) {
+        events.add(""); // No watch receives it.
+      }
+    }
+    compact();
+  }
+
   synchronized Map<String, ObjectNode> backup() {
     Map<String, ObjectNode> copy = new TreeMap<>();
     objects.forEach((name, object) -> copy.put(name, object.deepCopy()));

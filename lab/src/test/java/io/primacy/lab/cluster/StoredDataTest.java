@@ -1,10 +1,13 @@
 package io.primacy.lab.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.primacy.election.Contender;
 import io.primacy.election.Elections;
 import io.primacy.election.FencingToken;
@@ -15,6 +18,7 @@ import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.console.Json;
 import io.primacy.fence.jdbc.JdbcFence;
 import io.primacy.fence.jdbc.StaleTokenException;
+import io.primacy.mysql.MysqlServer;
 import io.primacy.postgres.PostgresServer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,12 +30,14 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,16 +47,21 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 /**
  * This build opens what released versions have stored. The script {@code stored/write} writes the
- * data, one folder for each version that changed a format.
+ * data, one folder for each version that changed a format, and names the other tests that read it.
  */
 @Tag("service")
 class StoredDataTest {
 
-  private static final Timing TIMING = Timing.ofLease(Duration.ofSeconds(1));
+  /**
+   * That of the nodes that wrote the data. With a shorter one, calls time out on a busy machine.
+   */
+  private static final Timing TIMING = Timing.ofLease(Duration.ofSeconds(5));
+
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
   /** They describe the sessions of the processes that have ended, not the election. */
-  private static final Set<String> OF_SESSIONS = Set.of("session", "confirmed", "may_lead");
+  private static final Set<String> OF_SESSIONS =
+      Set.of("session", "session_state", "leader_state", "confirmed", "may_lead", "successors");
 
   @TempDir Path directory;
 
@@ -70,6 +81,7 @@ class StoredDataTest {
             .filter(candidate -> data.startsWith(candidate.provider()))
             .findFirst()
             .orElseThrow();
+    assumeTrue(store.missing().isEmpty(), () -> store.missing().orElse(""));
     try (Cluster cluster = Cluster.in(directory)) {
       Path files = state.resolveSibling(data + ".zip");
       if (Files.exists(files)) {
@@ -78,6 +90,10 @@ class StoredDataTest {
       store.start(cluster, TIMING, LIMIT);
       if (store instanceof PostgresStore postgres) {
         restore(postgres, state.resolveSibling(data + ".sql"));
+      } else if (store instanceof MysqlStore mysql) {
+        restoreMysql(mysql.ports("mysql").get(0), state.resolveSibling(data + ".sql"));
+      } else if (store instanceof KubernetesStore kubernetes) {
+        restore(kubernetes, state.resolveSibling(data + ".leases"));
       }
       Path config = Files.writeString(cluster.configFile("n1"), store.nodeConfig("n1", TIMING, ""));
       NodeConfig node = NodeConfig.read(config);
@@ -96,21 +112,15 @@ class StoredDataTest {
   }
 
   @Test
-  void theFenceRejectsWhatItRejectedBefore() throws Exception {
+  void theFenceInPostgresRejectsWhatItRejectedBefore() throws Exception {
     try (PostgresServer server = PostgresServer.start()) {
-      for (Path state : states().filter(file -> file.endsWith("postgres.json")).toList()) {
+      for (Path state : statesOf("postgres")) {
         restore(server.url(), state.resolveSibling("postgres.sql"));
         PGSimpleDataSource source = new PGSimpleDataSource();
         source.setUrl(server.url());
-        try (Connection connection = source.getConnection()) {
-          JdbcFence.migrate(connection);
-        }
 
-        JdbcFence fence = JdbcFence.of(source, "ledger");
+        assertFenceContinues(source);
 
-        assertEquals(Optional.of(new FencingToken(9)), fence.floor());
-        assertThrows(StaleTokenException.class, () -> fence.enter(new FencingToken(8), "n1"));
-        fence.enter(new FencingToken(10), "n1");
         try (Connection connection = source.getConnection();
             Statement statement = connection.createStatement()) {
           statement.execute("drop schema public cascade; create schema public");
@@ -118,6 +128,35 @@ class StoredDataTest {
         }
       }
     }
+  }
+
+  @Test
+  void theFenceInMysqlRejectsWhatItRejectedBefore() throws Exception {
+    for (Path state : statesOf("mysql")) {
+      try (MysqlServer server = MysqlServer.start()) {
+        restoreMysql(server.port(), state.resolveSibling("mysql.sql"));
+
+        assertFenceContinues(server.dataSource());
+      }
+    }
+  }
+
+  private static List<Path> statesOf(String store) throws IOException, URISyntaxException {
+    List<Path> found = states().filter(file -> file.endsWith(store + ".json")).toList();
+    assertFalse(found.isEmpty(), "no data of " + store);
+    return found;
+  }
+
+  /** The last leader of the released version entered with token 9. */
+  private static void assertFenceContinues(DataSource source) throws Exception {
+    try (Connection connection = source.getConnection()) {
+      JdbcFence.migrate(connection);
+    }
+    JdbcFence fence = JdbcFence.of(source, "ledger");
+    assertEquals(Optional.of(new FencingToken(9)), fence.floor());
+    assertThrows(StaleTokenException.class, () -> fence.enter(new FencingToken(8), "n1"));
+    fence.enter(new FencingToken(10), "n1");
+    assertEquals(Optional.of(new FencingToken(10)), fence.floor());
   }
 
   private static JsonNode status(Path config) {
@@ -176,6 +215,26 @@ class StoredDataTest {
       statement.execute(Files.readString(dump));
       // Each server has its own identifier, and an administrator accepts another one in this way.
       statement.execute("update primacy.server set system = 0");
+    }
+  }
+
+  private static void restoreMysql(int port, Path dump) throws IOException, SQLException {
+    String url = MysqlServer.administratorUrl(port) + "&allowMultiQueries=true";
+    try (Connection connection = DriverManager.getConnection(url);
+        Statement statement = connection.createStatement()) {
+      statement.execute("set global server_id = 1"); // That of the server that the tables name.
+      statement.execute(Files.readString(dump));
+    }
+  }
+
+  /** The server assigns new versions. {@code StoredLeasesTest} keeps the stored ones. */
+  private static void restore(KubernetesStore store, Path leases) throws Exception {
+    for (JsonNode lease : new ObjectMapper().readTree(leases.toFile())) {
+      lease.withObject("/metadata").remove("resourceVersion");
+      store
+          .installed()
+          .require(
+              "POST", "/apis/coordination.k8s.io/v1/namespaces/default/leases", lease.toString());
     }
   }
 }
