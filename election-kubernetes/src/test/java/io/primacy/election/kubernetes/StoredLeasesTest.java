@@ -68,7 +68,7 @@ final class StoredLeasesTest {
     try (ElectionBackend store =
         config.provider().open(config.backendContext(Environment.system()))) {
       for (JsonNode lease : leases) {
-        String[] path = annotation(lease, "path").split("/");
+        String[] path = annotation(lease, "path").split("/", -1);
         if (path.length == 1) {
           continue; // The object with the number for new records.
         }
