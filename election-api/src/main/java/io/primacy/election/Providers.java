@@ -10,6 +10,7 @@ import java.net.URL;
 import java.security.CodeSource;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -48,8 +49,7 @@ public final class Providers {
     loaders.forEach(loader -> look(ServiceLoader.load(ElectionProvider.class, loader)));
     found.removeIf(this::isNameless);
     found.removeIf(this::isForAnotherSpi);
-    // Not Comparator.comparing: Java would generate its classes each time a command starts.
-    found.sort((one, other) -> one.name().compareTo(other.name()));
+    found.sort(Comparator.comparing(ElectionProvider::name));
   }
 
   /** The providers of the context class loader of this thread, or else of this library. */

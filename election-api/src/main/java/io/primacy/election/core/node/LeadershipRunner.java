@@ -70,7 +70,7 @@ final class LeadershipRunner {
     calls.grant(
         leadership,
         returned -> context.loop().execute(() -> listener.started(leadership, returned)));
-    log(session.node() + " leads " + election + " with token " + epoch);
+    LOG.log(Level.INFO, session.node() + " leads " + election + " with token " + epoch);
   }
 
   /**
@@ -126,7 +126,8 @@ final class LeadershipRunner {
     close();
     held = null;
     told = null;
-    log(
+    LOG.log(
+        Level.INFO,
         session.node()
             + " no longer leads "
             + election
@@ -134,11 +135,6 @@ final class LeadershipRunner {
             + leadership.token()
             + ": "
             + sentence(reported));
-  }
-
-  private void log(String change) {
-    // Operators would look for the leaders of a rehearsal.
-    LOG.log(context.time() instanceof VirtualTime ? Level.TRACE : Level.INFO, change);
   }
 
   private static String sentence(EndReason reason) {

@@ -79,7 +79,6 @@ public final class Node implements ShardGroupContext.Host, NodeScope {
   private final Set<NodeScope.Part> leading = // Confined to the event loop.
       Collections.newSetFromMap(new IdentityHashMap<>()); // Needs no object for each element.
   private final Closing closing;
-  private final boolean inRealTime;
 
   /* Calls that have no result yet. An event loop that was closed or has failed drops its tasks. */
   private final Set<CompletableFuture<?>> calls = ConcurrentHashMap.newKeySet();
@@ -128,7 +127,6 @@ public final class Node implements ShardGroupContext.Host, NodeScope {
     this.operator = new Operator(this, context, environment::nonce);
     this.list = new ElectionList(context);
     this.closing = new Closing();
-    this.inRealTime = environment.equals(Environment.system());
     Timer decisions = context.timer(this::decideAgain);
     loop.afterException(() -> decisions.atLatest(context.now() + context.renewNanos()));
     loop.whenFailed(this::fail);
@@ -552,9 +550,6 @@ public final class Node implements ShardGroupContext.Host, NodeScope {
       if (!warningsRequested) {
         warningsRequested = true;
         logStoreWarnings();
-        if (inRealTime) { // Not at once: the application may still be starting.
-          loop.schedule(timing().renewEvery(), () -> callbacks.execute(Rehearsal::once));
-        }
       }
     }
 

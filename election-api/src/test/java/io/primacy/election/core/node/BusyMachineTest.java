@@ -26,7 +26,7 @@ class BusyMachineTest {
 
   private static final int ELECTIONS = 1_000;
 
-  private final VirtualTime loop = new VirtualTime();
+  private final BusyLoop loop = new BusyLoop();
   private final HandStore store = new HandStore();
   private final SlowCalls calls = new SlowCalls(store, loop);
   private final Node node = open("n1", calls);
@@ -111,11 +111,11 @@ class BusyMachineTest {
   private static final class SlowCalls implements ElectionBackend {
 
     private final HandStore store;
-    private final VirtualTime loop;
+    private final BusyLoop loop;
     private Duration each = Duration.ofMillis(5);
     private boolean cutOff;
 
-    SlowCalls(HandStore store, VirtualTime loop) {
+    SlowCalls(HandStore store, BusyLoop loop) {
       this.store = store;
       this.loop = loop;
     }

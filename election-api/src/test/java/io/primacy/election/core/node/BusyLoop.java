@@ -13,7 +13,7 @@ import java.util.concurrent.Executor;
  * An environment in which all nodes share the calling thread and a clock. Tasks and timers run in
  * the order of their times, and time passes when there is nothing to do.
  */
-final class VirtualTime implements Environment, EventLoop, TimeSource {
+final class BusyLoop implements Environment, EventLoop, TimeSource {
 
   private record Entry(long at, long order, Runnable task) {}
 
