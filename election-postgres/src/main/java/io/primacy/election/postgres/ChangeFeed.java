@@ -43,16 +43,12 @@ final class ChangeFeed {
   private final Duration callTimeout;
   private final String sessions;
   private final Duration compareEvery;
-  private final RenewalForecast renewals;
+  private final Duration compareSessionsEvery;
   private final boolean isManaged;
   private final boolean isClientOnly;
   private final Thread thread;
   private final Pause pause = new Pause();
-
-  /* Both confined to the thread. */
-  private final Map<String, Long> known = new HashMap<>();
-  private long compared; // When the last comparison began.
-
+  private final Map<String, Long> known = new HashMap<>(); // Confined to the thread.
   private final Queue<CompletableFuture<List<String>>> questions = new ArrayBlockingQueue<>(10);
 
   private volatile boolean closed;
@@ -77,7 +73,8 @@ final class ChangeFeed {
     this.callTimeout = callTimeout;
     this.sessions = sessions;
     this.compareEvery = lease.dividedBy(2);
-    this.renewals = new RenewalForecast(lease);
+    // Seeing the last renewal of a dead leader late delays the failover by the same time.
+    this.compareSessionsEvery = lease.dividedBy(16);
     this.isManaged = isManaged;
     this.isClientOnly = isClientOnly;
     this.thread = threads.apply(this::work);
@@ -161,7 +158,7 @@ final class ChangeFeed {
         if (all) {
           requests.checkServer();
         }
-        nextOfSessions = renewals.next(System.nanoTime());
+        nextOfSessions = System.nanoTime() + compareSessionsEvery.toNanos();
         nextComparison = all ? System.nanoTime() + compareEvery.toNanos() : nextComparison;
       } else {
         Duration wait = Duration.ofNanos(Math.min(left, callTimeout.toNanos() / 4));
@@ -182,17 +179,13 @@ final class ChangeFeed {
     List<String> watched = watchers.paths();
     if (all) {
       known.keySet().retainAll(new HashSet<>(watched));
-      renewals.retain(known.keySet());
     } else if (watched.size() > FEW) {
       watched = watched.stream().filter(path -> path.startsWith(sessions)).toList();
     }
     if (watched.isEmpty()) {
       return;
     }
-    long before = compared;
-    compared = System.nanoTime();
     Map<String, Long> versions = fresh.versions(watched);
-    long answered = System.nanoTime();
     for (String path : watched) {
       long version = versions.getOrDefault(path, 0L);
       Long last = known.put(path, version);
@@ -202,13 +195,6 @@ final class ChangeFeed {
       }
       if (last == null || last != version) {
         watchers.hint(path, version == 0 ? Hint.UNKNOWN : version);
-      }
-      if (last != null && path.startsWith(sessions)) {
-        if (last == version) {
-          renewals.unchanged(path, compared);
-        } else {
-          renewals.renewed(path, before, answered);
-        }
       }
     }
   }

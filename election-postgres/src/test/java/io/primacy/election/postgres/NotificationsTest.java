@@ -5,24 +5,30 @@ import static io.primacy.election.postgres.Nodes.committed;
 import static io.primacy.election.postgres.Nodes.connected;
 import static io.primacy.election.postgres.Nodes.get;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.Registration;
 import io.primacy.postgres.PostgresServer;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 import org.postgresql.PGNotification;
 
-/** Which changes wake all nodes. */
+/** Which changes wake all nodes, and how nodes find the others. */
 @Tag("service")
 final class NotificationsTest {
 
@@ -50,6 +56,58 @@ final class NotificationsTest {
       assertEquals(List.of(opened, closedByAnother, openedAgain), notified(listener));
       watch.close();
     }
+  }
+
+  /** Sixteen comparisons of the sessions and two of all records, whenever the leader renews. */
+  @Test
+  void aStandbyComparesVersionsAtMostEighteenTimesInALease() throws Exception {
+    Duration lease = Duration.ofSeconds(2);
+    try (PostgresServer server = PostgresServer.start();
+        ElectionBackend leader = connected("n1", Nodes.url(server));
+        ElectionBackend standby = Nodes.open("n2", lease, Nodes.url(server));
+        Connection observer = server.dataSource().getConnection()) {
+      AtomicLong seen = new AtomicLong();
+      Registration watch = standby.watch(SESSION, seen::set);
+      long version = write(leader, 0);
+      await("the session is seen", () -> seen.get() > 0);
+
+      Set<String> comparisons = new HashSet<>();
+      long begun = System.nanoTime();
+      for (int renewal = 0; renewal < 6; renewal++) {
+        version = write(leader, version);
+        comparisons.addAll(comparisonsDuring(lease.dividedBy(2), observer));
+      }
+      double leases = (System.nanoTime() - begun) / (double) lease.toNanos();
+
+      // One comparison can be from before the beginning, and each of the two intervals can be cut.
+      assertTrue(
+          !comparisons.isEmpty() && comparisons.size() <= 18 * leases + 3,
+          comparisons.size() + " comparisons in " + leases + " leases");
+      long last = version;
+      await("the last renewal is seen", () -> seen.get() == last);
+      watch.close();
+    }
+  }
+
+  /** When each comparison began. A busy machine can only make this overlook some. */
+  private static Set<String> comparisonsDuring(Duration time, Connection observer)
+      throws Exception {
+    Set<String> starts = new HashSet<>();
+    long end = System.nanoTime() + time.toNanos();
+    try (Statement statement = observer.createStatement()) {
+      while (System.nanoTime() - end < 0) {
+        try (ResultSet rows =
+            statement.executeQuery(
+                "SELECT query_start FROM pg_stat_activity"
+                    + " WHERE state = 'idle' AND query LIKE 'SELECT path, version FROM%'")) {
+          while (rows.next()) {
+            starts.add(rows.getString(1));
+          }
+        }
+        Thread.sleep(2);
+      }
+    }
+    return starts;
   }
 
   private static long write(ElectionBackend backend, long expected) throws Exception {
