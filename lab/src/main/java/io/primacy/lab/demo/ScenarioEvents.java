@@ -147,15 +147,18 @@ record ScenarioEvents(List<Event> before, List<Event> during, Duration storeElec
   }
 
   /**
-   * The time without a leader is within a limit.
+   * The time without a leader is within a limit plus the measurement error. The check prints the
+   * sum, because that is what it compares.
    *
    * @param reason names the limit
    */
   Check gapWithin(Duration limit, String reason) {
     Optional<Duration> gap = withoutLeader();
+    Duration checked = limit.plus(MEASUREMENT_ERROR);
     return new Check(
-        "at most " + Timeline.text(limit) + " without a leader (" + reason + ")",
-        gap.isPresent() && gap.get().compareTo(limit.plus(MEASUREMENT_ERROR)) <= 0,
+        "at most %s without a leader (%s + %s measurement error)"
+            .formatted(Timeline.text(checked), reason, Timeline.text(MEASUREMENT_ERROR)),
+        gap.isPresent() && gap.get().compareTo(checked) <= 0,
         gap.map(Timeline::text).orElse("no new leader"));
   }
 
@@ -163,7 +166,7 @@ record ScenarioEvents(List<Event> before, List<Event> during, Duration storeElec
   Check gapWithinTenthOf(Duration lease) {
     return gapWithin(
         lease.dividedBy(10).plus(storeElection),
-        "a tenth of the lease" + (storeElection.isZero() ? "" : " and an election of the store"));
+        "a tenth of the lease" + (storeElection.isZero() ? "" : " + an election of the store"));
   }
 
   /** The time without a leader is shorter than after the first kill, which had no supervisor. */

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 class ScenarioTest {
 
   private static final String COMMANDS = "all operator commands succeeded";
-  private static final String NO_GAP = "at most 1.50 s without a leader (two calls to the store)";
+  private static final String NO_GAP =
+      "at most 1.70 s without a leader (two calls to the store + 200 ms measurement error)";
 
   @Test
   void firstElectionPassesWhenOneNodeLeads() {
@@ -32,7 +33,9 @@ class ScenarioTest {
     }
     assertEquals(List.of("exactly one leader"), failed(Scenario.FIRST_ELECTION, two));
     assertEquals(
-        List.of("exactly one leader", "at most 3.00 s without a leader (one lease)"),
+        List.of(
+            "exactly one leader",
+            "at most 3.20 s without a leader (one lease + 200 ms measurement error)"),
         failed(Scenario.FIRST_ELECTION, new TestTimeline().scenario().candidate("n1", 1, 900)));
   }
 
@@ -44,7 +47,7 @@ class ScenarioTest {
   @Test
   void powerFailureFailsWhenTheNextLeaderIsLate() {
     assertEquals(
-        List.of("at most 6.81 s without a leader (the worst case)"),
+        List.of("at most 7.01 s without a leader (the worst case + 200 ms measurement error)"),
         failed(Scenario.POWER_FAILURE, led().leads("n2", 2, 1450 + 7100)));
   }
 
@@ -107,10 +110,19 @@ class ScenarioTest {
   }
 
   @Test
+  void thePrintedLimitIsTheOneThatIsChecked() {
+    long lastAppend = 1450;
+    assertEquals(List.of(), failed(Scenario.TERMINATE, led().leads("n2", 2, lastAppend + 1700)));
+    assertEquals(
+        List.of(NO_GAP), failed(Scenario.TERMINATE, led().leads("n2", 2, lastAppend + 1701)));
+  }
+
+  @Test
   void terminateFailsWhenItTakesALease() {
     assertEquals(List.of(), failed(Scenario.TERMINATE, led().leads("n2", 2, 1500)));
     assertEquals(
-        List.of("at most 1.50 s without a leader (two calls to the store)"),
+        List.of(
+            "at most 1.70 s without a leader (two calls to the store + 200 ms measurement error)"),
         failed(Scenario.TERMINATE, led().leads("n2", 2, 4500)));
   }
 
@@ -122,7 +134,8 @@ class ScenarioTest {
             Scenario.SUPERVISED_KILL,
             killedBefore().leads("n1", 3, 7600).candidate("n2", 2, 8000)));
     assertEquals(
-        List.of("at most 300 ms without a leader (a tenth of the lease)"),
+        List.of(
+            "at most 500 ms without a leader (a tenth of the lease + 200 ms measurement error)"),
         failed(
             Scenario.SUPERVISED_KILL,
             killedBefore().leads("n1", 3, 8000).candidate("n2", 2, 8100)));
@@ -137,7 +150,7 @@ class ScenarioTest {
                 .candidate("n2", 2, 9000)));
     assertEquals(
         List.of(
-            "at most 1.30 s without a leader (a tenth of the lease and an election of the store)"),
+            "at most 1.50 s without a leader (a tenth of the lease + an election of the store + 200 ms measurement error)"),
         failed(
             Scenario.SUPERVISED_KILL,
             killedBefore()
@@ -146,7 +159,7 @@ class ScenarioTest {
                 .candidate("n2", 2, 9000)));
     assertEquals(
         List.of(
-            "at most 300 ms without a leader (a tenth of the lease)",
+            "at most 500 ms without a leader (a tenth of the lease + 200 ms measurement error)",
             "faster than without a supervisor",
             "the node is a candidate again"),
         failed(Scenario.SUPERVISED_KILL, killedBefore().leads("n1", 3, 11_000)));
