@@ -1,7 +1,9 @@
 package io.primacy.lab.bench;
 
+import io.primacy.lab.bench.report.Comparison;
+import io.primacy.lab.bench.report.Comparison.Row;
+import io.primacy.lab.bench.report.Lease;
 import io.primacy.lab.bench.report.Result.Figure;
-import io.primacy.lab.bench.report.Result.Goal;
 import io.primacy.postgres.PostgresServer;
 import java.io.BufferedReader;
 import java.io.File;
@@ -24,7 +26,6 @@ final class ApplicationStart extends Measurement {
   private static final int ROUNDS_QUICK = 3;
   private static final String START = "start";
   private static final String MORE = "more than without Primacy";
-  private static final double MOST_MORE = 300;
 
   private static final Path APPLICATION =
       Path.of(System.getProperty("primacy.root", ""), "tests", "spring-application", "target");
@@ -54,25 +55,20 @@ final class ApplicationStart extends Measurement {
   @Override
   String about() {
     return """
-        The application of the README, which also reads its database when it starts, with the \
-        default options of Java. Measured from the start of the process until the application is \
-        ready; with Primacy, until its first leadership, for which it creates its tables. Each \
-        start has a new process and a database without these tables.""";
+        The application of the README, which also reads its database at start-up, with Java's \
+        default options. The time runs from the start of the process until the application is \
+        ready, or with Primacy until its first leadership, for which it creates its tables. Each \
+        start has a new process and a database without those tables. The difference comes from \
+        loading about 1,250 more classes, from Spring's analysis of the beans and its proxy for \
+        `@LeaderOnly`, and from connecting, creating the tables and claiming the election.""";
   }
 
   @Override
-  String baseline() {
-    return Variant.WITHOUT.title;
-  }
-
-  @Override
-  List<Goal> goals() {
+  List<Comparison> comparisons(boolean quick) {
+    Row primacy = Row.primacy(TimedLibrary.USUAL);
     return List.of(
-        Goal.limit(
-            "Start until the first leadership, more than without Primacy, ms",
-            Variant.WITH.title,
-            MORE,
-            MOST_MORE));
+        Comparison.of("Start", START, primacy, Row.rival(Variant.WITHOUT.title, Lease.NONE)),
+        Comparison.of("Difference within a pair of starts", MORE, primacy));
   }
 
   @Override

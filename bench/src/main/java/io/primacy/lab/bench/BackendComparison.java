@@ -3,6 +3,9 @@ package io.primacy.lab.bench;
 import io.primacy.lab.bench.LibraryParticipant.Behavior;
 import io.primacy.lab.bench.library.ElectionLibrary;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
+import io.primacy.lab.bench.report.Comparison;
+import io.primacy.lab.bench.report.Comparison.Row;
+import io.primacy.lab.bench.report.Lease;
 import io.primacy.lab.bench.report.Result.Figure;
 import io.primacy.lab.cluster.Pause;
 import java.time.Duration;
@@ -26,11 +29,6 @@ abstract class BackendComparison extends Measurement {
     this.timeout = timeout;
   }
 
-  @Override
-  final String baseline() {
-    return ElectionLibrary.on(backend).get(1).name();
-  }
-
   /**
    * Describes processes that are candidates of an election of their own.
    *
@@ -43,6 +41,30 @@ abstract class BackendComparison extends Measurement {
   /** The compared libraries; those on another backend are reported with its name. */
   List<ElectionLibrary> libraries() {
     return ElectionLibrary.on(backend);
+  }
+
+  @Override
+  List<Comparison> comparisons(boolean quick) {
+    return List.of(
+        comparison("Planned handover", CLOSE, timeout),
+        comparison("Failover after a crash", KILLED, timeout));
+  }
+
+  /** A row for each library. */
+  final Comparison comparison(String title, String quantity, Duration lease) {
+    return Comparison.of(
+        title,
+        quantity,
+        libraries().stream().map(library -> row(library, Lease.of(lease))).toArray(Row[]::new));
+  }
+
+  private Row row(ElectionLibrary library, Lease lease) {
+    if (library.backend() != backend) {
+      return Row.uncompared(peer(library), lease);
+    }
+    return library.name().startsWith("Primacy")
+        ? Row.ours(peer(library), lease)
+        : Row.rival(peer(library), lease);
   }
 
   private String peer(ElectionLibrary library) {

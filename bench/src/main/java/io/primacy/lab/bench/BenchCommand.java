@@ -34,14 +34,14 @@ import picocli.CommandLine.Spec;
     description = {
       "Compare Primacy with other election libraries: on the same service, with the same session"
           + " timeout, on this machine, in turns. Only figures of the same run are comparable.",
-      "Writes JSON files and a page with all figures. A complete run takes about 40 minutes, in"
+      "Writes JSON files and a page with all figures. A complete run takes about 45 minutes, in"
           + " which no other program should use the processors. The measurement stability takes two"
           + " more hours, and runs only with --only stability."
     },
     mixinStandardHelpOptions = true,
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      "0:All measurements have a result, whether the goals were reached or not.",
+      "0:All measurements have a result.",
       "2:The command line is invalid.",
       "70:A measurement failed; the other measurements have a result.",
       "73:A file cannot be written."
@@ -153,10 +153,10 @@ public final class BenchCommand implements Callable<Integer> {
 
     /** Writes the page of the folder, and after a full run the project's README. */
     private void writePages(ResultFolder folder) throws IOException {
-      folder.writePage();
+      Report report = Measurement.report(folder.read());
+      folder.writePage(report);
       if (out == null && !quick) {
-        ResultFolder.replaceGenerated(
-            root().resolve("README.md"), new Report(folder.read()).readme("docs/bench"));
+        ResultFolder.replaceGenerated(root().resolve("README.md"), report.readme());
       }
     }
 
@@ -304,7 +304,7 @@ public final class BenchCommand implements Callable<Integer> {
 
   private void compare(Path before, Path after) {
     PrintWriter out = requireNonNull(spec).commandLine().getOut();
-    out.print(new Report(results(before)).comparedWith(new Report(results(after)), Ansi.AUTO));
+    out.print(Report.beforeAndAfter(results(before), results(after), Ansi.AUTO));
     out.flush();
   }
 

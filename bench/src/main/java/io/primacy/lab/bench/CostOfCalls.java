@@ -11,8 +11,10 @@ import io.primacy.lab.bench.library.ElectionLibrary.Candidate;
 import io.primacy.lab.bench.library.ElectionLibrary.Client;
 import io.primacy.lab.bench.library.ElectionLibrary.LeaderTask;
 import io.primacy.lab.bench.library.PrimacyLibrary;
+import io.primacy.lab.bench.report.Comparison;
+import io.primacy.lab.bench.report.Comparison.Row;
+import io.primacy.lab.bench.report.Lease;
 import io.primacy.lab.bench.report.Result.Figure;
-import io.primacy.lab.bench.report.Result.Goal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,33 +42,36 @@ public final class CostOfCalls extends Measurement {
   private static final String ALLOCATED = "allocated by a call";
   private static final String NANO_TIME = "System.nanoTime()";
   private static final String IS_HELD = "Leadership.isHeld()";
+  private static final String HAS_LEADERSHIP = "LeaderLatch.hasLeadership()";
   private static final String ALLOCATION = "gc.alloc.rate.norm";
-  /* JMH divides the allocation of the whole process by the number of calls. The smallest object has
-  16 bytes, so a call that allocates nothing stays below this limit. */
-  private static final double NOTHING = 1;
   private static final String SERVICE = "bench.service";
   private static final Duration SESSION = Duration.ofSeconds(10);
 
   CostOfCalls() {
-    super("calls", "Cost of a call");
+    super("calls", "Asking whether this process leads");
   }
 
   @Override
   String about() {
     return """
-        Average times by JMH. `isHeld()` checks the lease at each call, for which it reads two clocks. \
-        LeaderLatch returns a field that a callback sets, which can be outdated after a pause of the \
-        process.""";
+        Average times from JMH. Primacy's `isHeld()` reads two clocks to check the lease. \
+        LeaderLatch's `hasLeadership()` returns a field, which is much faster but can be stale \
+        after a pause of the process. JMH divides the allocation of the whole process by the \
+        number of calls, so a fraction of a byte means that the call allocates nothing.""";
   }
 
   @Override
-  String baseline() {
-    return NANO_TIME;
-  }
-
-  @Override
-  List<Goal> goals() {
-    return List.of(Goal.limit("Allocated by isHeld(), in bytes", IS_HELD, ALLOCATED, NOTHING));
+  List<Comparison> comparisons(boolean quick) {
+    Lease lease = Lease.of(SESSION);
+    Row primacy = Row.ours(IS_HELD, lease).named("Primacy");
+    return List.of(
+        Comparison.of(
+            "Time per call",
+            TIME,
+            primacy,
+            Row.rival(HAS_LEADERSHIP, lease).named("LeaderLatch"),
+            Row.uncompared(NANO_TIME, Lease.NONE)),
+        Comparison.of("Allocated per call", ALLOCATED, primacy));
   }
 
   @Override
@@ -120,7 +125,7 @@ public final class CostOfCalls extends Measurement {
     return switch (method) {
       case "nanoTime" -> NANO_TIME;
       case "isHeld" -> IS_HELD;
-      default -> "LeaderLatch.hasLeadership()";
+      default -> HAS_LEADERSHIP;
     };
   }
 

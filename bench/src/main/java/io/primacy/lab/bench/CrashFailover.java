@@ -3,13 +3,16 @@ package io.primacy.lab.bench;
 import io.primacy.lab.bench.LibraryParticipant.Behavior;
 import io.primacy.lab.bench.library.ElectionLibrary;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
+import io.primacy.lab.bench.report.Comparison;
+import io.primacy.lab.bench.report.Comparison.Row;
+import io.primacy.lab.bench.report.Lease;
 import io.primacy.lab.bench.report.Result.Figure;
-import io.primacy.lab.bench.report.Result.Goal;
 import io.primacy.lab.cluster.Pause;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -23,27 +26,28 @@ final class CrashFailover extends Measurement {
   private static final String SUPERVISED = "Primacy supervised";
 
   CrashFailover() {
-    super("crash", "Crash failover");
+    super("crash", "Crash failover on ZooKeeper");
   }
 
   @Override
   String about() {
     return """
-        Session timeout %d s. *supervised*: `primacy run --supervised` started the killed node, and \
-        its supervisor still runs."""
-        .formatted(SESSION.toSeconds());
+        The leader gets `kill -9` at a random moment; the time runs until the first action of \
+        the next leader. Most of it is the rest of the lease or session. A supervisor (`primacy \
+        run --supervised`) closes the session at once, but only if its machine survives. Curator \
+        has no counterpart to it.""";
   }
 
   @Override
-  List<Goal> goals() {
+  List<Comparison> comparisons(boolean quick) {
+    Lease lease = Lease.of(SESSION);
     return List.of(
-        Goal.ratio("Crash failover, relative to LeaderLatch", "Primacy", KILLED, baseline(), 1.0),
-        Goal.ratio(
-            "Crash failover with a supervisor, relative to LeaderLatch",
-            SUPERVISED,
+        Comparison.of(
+            "Failover after a crash",
             KILLED,
-            baseline(),
-            0.05));
+            Row.primacy(SESSION),
+            Row.rival("LeaderLatch", lease),
+            Row.ours(SUPERVISED, lease).named("Primacy with supervisor")));
   }
 
   @Override
@@ -108,6 +112,11 @@ final class CrashFailover extends Measurement {
     Contest(String name, Pair.Starter<Participant> starter) {
       this.name = name;
       this.pair = new Pair<>(starter);
+    }
+
+    /** The leader that was killed last; empty if nobody replaced it. */
+    Optional<Participant> dead() {
+      return Optional.ofNullable(dead);
     }
 
     void prepare() throws Exception {

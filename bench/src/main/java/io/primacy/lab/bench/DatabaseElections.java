@@ -4,6 +4,7 @@ import io.primacy.lab.bench.LibraryParticipant.Behavior;
 import io.primacy.lab.bench.library.ElectionLibrary;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
 import io.primacy.lab.bench.library.LockTableLibrary;
+import io.primacy.lab.bench.report.Comparison;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -33,12 +34,20 @@ abstract class DatabaseElections extends BackendComparison {
   @Override
   String about() {
     return """
-        Session timeout %d s. *frozen*: as in *%s*, with the elections in the same database. \
-        *JdbcLockRegistry* is used by Spring Integration's LockRegistryLeaderInitiator with its \
-        default times. ShedLock has no election: the measured program tries to get the lock every \
-        %d ms, and extends it four times in a session timeout."""
-        .formatted(
-            SESSION.toSeconds(), new LateWrites().title(), LockTableLibrary.RETRY.toMillis());
+        Handover, failover and late writes are measured as on ZooKeeper, between two processes, \
+        with the election in the database. *With fence*, a new leader also records its token \
+        with `fence-jdbc` before it starts. JdbcLockRegistry runs under Spring Integration's \
+        LockRegistryLeaderInitiator with its default intervals. ShedLock is not an election \
+        library: the benchmark tries its lock every %d ms, which determines its handover time, \
+        and extends the lock four times per lease."""
+        .formatted(LockTableLibrary.RETRY.toMillis());
+  }
+
+  @Override
+  List<Comparison> comparisons(boolean quick) {
+    List<Comparison> all = new ArrayList<>(super.comparisons(quick));
+    all.add(comparison("Late writes of a frozen leader", FROZEN, SESSION));
+    return all;
   }
 
   /** Creates the tables of all libraries, and uses the database for the groups on this backend. */

@@ -1,9 +1,8 @@
 package io.primacy.lab.bench;
 
 import io.primacy.lab.bench.library.ElectionLibrary;
-import io.primacy.lab.bench.library.ElectionLibrary.Backend;
+import io.primacy.lab.bench.report.Comparison;
 import io.primacy.lab.bench.report.Result.Figure;
-import io.primacy.lab.bench.report.Result.Goal;
 import io.primacy.lab.cluster.Pause;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,7 +16,7 @@ final class FailoverOfMany extends Measurement {
   private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final int COUNT = 10_000;
   private static final int QUICK_COUNT = 1_000;
-  private static final int ROUNDS = 3;
+  private static final int ROUNDS = 4; // Fewer could never show a difference.
 
   FailoverOfMany() {
     super("failover", "Failover of many elections");
@@ -26,27 +25,25 @@ final class FailoverOfMany extends Measurement {
   @Override
   String about() {
     return """
-        One process leads %,d elections over one connection (quick run: %,d), and a second one is a \
-        candidate in all of them; session timeout %d s."""
-        .formatted(COUNT, QUICK_COUNT, SESSION.toSeconds());
+        One process leads %,d elections over one ZooKeeper connection, and a second one is a \
+        candidate in all of them. The time runs from `kill -9` until the second one leads the \
+        last election."""
+        .formatted(COUNT);
   }
 
   @Override
-  List<Goal> goals() {
+  List<Comparison> comparisons(boolean quick) {
+    int count = quick ? QUICK_COUNT : COUNT;
     return List.of(
-        Goal.ratio(
-            "Failover of 10,000 elections, relative to LeaderLatch",
-            "Primacy",
-            last(COUNT),
-            baseline(),
-            1.0));
+        ManyElections.ofAllRecipes(
+            "Failover of all " + Figure.format(count), last(count), SESSION));
   }
 
   @Override
   List<Figure> run(boolean quick, Progress progress) throws Exception {
     int rounds = quick ? 1 : ROUNDS;
     int count = quick ? QUICK_COUNT : COUNT;
-    List<ElectionLibrary> libraries = ElectionLibrary.on(Backend.ZOOKEEPER);
+    List<ElectionLibrary> libraries = ElectionLibrary.withAllRecipes();
     Path folder = MeasurementProcess.createFolder();
     Samples samples = new Samples();
     int done = 0;

@@ -3,8 +3,10 @@ package io.primacy.lab.bench;
 import io.primacy.election.FencingToken;
 import io.primacy.fence.jdbc.FenceEntry;
 import io.primacy.fence.jdbc.JdbcFence;
+import io.primacy.lab.bench.report.Comparison;
+import io.primacy.lab.bench.report.Comparison.Row;
+import io.primacy.lab.bench.report.Lease;
 import io.primacy.lab.bench.report.Result.Figure;
-import io.primacy.lab.bench.report.Result.Goal;
 import io.primacy.postgres.PostgresServer;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -63,33 +65,31 @@ final class FencedTransactions extends Measurement {
   @Override
   String about() {
     return """
-        One connection to one PostgreSQL server that flushes each commit, in blocks of %d \
-        transactions, the variants in turns; each value is the mean of a block. *TPC-B* has the five \
-        statements of `pgbench`. *%s* is the lower limit: `select ... for share` in one round trip \
-        with the commit, without any check."""
+        One connection to a PostgreSQL server that flushes each commit. The variants take turns \
+        in blocks of %d transactions, and each value is the mean of a block. *TPC-B* has the \
+        five statements of `pgbench`. A fence must lock a row until the commit; *%s* shows what \
+        that alone costs: `select ... for share` in the same round trip as the commit, without \
+        any check."""
         .formatted(BLOCK, Fence.ROW.title);
   }
 
   @Override
-  String baseline() {
-    return Fence.NONE.title;
+  List<Comparison> comparisons(boolean quick) {
+    return List.of(
+        comparison("Transaction with one insert", INSERT, Fence.ON_POSTGRES),
+        comparison("TPC-B transaction", TPC_B, Fence.ON_POSTGRES));
   }
 
-  @Override
-  List<Goal> goals() {
-    return List.of(
-        Goal.ratio(
-            "Transaction with one insert, checked at the commit, relative to no check",
-            Fence.COMMIT.title,
-            INSERT,
-            Fence.NONE.title,
-            1.1),
-        Goal.ratio(
-            "TPC-B transaction, checked at the commit, relative to no check",
-            Fence.COMMIT.title,
-            TPC_B,
-            Fence.NONE.title,
-            1.1));
+  /** The rows for {@link #measureInserts}. */
+  static Comparison insertsOnMysql() {
+    return comparison("Transaction with one insert", INSERT, Fence.ON_MYSQL);
+  }
+
+  private static Comparison comparison(String title, String quantity, List<Fence> fences) {
+    return Comparison.of(
+        title,
+        quantity,
+        fences.stream().map(fence -> Row.ours(fence.title, Lease.NONE)).toArray(Row[]::new));
   }
 
   @Override

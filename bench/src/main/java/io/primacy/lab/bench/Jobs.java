@@ -1,9 +1,10 @@
 package io.primacy.lab.bench;
 
 import io.primacy.lab.bench.library.LockTableLibrary;
-import io.primacy.lab.bench.report.LockClaim;
+import io.primacy.lab.bench.report.Comparison;
+import io.primacy.lab.bench.report.Comparison.Row;
+import io.primacy.lab.bench.report.Lease;
 import io.primacy.lab.bench.report.Result.Figure;
-import io.primacy.lab.bench.report.Result.Goal;
 import io.primacy.lab.cluster.Pause;
 import io.primacy.postgres.PostgresServer;
 import java.io.IOException;
@@ -24,6 +25,8 @@ final class Jobs extends Measurement {
   private static final int RUNS_QUICK = 10;
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
+  private static final String ALL = "runs";
+  private static final String LESS_BUSY = "runs on the less busy instance";
   private static final String TWICE = "due times at which both instances ran it";
 
   /** How the instances agree on who runs the job; named as the events of the application. */
@@ -40,23 +43,20 @@ final class Jobs extends Measurement {
   }
 
   Jobs() {
-    super(LockClaim.MEASUREMENT, "Periodic jobs on two instances");
+    super("jobs", "Periodic jobs on two instances");
   }
 
   @Override
   String about() {
     return """
-        Two instances of a Spring Boot application on PostgreSQL, each with the same jobs, which are \
-        due every second and end at once; %d due times (quick run: %d). *Primacy*: `@LeaderOnly`. \
-        *ShedLock*: `@SchedulerLock` as in the example of its README that runs a job at most once \
-        for each due time, where `lockAtMostFor` and `lockAtLeastFor` are 14 of 15 minutes; here, \
-        they are 933 ms. *ShedLock without lockAtLeastFor* is the first example there."""
-        .formatted(RUNS, RUNS_QUICK);
-  }
-
-  @Override
-  String baseline() {
-    return Variant.HELD_LOCK.title;
+        Two instances of a Spring Boot application on PostgreSQL have a job that is due every \
+        second and ends at once, for %d seconds. Primacy's `@LeaderOnly` keeps the job on one \
+        instance, while ShedLock lets either instance take each run; neither is better in \
+        itself. *ShedLock* follows the example in its README that runs a job at most once per \
+        due time, with `lockAtMostFor` and `lockAtLeastFor` at 14/15 of the period. *Without \
+        lockAtLeastFor* is the first example there. The lease of ShedLock is its \
+        `lockAtMostFor`."""
+        .formatted(RUNS);
   }
 
   /** It counts runs, and compares no times. */
@@ -66,13 +66,22 @@ final class Jobs extends Measurement {
   }
 
   @Override
-  List<Goal> goals() {
+  List<Comparison> comparisons(boolean quick) {
+    Row primacy = Row.primacy(TimedLibrary.USUAL);
+    Lease held = Lease.of(Duration.ofMillis(933));
+    Lease plain = Lease.of(Duration.ofMinutes(10));
+    Row heldLock = Row.uncompared(Variant.HELD_LOCK.title, held);
+    Row lock = Row.uncompared(Variant.LOCK.title, plain);
     return List.of(
-        Goal.never(
-            "Runs of a job on an instance that does not lead",
-            Variant.LEADER.title,
-            LockClaim.OTHER),
-        Goal.never("Due times at which two instances ran a job", Variant.LEADER.title, TWICE));
+        Comparison.of(
+                "Both instances ran the job",
+                TWICE,
+                primacy,
+                Row.rival(heldLock.peer(), held),
+                Row.rival(lock.peer(), plain))
+            .counted(),
+        Comparison.of("Runs in total", ALL, primacy, heldLock, lock),
+        Comparison.of("Of these, on the less busy instance", LESS_BUSY, primacy, heldLock, lock));
   }
 
   @Override
@@ -101,7 +110,7 @@ final class Jobs extends Measurement {
         // The first due time is that of the next full second.
         long first = System.currentTimeMillis() / 1000 + 1;
         for (int run = 0; run < count; run++) {
-          progress.at(run, count, LockClaim.RUNS);
+          progress.at(run, count, ALL);
           Pause.take(Duration.ofSeconds(1));
         }
         Pause.take(Duration.ofSeconds(1)); // For a run that begins late.
@@ -148,8 +157,8 @@ final class Jobs extends Measurement {
       both.retainAll(runs.get(1));
       int all = runs.get(0).size() + runs.get(1).size();
       int fewer = Math.min(runs.get(0).size(), runs.get(1).size());
-      samples.add(variant.title, LockClaim.RUNS, "runs", all);
-      samples.add(variant.title, LockClaim.OTHER, "runs", fewer);
+      samples.add(variant.title, ALL, "runs", all);
+      samples.add(variant.title, LESS_BUSY, "runs", fewer);
       samples.add(variant.title, TWICE, "times", both.size());
     }
     return samples.figures();

@@ -4,8 +4,8 @@ import io.primacy.election.Timing;
 import io.primacy.lab.bench.LibraryParticipant.Behavior;
 import io.primacy.lab.bench.library.ElectionLibrary;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
+import io.primacy.lab.bench.report.Comparison;
 import io.primacy.lab.bench.report.Result.Figure;
-import io.primacy.lab.bench.report.Result.Goal;
 import io.primacy.lab.cluster.Cluster;
 import io.primacy.lab.cluster.KubernetesStore;
 import io.primacy.lab.cluster.Pause;
@@ -29,6 +29,7 @@ final class KubernetesElections extends BackendComparison {
 
   private static final Duration START_LIMIT = Duration.ofMinutes(2); // The machine can be busy.
   private static final String FROZEN = "frozen, two leaders at once";
+  private static final String REQUESTS = "requests when idle";
   private static final int FREEZES = 5; // At the same time, because each one mostly waits.
 
   private final KubernetesStore server = new KubernetesStore();
@@ -40,10 +41,9 @@ final class KubernetesElections extends BackendComparison {
   @Override
   String about() {
     return """
-        One API server with one etcd; the lease is %d s. The other times of fabric8 LeaderElector are \
-        in the proportion of its documentation. *requests when idle*: those for Lease objects, with a \
-        lease of %d s."""
-        .formatted(LEASE.toSeconds(), IDLE_LEASE.toSeconds());
+        Two processes and one API server with one etcd; times are measured as on ZooKeeper. The \
+        renew deadline and the retry period of fabric8's LeaderElector have the proportions of \
+        its documentation. *Requests* are those for Lease objects during one lease.""";
   }
 
   @Override
@@ -52,21 +52,16 @@ final class KubernetesElections extends BackendComparison {
   }
 
   @Override
-  List<Goal> goals() {
-    return List.of(
-        Goal.ratio(
-            "Handover on Kubernetes, relative to LeaderElector",
-            "Primacy",
-            "close",
-            baseline(),
-            1.0),
-        Goal.ratio(
-            "Crash failover on Kubernetes, relative to LeaderElector",
-            "Primacy",
-            "kill -9",
-            baseline(),
-            1.0),
-        Goal.never("Two leaders at once, frozen, Kubernetes", "Primacy", FROZEN));
+  List<Comparison> comparisons(boolean quick) {
+    List<Comparison> all = new ArrayList<>(super.comparisons(quick));
+    all.add(comparison("Two leaders after a frozen one resumes", FROZEN, LEASE));
+    all.add(
+        comparison("Requests of two idle nodes", REQUESTS, IDLE_LEASE).countedFor(idleTime(quick)));
+    return all;
+  }
+
+  private static Duration idleTime(boolean quick) {
+    return quick ? IDLE_LEASE.dividedBy(3) : IDLE_LEASE;
   }
 
   @Override
@@ -76,7 +71,7 @@ final class KubernetesElections extends BackendComparison {
       List<Figure> figures = new ArrayList<>(super.run(quick, progress));
       Samples samples = new Samples();
       for (ElectionLibrary library : ElectionLibrary.on(Backend.KUBERNETES)) {
-        measureIdle(library, quick ? IDLE_LEASE.dividedBy(3) : IDLE_LEASE, samples);
+        measureIdle(library, idleTime(quick), samples);
       }
       figures.addAll(samples.figures());
       return figures;
@@ -93,11 +88,7 @@ final class KubernetesElections extends BackendComparison {
       long begun = System.nanoTime();
       Pause.take(time);
       double seconds = (System.nanoTime() - begun) / 1e9;
-      samples.add(
-          library.name(),
-          "requests when idle",
-          "per second",
-          (server.requests() - before) / seconds);
+      samples.add(library.name(), REQUESTS, "per second", (server.requests() - before) / seconds);
     }
   }
 

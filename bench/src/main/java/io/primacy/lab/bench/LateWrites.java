@@ -3,8 +3,10 @@ package io.primacy.lab.bench;
 import io.primacy.fence.jdbc.JdbcFence;
 import io.primacy.lab.bench.LibraryParticipant.Behavior;
 import io.primacy.lab.bench.library.ElectionLibrary;
+import io.primacy.lab.bench.report.Comparison;
+import io.primacy.lab.bench.report.Comparison.Row;
+import io.primacy.lab.bench.report.Lease;
 import io.primacy.lab.bench.report.Result.Figure;
-import io.primacy.lab.bench.report.Result.Goal;
 import io.primacy.lab.cluster.Pause;
 import io.primacy.postgres.PostgresServer;
 import java.nio.file.Path;
@@ -41,18 +43,25 @@ final class LateWrites extends Measurement {
   @Override
   String about() {
     return """
-        Session timeout %d s. The leader writes to a PostgreSQL database: it asks its library whether \
-        it leads, inserts a row, works for %d ms, commits, and waits for %2$d ms. Measured is the \
-        number of its transactions that commit after another process led. *with fence* commits with \
-        `fence-jdbc`."""
-        .formatted(SESSION.toSeconds(), LibraryParticipant.TRANSACTION.toMillis());
+        The election is on ZooKeeper, and the leader writes to PostgreSQL in a loop: it asks its \
+        library whether it leads, inserts a row, works for %d ms, commits, and waits for %1$d \
+        ms. It is frozen until another process leads. A *late write* is a transaction that it \
+        commits after that. Primacy checks the lease on every call, so only the open transaction \
+        can still commit; `fence-jdbc` rejects that one too. A fence that you write yourself \
+        could do the same for LeaderLatch."""
+        .formatted(LibraryParticipant.TRANSACTION.toMillis());
   }
 
   @Override
-  List<Goal> goals() {
+  List<Comparison> comparisons(boolean quick) {
+    Lease lease = Lease.of(SESSION);
     return List.of(
-        Goal.never("Writes of a replaced leader, with fence", "Primacy with fence", QUANTITY),
-        Goal.worst("Writes of a replaced leader, without fence", "Primacy", QUANTITY, 1));
+        Comparison.of(
+            "Late writes",
+            QUANTITY,
+            Row.primacy(SESSION),
+            Row.rival("LeaderLatch", lease),
+            Row.uncompared("Primacy with fence", lease)));
   }
 
   @Override

@@ -1,14 +1,15 @@
 package io.primacy.lab.bench;
 
-import io.primacy.lab.bench.library.BareZooKeeper;
 import io.primacy.lab.bench.library.ElectionLibrary;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
 import io.primacy.lab.bench.library.ElectionLibrary.Candidate;
 import io.primacy.lab.bench.library.ElectionLibrary.Client;
 import io.primacy.lab.bench.library.ElectionLibrary.LeaderTask;
 import io.primacy.lab.bench.library.PrimacyLibrary;
+import io.primacy.lab.bench.report.Comparison;
+import io.primacy.lab.bench.report.Comparison.Row;
+import io.primacy.lab.bench.report.Lease;
 import io.primacy.lab.bench.report.Result.Figure;
-import io.primacy.lab.bench.report.Result.Goal;
 import io.primacy.lab.cluster.Pause;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,8 +25,7 @@ final class ManyElections extends Measurement {
   private static final int ROUNDS = 10;
   private static final Duration SESSION = Duration.ofSeconds(10);
   private static final Duration SETTLED = Duration.ofSeconds(2); // The library has no work left.
-  /* What a process loads once, soon after its first session has opened, belongs to no election. */
-  private static final Duration STARTED = SESSION.dividedBy(3);
+  private static final Duration FIRST_SETTLED = Duration.ofMillis(500);
   private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final int BUSY_ROUNDS = 5;
   private static final Duration BUSY_SESSION = Duration.ofSeconds(4);
@@ -35,52 +35,47 @@ final class ManyElections extends Measurement {
   private static final String LOST = "lost in a start on busy processors";
 
   ManyElections() {
-    super("elections", "Many elections on one connection");
+    super("elections", "1,000 elections on one ZooKeeper connection");
   }
 
   @Override
   String about() {
     return """
-        *acquire*: from the first call until all %,d elections are led, divided by their number; all \
-        are requested without waiting. They are new, so Primacy sets its watches after this time; \
-        bare ZooKeeper sets none. *heap*: additional reachable objects, divided by the number \
-        of elections. *lost*: a new process with a lease of %d s starts all elections while other \
-        threads keep all processors busy; the highest value of %d starts counts."""
-        .formatted(COUNT, BUSY_SESSION.toSeconds(), BUSY_ROUNDS);
+        One client enters %,d new elections on a new ZooKeeper server, all without waiting; the \
+        time runs until it leads them all. LeaderSelector and InterProcessMutex block, so each \
+        election has a thread of its own. Primacy batches its requests, and sets its watches \
+        after the measured time. *Heap* counts the additional reachable objects, and so not the \
+        stacks of those threads. *Lost*: a new process starts all elections while other threads \
+        keep every processor busy."""
+        .formatted(COUNT);
   }
 
   @Override
-  List<Goal> goals() {
+  List<Comparison> comparisons(boolean quick) {
     return List.of(
-        Goal.ratio(
-            "Time to acquire 1,000 elections, relative to bare ZooKeeper",
-            "Primacy",
-            ACQUIRE,
-            BareZooKeeper.NAME,
-            1.5),
-        Goal.limit("Heap for each of 1,000 elections, in bytes", "Primacy", HEAP, 2_048),
-        Goal.never(
-            "Leaderships lost while 1,000 elections start on busy processors", "Primacy", LOST));
+        ofAllRecipes("Time to acquire, per election", ACQUIRE, SESSION),
+        ofAllRecipes("Heap per election", HEAP, SESSION),
+        Comparison.of("Lost while starting on busy processors", LOST, Row.primacy(BUSY_SESSION)));
   }
 
-  /** One measured library, or the bare client. */
-  private interface Turn {
-    void take(Samples samples) throws Exception;
+  /** A row for Primacy, and one for each recipe of Curator. */
+  static Comparison ofAllRecipes(String title, String quantity, Duration session) {
+    Comparison comparison = Comparison.of(title, quantity, Row.primacy(session));
+    List<ElectionLibrary> libraries = ElectionLibrary.withAllRecipes();
+    for (ElectionLibrary recipe : libraries.subList(1, libraries.size())) {
+      comparison = comparison.and(Row.rival(recipe.name(), Lease.of(session)));
+    }
+    return comparison;
   }
 
   @Override
   List<Figure> run(boolean quick, Progress progress) throws Exception {
     Samples samples = new Samples();
     int rounds = quick ? 1 : ROUNDS;
-    List<Turn> turns = new ArrayList<>();
-    for (ElectionLibrary library : ElectionLibrary.on(Backend.ZOOKEEPER)) {
-      turns.add(kept -> measure(library, kept));
-    }
-    turns.add(ManyElections::measureBare);
     for (int round = 0; round < rounds; round++) {
       progress.at(round, rounds, "round " + (round + 1) + " of " + rounds);
-      for (Turn turn : Steps.order(round, turns)) {
-        turn.take(samples);
+      for (ElectionLibrary library : Steps.order(round, ElectionLibrary.withAllRecipes())) {
+        measure(library, samples);
       }
     }
     for (int round = 0; round < (quick ? 1 : BUSY_ROUNDS); round++) {
@@ -106,20 +101,12 @@ final class ManyElections extends Measurement {
     }
   }
 
-  private static void measureBare(Samples samples) throws Exception {
-    try (ZooKeeperServer server = new ZooKeeperServer()) {
-      Pause.take(STARTED); // The server is as old as for the libraries.
-      double written = BareZooKeeper.Acquisition.measure(COUNT, server.connect()) / 1e6;
-      samples.add(BareZooKeeper.NAME, ACQUIRE, "ms", written / COUNT);
-    }
-  }
-
   private static void measure(ElectionLibrary library, Samples samples) throws Exception {
     try (ZooKeeperServer server = new ZooKeeperServer()) {
       Client client = library.connect(server.connect(), "a", SESSION);
       try {
         leadAll(client, "warm", 1);
-        Pause.take(STARTED);
+        Pause.take(FIRST_SETTLED);
         long heapBefore = JvmStatistics.reachableBytes();
         long begun = System.nanoTime();
         List<Candidate> candidates = leadAll(client, "e", COUNT);

@@ -4,8 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.primacy.lab.bench.ShardParticipant.FencedResource;
 import io.primacy.lab.bench.ShardParticipant.Ownership;
+import io.primacy.lab.bench.report.Comparison;
+import io.primacy.lab.bench.report.Comparison.Row;
 import io.primacy.lab.bench.report.Result.Figure;
-import io.primacy.lab.bench.report.Result.Goal;
 import io.primacy.lab.cluster.Pause;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,17 +45,18 @@ final class ManyShards extends Measurement {
   String about() {
     return """
         Workers have nothing to drain. An 11th process joins, leaves and joins again; the first %d \
-        times warm up the JVMs. *interruption*: from the call that stops the old worker of a shard \
+        times warm up the JVMs. The *interruption* lasts from the call that stops the old worker of a shard \
         until a resource that checks fencing tokens accepts the first write of the new one."""
         .formatted(WARM_UP);
   }
 
   @Override
-  List<Goal> goals() {
+  List<Comparison> comparisons(boolean quick) {
+    Row primacy = Row.primacy(SESSION);
     return List.of(
-        Goal.limit("Moves when an 11th node joins", PRIMACY, MOVES, 90),
-        Goal.limit("Duration of that rebalance, ms", PRIMACY, TIME, 250),
-        Goal.limit("Interruption of each moved shard, ms", PRIMACY, GAP, 5));
+        Comparison.of("Moved when an 11th process joins", MOVES, primacy),
+        Comparison.of("From the first move to the last", TIME, primacy),
+        Comparison.of("Interruption of each moved shard", GAP, primacy));
   }
 
   @Override

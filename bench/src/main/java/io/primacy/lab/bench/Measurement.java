@@ -1,7 +1,10 @@
 package io.primacy.lab.bench;
 
+import io.primacy.lab.bench.report.Comparison;
+import io.primacy.lab.bench.report.Report;
+import io.primacy.lab.bench.report.Result;
 import io.primacy.lab.bench.report.Result.Figure;
-import io.primacy.lab.bench.report.Result.Goal;
+import io.primacy.lab.bench.report.Section;
 import java.util.List;
 import java.util.Optional;
 
@@ -53,6 +56,19 @@ abstract class Measurement {
     return all().stream().filter(one -> one.name().equals(name)).findFirst().orElseThrow();
   }
 
+  /**
+   * Presents stored results. The texts and leases are those of this build, so that they can be
+   * corrected without measuring again; whoever changes what is measured must repeat it.
+   */
+  static Report report(List<Result> results) {
+    return new Report(
+        results.stream().map(result -> named(result.name()).section(result)).toList());
+  }
+
+  private Section section(Result result) {
+    return new Section(title, about(), comparisons(result.setting().quick()), result);
+  }
+
   final String name() {
     return name;
   }
@@ -79,12 +95,12 @@ abstract class Measurement {
   /** What is measured from when to when, and under which conditions. */
   abstract String about();
 
-  /** The peer with which the others are compared. */
-  String baseline() {
-    return "LeaderLatch";
-  }
-
-  abstract List<Goal> goals();
+  /**
+   * The rows of the table.
+   *
+   * @param quick whether the result is from a quick run
+   */
+  abstract List<Comparison> comparisons(boolean quick);
 
   /**
    * Measures.

@@ -8,7 +8,6 @@ import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.service.health.ProcessTree;
 import io.primacy.lab.bench.BenchCommand.Settings;
-import io.primacy.lab.bench.report.Report;
 import io.primacy.lab.bench.report.Result;
 import io.primacy.lab.bench.report.Result.Figure;
 import java.io.File;
@@ -152,7 +151,7 @@ final class MeasurementProcess implements AutoCloseable {
       console.println(
           settings.output.json()
               ? Json.line(Json.object(result))
-              : new Report(List.of(result)).text(Ansi.AUTO));
+              : Measurement.report(List.of(result)).text(Ansi.AUTO));
       console.flush();
       List<String> busy = JvmStatistics.busyThreads(IDLE_WITHIN);
       if (!busy.isEmpty()) {
@@ -191,10 +190,8 @@ final class MeasurementProcess implements AutoCloseable {
             measurement.name(),
             measurement.title(),
             measurement.about(),
-            measurement.baseline(),
             setting.after(time, measurement.needsQuietMachine() ? others.processors() : -1),
-            figures,
-            measurement.goals());
+            figures);
       } catch (Exception e) {
         if (e instanceof InterruptedException) {
           Thread.currentThread().interrupt();

@@ -4,8 +4,8 @@ import io.primacy.lab.bench.LibraryParticipant.Behavior;
 import io.primacy.lab.bench.library.ElectionLibrary;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
 import io.primacy.lab.bench.library.PrimacyLibrary;
+import io.primacy.lab.bench.report.Comparison;
 import io.primacy.lab.bench.report.Result.Figure;
-import io.primacy.lab.bench.report.Result.Goal;
 import io.primacy.lab.cluster.Pause;
 import io.primacy.mysql.MysqlServer;
 import io.primacy.postgres.PostgresServer;
@@ -36,25 +36,21 @@ final class MysqlElections extends DatabaseElections {
   @Override
   String about() {
     return """
-        As on PostgreSQL. *on PostgreSQL*: Primacy at the same time, on a server of its own. *two \
-        idle nodes*: all statements that the server receives, one library after the other; session \
-        timeout %d s. *one insert*: as in *%s*."""
-        .formatted(LEASE.toSeconds(), new FencedTransactions().title());
+        The method is the same as on PostgreSQL. MariaDB has no notifications, so Primacy polls \
+        every 100 ms. *Primacy on PostgreSQL* runs at the same time on a server \
+        of its own. *Statements* are all that the server receives in %d s, one library after the \
+        other. The insert is measured as in *%s*."""
+        .formatted(IDLE.toSeconds(), new FencedTransactions().title());
   }
 
   @Override
-  List<Goal> goals() {
-    return List.of(
-        Goal.limit("Handover on MariaDB, ms", "Primacy", CLOSE, 150),
-        Goal.ratio(
-            "Crash failover on MariaDB, relative to PostgreSQL",
-            "Primacy",
-            KILLED,
-            "Primacy on PostgreSQL",
-            1.1),
-        Goal.limit("Statements a second of two idle nodes on MariaDB", "Primacy", STATEMENTS, 25),
-        Goal.never(
-            "Writes of a former leader on MariaDB, with fence", "Primacy with fence", FROZEN));
+  List<Comparison> comparisons(boolean quick) {
+    List<Comparison> all = new ArrayList<>(super.comparisons(quick));
+    all.add(
+        comparison("Statements of two idle nodes", STATEMENTS, LEASE)
+            .countedFor(quick ? QUICK_IDLE : IDLE));
+    all.add(FencedTransactions.insertsOnMysql());
+    return all;
   }
 
   @Override

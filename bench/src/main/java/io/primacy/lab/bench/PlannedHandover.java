@@ -7,8 +7,10 @@ import io.primacy.lab.bench.library.ElectionLibrary.Candidate;
 import io.primacy.lab.bench.library.ElectionLibrary.Client;
 import io.primacy.lab.bench.library.ElectionLibrary.LeaderTask;
 import io.primacy.lab.bench.library.ElectionLibrary.TargetedCandidate;
+import io.primacy.lab.bench.report.Comparison;
+import io.primacy.lab.bench.report.Comparison.Row;
+import io.primacy.lab.bench.report.Lease;
 import io.primacy.lab.bench.report.Result.Figure;
-import io.primacy.lab.bench.report.Result.Goal;
 import io.primacy.lab.cluster.Pause;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,29 +47,32 @@ final class PlannedHandover extends Measurement {
   }
 
   PlannedHandover() {
-    super("handover", "Planned handover");
+    super("handover", "Planned handover on ZooKeeper");
   }
 
   @Override
   String about() {
     return """
-        Two participants in one process, each with its own connection; session timeout %d s. Up to \
-        %d handovers warm up each library. *targeted handover*: the leader names its successor. \
-        *%s*: each value is the only handover between two processes that were started for it."""
-        .formatted(SESSION.toSeconds(), WARM_UP_ROUNDS, FirstHandover.QUANTITY);
+        The time without a leader, from the last action of the old leader to the first one of \
+        the next. Two participants run in one JVM, each with its own connection, after up to %d \
+        handovers as a warm-up. In production, handovers are rare, so *first one in a new JVM* \
+        is closer to what you will see: each value comes from two processes that were started \
+        for it. The plain client elects nobody; it shows how fast this server is."""
+        .formatted(WARM_UP_ROUNDS);
   }
 
   @Override
-  List<Goal> goals() {
+  List<Comparison> comparisons(boolean quick) {
+    Row primacy = Row.primacy(SESSION);
+    Row latch = Row.rival("LeaderLatch", Lease.of(SESSION));
     return List.of(
-        Goal.ratio(
-            "Targeted handover, relative to bare ZooKeeper", "Primacy", TARGETED, BARE, BARE, 1.5),
-        Goal.ratio(
-            "First handover, relative to LeaderLatch",
-            "Primacy",
-            FirstHandover.QUANTITY,
-            baseline(),
-            1));
+        Comparison.of("The leader leaves", CLOSE, primacy, latch),
+        Comparison.of("The same, first one in a new JVM", FirstHandover.QUANTITY, primacy, latch),
+        Comparison.of("The leader names its successor", TARGETED, primacy),
+        Comparison.of(
+            "One write, notification and read",
+            BARE,
+            Row.uncompared(BARE, Lease.NONE).named("plain ZooKeeper client")));
   }
 
   @Override

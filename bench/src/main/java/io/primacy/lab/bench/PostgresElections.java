@@ -2,7 +2,6 @@ package io.primacy.lab.bench;
 
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
 import io.primacy.lab.bench.report.Result.Figure;
-import io.primacy.lab.bench.report.Result.Goal;
 import io.primacy.postgres.PostgresServer;
 import java.util.List;
 
@@ -11,21 +10,6 @@ final class PostgresElections extends DatabaseElections {
 
   PostgresElections() {
     super(Backend.POSTGRES);
-  }
-
-  @Override
-  List<Goal> goals() {
-    return List.of(
-        Goal.ratio(
-            "Crash failover on PostgreSQL, relative to ShedLock",
-            "Primacy",
-            KILLED,
-            baseline(),
-            1.0),
-        Goal.ratio(
-            "Handover on PostgreSQL, relative to ShedLock", "Primacy", CLOSE, baseline(), 1.0),
-        Goal.never(
-            "Writes of a former leader on PostgreSQL, with fence", "Primacy with fence", FROZEN));
   }
 
   @Override

@@ -4,8 +4,9 @@ import io.primacy.lab.bench.CrashFailover.Contest;
 import io.primacy.lab.bench.library.AdaptiveLibrary;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
 import io.primacy.lab.bench.library.LockTableLibrary;
+import io.primacy.lab.bench.report.Comparison;
+import io.primacy.lab.bench.report.Lease;
 import io.primacy.lab.bench.report.Result.Figure;
-import io.primacy.lab.bench.report.Result.Goal;
 import io.primacy.postgres.PostgresServer;
 import java.io.IOException;
 import java.sql.Connection;
@@ -13,6 +14,7 @@ import java.sql.DriverManager;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 
@@ -20,50 +22,56 @@ import java.util.concurrent.Callable;
 final class ShortLeases extends Measurement {
 
   private static final int ROUNDS = 15;
-  private static final double MOST_MILLIS = 1500;
   private static final String KILLED = "kill -9 on ";
+  private static final String LEASE = "lease of the killed leader on ";
 
   /** The first, long lease of a leader must run out before a shorter one counts. */
   private static final Duration ADAPTED = TimedLibrary.USUAL.plusSeconds(1);
 
   ShortLeases() {
-    super("leases", "Failover with an adaptive lease");
+    super("leases", "Crash failover with different leases");
   }
 
   @Override
   String about() {
     return """
-        A ZooKeeper server with `tickTime=2000` and a PostgreSQL server. *%s*: `timing.lease = \
-        auto`, with a prepared history of a week in which no renewal was late by more than 0.1 s, \
-        because learning takes about a day; the leader is killed when it has led for at least %d s. \
-        *%s* has the shortest session of the server, JdbcLockRegistry its default of %d s."""
+        LeaderLatch has the shortest session that a ZooKeeper server with the usual \
+        `tickTime=2000` accepts, and JdbcLockRegistry has its default. Each is compared with \
+        Primacy at the same lease. *auto* is the best case of `timing.lease = auto`: the nodes \
+        start with the prepared history of a week in which no renewal was more than 0.1 s late, \
+        and the leader is killed after it has led for at least %d s. On PostgreSQL, a standby \
+        looks for renewals 16 times in the longest lease (%d s), which adds up to %d ms."""
         .formatted(
-            TimedLibrary.ADAPTIVE,
             ADAPTED.toSeconds(),
-            TimedLibrary.SHORT_LATCH,
-            TimedLibrary.USUAL.toSeconds());
+            TimedLibrary.USUAL.toSeconds(),
+            TimedLibrary.USUAL.dividedBy(16).toMillis());
   }
 
   @Override
-  String baseline() {
-    return TimedLibrary.SHORT_LATCH;
+  List<Comparison> comparisons(boolean quick) {
+    return List.of(comparison(Backend.ZOOKEEPER), comparison(Backend.POSTGRES));
   }
 
-  @Override
-  List<Goal> goals() {
-    return List.of(failover(Backend.POSTGRES), failover(Backend.ZOOKEEPER));
-  }
-
-  private static Goal failover(Backend backend) {
-    return Goal.limit(
-        "Crash failover with an adaptive lease on " + backend.title() + ", ms",
-        TimedLibrary.ADAPTIVE,
+  private static Comparison comparison(Backend backend) {
+    Duration first = AdaptiveLibrary.afterQuietWeek(backend).firstLease(TimedLibrary.USUAL);
+    return TimedLibrary.comparison(
+        "Failover after a crash, " + backend.title(),
         KILLED + backend.title(),
-        MOST_MILLIS);
+        backend,
+        Lease.auto(first).observedAs(LEASE + backend.title()));
   }
 
   /** Two processes whose leader is killed in each round. */
-  private record Subject(TimedLibrary library, Backend backend, Contest contest) {
+  private record Subject(TimedLibrary library, Backend backend, String service, Contest contest) {
+
+    /** The lease that an adaptive leader had when it was killed. */
+    Optional<Duration> adaptedLease() throws Exception {
+      if (library.library() instanceof AdaptiveLibrary adaptive
+          && contest.dead().orElse(null) instanceof LibraryParticipant dead) {
+        return Optional.of(adaptive.lastLease(service, dead.node(), library.timeout()));
+      }
+      return Optional.empty();
+    }
 
     OptionalLong kill(Duration random) throws Exception {
       Duration left = Duration.ZERO;
@@ -101,7 +109,8 @@ final class ShortLeases extends Measurement {
     List<Subject> subjects = new ArrayList<>();
     for (TimedLibrary library : TimedLibrary.on(backend, AdaptiveLibrary.afterQuietWeek(backend))) {
       subjects.add(
-          new Subject(library, backend, new Contest(library.name(), library.starter(service))));
+          new Subject(
+              library, backend, service, new Contest(library.name(), library.starter(service))));
     }
     return subjects;
   }
@@ -128,6 +137,15 @@ final class ShortLeases extends Measurement {
     for (int i = 0; i < gaps.size(); i++) {
       Subject subject = subjects.get(i);
       samples.addGap(subject.library.name(), KILLED + subject.backend.title(), gaps.get(i));
+      subject
+          .adaptedLease()
+          .ifPresent(
+              lease ->
+                  samples.add(
+                      subject.library.name(),
+                      LEASE + subject.backend.title(),
+                      "ms",
+                      (double) lease.toMillis()));
     }
   }
 }

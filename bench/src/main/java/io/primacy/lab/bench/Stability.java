@@ -3,8 +3,9 @@ package io.primacy.lab.bench;
 import io.primacy.lab.bench.library.AdaptiveLibrary;
 import io.primacy.lab.bench.library.BareZooKeeper;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
+import io.primacy.lab.bench.report.Comparison;
+import io.primacy.lab.bench.report.Lease;
 import io.primacy.lab.bench.report.Result.Figure;
-import io.primacy.lab.bench.report.Result.Goal;
 import io.primacy.lab.cluster.Pause;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -35,19 +36,17 @@ final class Stability extends Measurement {
   @Override
   String about() {
     return """
-        Three ZooKeeper servers with `tickTime=2000`, and a PostgreSQL server. Nobody stops \
-        the leaders, so each new leadership is unnecessary; other programs may run beside \
-        them. In each of two runs of an hour (quick run: %d s), each store stalls %d times for \
-        up to %d s, and another client writes to ZooKeeper about 100 times a second. In the \
-        first run, the ZooKeeper servers also restart one after the other %d times, and all \
-        processors are busy for a sixth of the time. *%s*: `timing.lease = auto`, with a \
-        prepared history of a week in which the store stalled for up to 2 s."""
-        .formatted(
-            QUICK_HOUR.toSeconds(),
-            PARTS * STALLS,
-            Disturbance.LONGEST_STALL.toSeconds(),
-            PARTS,
-            TimedLibrary.ADAPTIVE);
+        Nobody stops the leaders, so every new leadership is needless. There are two runs of an \
+        hour on three ZooKeeper servers (`tickTime=2000`) and one PostgreSQL server; other \
+        programs may run beside them. In each run, each store stalls %d times for up to %d s, \
+        and another client writes to ZooKeeper about 100 times a second. In the first run, the \
+        ZooKeeper servers also get %d rolling restarts, and all processors are busy for a sixth \
+        of the time. LeaderLatch has Curator's default error policy, so it gives up the \
+        leadership whenever its connection is suspended; `SessionConnectionStateErrorPolicy` \
+        would keep it until the session is lost, and is not measured. *auto* starts with the \
+        prepared history of a week with stalls of up to 2 s, which gives the lease in the table; \
+        a longer interruption would lengthen it."""
+        .formatted(PARTS * STALLS, Disturbance.LONGEST_STALL.toSeconds(), PARTS);
   }
 
   @Override
@@ -62,18 +61,18 @@ final class Stability extends Measurement {
   }
 
   @Override
-  List<Goal> goals() {
-    return List.of(
-        never("with an adaptive lease", TimedLibrary.ADAPTIVE, Backend.ZOOKEEPER),
-        never("with an adaptive lease", TimedLibrary.ADAPTIVE, Backend.POSTGRES),
-        never("with a lease of 4 s", TimedLibrary.SHORT, Backend.ZOOKEEPER));
+  List<Comparison> comparisons(boolean quick) {
+    return List.of(comparison(Backend.ZOOKEEPER), comparison(Backend.POSTGRES));
   }
 
-  private static Goal never(String how, String peer, Backend backend) {
-    return Goal.never(
-        "Unnecessary changes of leader in two hours on " + backend.title() + ", " + how,
-        peer,
-        CHANGES + backend.title());
+  private static Comparison comparison(Backend backend) {
+    Duration first = AdaptiveLibrary.afterStalls(backend).firstLease(TimedLibrary.USUAL);
+    return TimedLibrary.comparison(
+            "Needless leader changes, " + backend.title(),
+            CHANGES + backend.title(),
+            backend,
+            Lease.auto(first))
+        .counted();
   }
 
   /** Two processes of a library that nobody stops. */

@@ -4,6 +4,9 @@ import io.primacy.lab.bench.LibraryParticipant.Behavior;
 import io.primacy.lab.bench.library.ElectionLibrary;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
 import io.primacy.lab.bench.library.PrimacyLibrary;
+import io.primacy.lab.bench.report.Comparison;
+import io.primacy.lab.bench.report.Comparison.Row;
+import io.primacy.lab.bench.report.Lease;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,8 +21,10 @@ import java.util.List;
 record TimedLibrary(String name, ElectionLibrary library, Duration timeout) {
 
   static final String ADAPTIVE = "Primacy auto";
-  static final String SHORT = "Primacy 4 s";
-  static final String SHORT_LATCH = "LeaderLatch 4 s";
+  private static final String SHORT = "Primacy 4 s";
+  private static final String LONG = "Primacy 10 s";
+  private static final String SHORT_LATCH = "LeaderLatch 4 s";
+  private static final String REGISTRY = "JdbcLockRegistry";
 
   /** The default of Primacy, and of Spring Integration's locks in databases. */
   static final Duration USUAL = Duration.ofSeconds(10);
@@ -38,12 +43,31 @@ record TimedLibrary(String name, ElectionLibrary library, Duration timeout) {
     TimedLibrary other =
         backend == Backend.ZOOKEEPER
             ? new TimedLibrary(SHORT_LATCH, named(backend, "LeaderLatch"), SHORTEST_SESSION)
-            : new TimedLibrary("JdbcLockRegistry", named(backend, "JdbcLockRegistry"), USUAL);
+            : new TimedLibrary(REGISTRY, named(backend, REGISTRY), USUAL);
     return List.of(
         new TimedLibrary(ADAPTIVE, adaptive, USUAL),
-        new TimedLibrary("Primacy 10 s", primacy, USUAL),
+        new TimedLibrary(LONG, primacy, USUAL),
         new TimedLibrary(SHORT, primacy, SHORTEST_SESSION),
         other);
+  }
+
+  /**
+   * The rows for these libraries. The other library is compared only with Primacy at the same
+   * timeout, because the timeout decides the result.
+   *
+   * @param adaptive the lease of Primacy with an adaptive lease
+   */
+  static Comparison comparison(String title, String quantity, Backend backend, Lease adaptive) {
+    boolean onZooKeeper = backend == Backend.ZOOKEEPER;
+    Lease same = Lease.of(onZooKeeper ? SHORTEST_SESSION : USUAL);
+    Lease different = Lease.of(onZooKeeper ? USUAL : SHORTEST_SESSION);
+    return Comparison.of(
+        title,
+        quantity,
+        Row.ours(onZooKeeper ? SHORT : LONG, same).named("Primacy"),
+        onZooKeeper ? Row.rival(SHORT_LATCH, same).named("LeaderLatch") : Row.rival(REGISTRY, same),
+        Row.uncompared(onZooKeeper ? LONG : SHORT, different).named("Primacy"),
+        Row.uncompared(ADAPTIVE, adaptive).named("Primacy"));
   }
 
   private static ElectionLibrary named(Backend backend, String name) {

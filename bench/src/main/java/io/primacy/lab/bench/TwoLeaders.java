@@ -5,13 +5,14 @@ import io.primacy.lab.bench.LibraryParticipant.Behavior;
 import io.primacy.lab.bench.LibraryParticipant.Interval;
 import io.primacy.lab.bench.library.ElectionLibrary;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
+import io.primacy.lab.bench.report.Comparison;
+import io.primacy.lab.bench.report.Comparison.Row;
+import io.primacy.lab.bench.report.Lease;
 import io.primacy.lab.bench.report.Result.Figure;
-import io.primacy.lab.bench.report.Result.Goal;
 import io.primacy.lab.cluster.Pause;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
@@ -58,18 +59,22 @@ final class TwoLeaders extends Measurement {
   @Override
   String about() {
     return """
-        Session timeout %d s. Each process asks its library every millisecond whether it leads. \
-        Measured is the time during which both get the answer yes, without pauses of the process, \
-        until one session timeout after the fault. *cut off*: the connection of the leader transmits \
-        nothing."""
-        .formatted(SESSION.toSeconds());
+        Split brain on ZooKeeper: each process asks its library every millisecond whether it \
+        leads. The table shows how long both hear yes, not counting pauses of the process, until \
+        one lease after the fault. *Frozen*: SIGSTOP suspends the leader until another process \
+        leads, and for at least two leases. *Cut off*: its connection transmits nothing, and the \
+        callback that should stop its work never returns. LeaderLatch answers from a field that a callback updates; Primacy checks the \
+        lease on every call.""";
   }
 
   @Override
-  List<Goal> goals() {
-    return Arrays.stream(Fault.values())
-        .map(fault -> Goal.never("Two leaders at once, " + fault.label, "Primacy", fault.label))
-        .toList();
+  List<Comparison> comparisons(boolean quick) {
+    Row primacy = Row.primacy(SESSION);
+    Row latch = Row.rival("LeaderLatch", Lease.of(SESSION));
+    return List.of(
+        Comparison.of("A frozen leader resumes", Fault.FROZEN.label, primacy, latch),
+        Comparison.of(
+            "The leader is cut off, and its listener blocks", Fault.BLOCKED.label, primacy, latch));
   }
 
   @Override

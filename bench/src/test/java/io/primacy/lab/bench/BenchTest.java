@@ -74,19 +74,18 @@ class BenchTest {
     Path page = folder.resolve(ResultFolder.PAGE);
     Files.copy(published.resolve(ResultFolder.PAGE), page);
     ResultFolder results = new ResultFolder(folder, Measurement.names());
-    results.writePage();
+    Report report = Measurement.report(results.read());
+    results.writePage(report);
     List<String> files = names(published);
     assertEquals(files, names(folder));
     for (String file : files) {
       assertEquals(
           Files.readString(folder.resolve(file)), Files.readString(published.resolve(file)), file);
     }
-    assertEquals(
-        new Report(results.read()).readme("docs/bench"),
-        ResultFolder.generated(ROOT.resolve("README.md")));
+    assertEquals(report.readme(), ResultFolder.generated(ROOT.resolve("README.md")));
   }
 
-  /** Older versions stored other texts and goals with the same figures. */
+  /** Older versions stored other texts and more fields with the same figures. */
   @Test
   void resultsOfTwoVersionsAreCompared() throws IOException {
     Path before = Files.writeString(folder.resolve("before.json"), result("[20, 40, 30, 30]"));

@@ -57,6 +57,30 @@ public record AdaptiveLibrary(Backend backend, String name, Duration longest)
     return PrimacyLibrary.client(config);
   }
 
+  /** The lease that a leader chooses with the prepared history, if nothing else happens. */
+  public Duration firstLease(Duration session) {
+    return record(session)
+        .interruptions()
+        .interruptions()
+        .lease(Interruptions.SHORTEST_LEASE, session);
+  }
+
+  /** The lease in the last renewal of a node. It stays in the record when the session is closed. */
+  public Duration lastLease(String service, String node, Duration session) throws Exception {
+    ElectionsConfig config = PrimacyLibrary.config(backend, service, "observer", session);
+    try (ElectionBackend store =
+        config.provider().open(config.backendContext(Environment.system()))) {
+      byte[] stored =
+          store
+              .read(new RecordKey(SessionRecord.KIND, node))
+              .toCompletableFuture()
+              .get(LIMIT_SECONDS, TimeUnit.SECONDS)
+              .orElseThrow(() -> new IllegalStateException(node + " has no session record"))
+              .value();
+      return Duration.ofMillis(SessionRecord.FORMAT.decoder().decode(stored).leaseMillis());
+    }
+  }
+
   /** Creates the session record; a node that is started again has one. */
   private void remember(ElectionBackend store, String node, Duration session) throws Exception {
     WriteOutcome outcome =

@@ -5,18 +5,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
-import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 
-/**
- * ZooKeeper's client without an election library. Its times are the lower limit for every election
- * on ZooKeeper.
- */
+/** ZooKeeper's client without an election library. */
 public final class BareZooKeeper {
 
   public static final String NAME = "bare ZooKeeper";
@@ -39,7 +34,7 @@ public final class BareZooKeeper {
     return client;
   }
 
-  /** The minimum for a handover: one client writes, another one is notified and reads. */
+  /** For scale beside a handover: one client writes, another one is notified and reads. */
   public static final class Transfer implements AutoCloseable {
 
     private static final String NODE = "/bare";
@@ -82,60 +77,6 @@ public final class BareZooKeeper {
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt(); // The server ends the sessions.
       }
-    }
-  }
-
-  /** The minimum for acquiring elections: each record is created and written conditionally. */
-  public static final class Acquisition {
-
-    private final ZooKeeper client;
-    private final CountDownLatch left;
-    private final AtomicReference<Code> failed = new AtomicReference<>(Code.OK);
-
-    private Acquisition(ZooKeeper client, int count) {
-      this.client = client;
-      this.left = new CountDownLatch(count);
-    }
-
-    /** The nanoseconds for all records; all requests are sent without waiting for answers. */
-    public static long measure(int count, String connect) throws Exception {
-      ZooKeeper client = open(connect, SESSION);
-      try {
-        return new Acquisition(client, count).write(count);
-      } finally {
-        client.close();
-      }
-    }
-
-    private long write(int count) throws Exception {
-      long begun = System.nanoTime();
-      for (int i = 0; i < count; i++) {
-        client.create(
-            "/bare" + i,
-            CONTENT,
-            ZooDefs.Ids.OPEN_ACL_UNSAFE,
-            CreateMode.PERSISTENT,
-            (code, path, context, name) -> claim(code, path),
-            null);
-      }
-      if (!left.await(LIMIT_SECONDS, TimeUnit.SECONDS) || failed.get() != Code.OK) {
-        throw new IllegalStateException(
-            left.getCount() + " bare writes have no answer, first failure: " + failed);
-      }
-      return System.nanoTime() - begun;
-    }
-
-    private void claim(int created, String path) {
-      if (created == Code.OK.intValue()) {
-        client.setData(path, CONTENT, 0, (code, at, context, stat) -> finish(code), null);
-      } else {
-        finish(created);
-      }
-    }
-
-    private void finish(int code) {
-      failed.compareAndSet(Code.OK, Code.get(code));
-      left.countDown();
     }
   }
 

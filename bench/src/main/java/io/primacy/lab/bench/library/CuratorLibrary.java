@@ -24,8 +24,8 @@ record CuratorLibrary() implements ElectionLibrary {
     return "LeaderLatch";
   }
 
-  @Override
-  public Client connect(String service, String node, Duration session) throws Exception {
+  /** Returns a client that is connected. */
+  static CuratorFramework open(String service, Duration session) throws InterruptedException {
     CuratorFramework curator =
         CuratorFrameworkFactory.builder()
             .connectString(service)
@@ -37,6 +37,12 @@ record CuratorLibrary() implements ElectionLibrary {
     if (!curator.blockUntilConnected((int) LIMIT.toSeconds(), TimeUnit.SECONDS)) {
       throw new IllegalStateException("No ZooKeeper at " + service + " within " + LIMIT);
     }
+    return curator;
+  }
+
+  @Override
+  public Client connect(String service, String node, Duration session) throws Exception {
+    CuratorFramework curator = open(service, session);
     return new Client() {
       @Override
       public Candidate campaign(String election, LeaderTask task) throws Exception {

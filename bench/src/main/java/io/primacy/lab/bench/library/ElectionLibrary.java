@@ -32,9 +32,16 @@ public interface ElectionLibrary {
         .toList();
   }
 
+  /** Primacy on ZooKeeper, and each recipe of Curator that can elect a leader. */
+  static List<ElectionLibrary> withAllRecipes() {
+    return Stream.concat(
+            on(Backend.ZOOKEEPER).stream(), Stream.of(CuratorRecipe.SELECTOR, CuratorRecipe.MUTEX))
+        .toList();
+  }
+
   /** The library on a backend with a name. */
   static ElectionLibrary named(Backend backend, String name) {
-    return Stream.of(on(backend), withFence(), AdaptiveLibrary.on(backend))
+    return Stream.of(on(backend), withFence(), withAllRecipes(), AdaptiveLibrary.on(backend))
         .flatMap(List::stream)
         .filter(library -> library.backend() == backend && library.name().equals(name))
         .findFirst()

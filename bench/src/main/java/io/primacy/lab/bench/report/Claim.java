@@ -1,84 +1,81 @@
 package io.primacy.lab.bench.report;
 
+import io.primacy.lab.bench.report.Comparison.Role;
+import io.primacy.lab.bench.report.Comparison.Row;
 import io.primacy.lab.bench.report.Result.Figure;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * A row of the table in the project's README, which compares Primacy with Curator's LeaderLatch.
+ * A row of the table in the project's README, which compares Primacy with the best alternative that
+ * was measured.
  *
  * @param measurement the name of the measurement
- * @param ours what is compared: Primacy, or a variant of it
- * @param theirs the other side
- * @param highest whether the highest values are compared instead of the medians
  */
-record Claim(
-    String title,
-    String measurement,
-    String quantity,
-    String ours,
-    String theirs,
-    boolean highest) {
+record Claim(String title, String measurement, String quantity) {
 
   private static final String LATE_WRITES = "writes after another one led";
 
   /** All rows in their order. */
   static final List<Claim> ALL =
       List.of(
-          median("Time without a leader in a planned handover", "handover", "close", "Primacy"),
-          median(
-              "The same, in the first handover of new processes",
-              "handover",
-              "first handover",
-              "Primacy"),
-          median("Time without a leader after a crash", "crash", "kill -9", "Primacy"),
-          median("The same, with supervisor", "crash", "kill -9", "Primacy supervised"),
-          highest(
-              "Time with two leaders after a frozen leader resumes", "belief", "frozen", "Primacy"),
-          highest(
-              "Writes of a leader that was frozen and replaced", "frozen", LATE_WRITES, "Primacy"),
-          highest(
-              "The same, if the database checks the token",
-              "frozen",
-              LATE_WRITES,
-              "Primacy with fence"),
-          median(
-              "Time per election to acquire 1,000 elections",
-              "elections",
-              "acquire each of 1,000",
-              "Primacy"),
+          new Claim("Failover after a crash, PostgreSQL", "postgres", "kill -9"),
+          new Claim("Failover after a crash, ZooKeeper", "crash", "kill -9"),
+          new Claim("Planned handover, PostgreSQL", "postgres", "close"),
+          new Claim("Planned handover, MariaDB", "mysql", "close"),
+          new Claim("Planned handover, ZooKeeper", "handover", "close"),
+          new Claim("The same, first one in a new JVM", "handover", "first handover"),
+          new Claim("Two leaders after a frozen one resumes, ZooKeeper", "belief", "frozen"),
+          new Claim("Its late writes without fencing, ZooKeeper", "frozen", LATE_WRITES),
+          new Claim("The same, PostgreSQL", "postgres", "frozen, " + LATE_WRITES),
           new Claim(
-              "Time to ask whether this process is the leader",
-              "calls",
-              "time of a call",
-              "Leadership.isHeld()",
-              "LeaderLatch.hasLeadership()",
-              false));
-
-  private static Claim median(String title, String measurement, String quantity, String ours) {
-    return new Claim(title, measurement, quantity, ours, "LeaderLatch", false);
-  }
-
-  private static Claim highest(String title, String measurement, String quantity, String ours) {
-    return new Claim(title + " (highest value)", measurement, quantity, ours, "LeaderLatch", true);
-  }
+              "Acquiring 1,000 elections, per election", "elections", "acquire each of 1,000"),
+          new Claim("Heap per election", "elections", "heap of each of 1,000"),
+          new Claim("Asking \"am I the leader?\"", "calls", "time of a call"),
+          new Claim("Start of a Spring Boot application", "start", "start"));
 
   /** The cells of the row; empty if one side was not measured. */
-  Optional<List<String>> row(List<Result> results) {
-    return value(ours, results)
-        .flatMap(own -> value(theirs, results).map(other -> List.of(title, own, other)));
+  Optional<List<String>> row(List<Section> sections) {
+    return sections.stream()
+        .filter(section -> section.result().name().equals(measurement))
+        .flatMap(
+            section ->
+                section.comparisons().stream()
+                    .filter(comparison -> comparison.quantity().equals(quantity))
+                    .flatMap(comparison -> row(comparison, section.result()).stream()))
+        .findFirst();
   }
 
-  private Optional<String> value(String peer, List<Result> results) {
-    return results.stream()
-        .filter(result -> result.name().equals(measurement))
-        .flatMap(result -> result.figure(peer, quantity).stream())
-        .findFirst()
-        .map(this::format);
+  private Optional<List<String>> row(Comparison comparison, Result result) {
+    Row ours = comparison.first();
+    return comparison.rows().stream()
+        .filter(row -> row.role() == Role.RIVAL && comparison.verdict(row, result).isPresent())
+        .min(Comparator.comparingDouble(row -> figure(comparison, row, result).summary().median()))
+        .map(
+            best ->
+                List.of(
+                    title,
+                    ours.lease().text(ours.peer(), result),
+                    value(figure(comparison, ours, result)),
+                    value(figure(comparison, best, result)),
+                    best.name(),
+                    switch (comparison.verdict(best, result).orElseThrow()) {
+                      case BETTER -> best.name();
+                      case WORSE -> "Primacy";
+                      case TIE -> "tie";
+                      case TOO_FEW_VALUES -> "too few values";
+                    }));
   }
 
-  private String format(Figure figure) {
-    Figure.Summary summary = figure.summary();
-    return Figure.format(highest ? summary.highest() : summary.median()) + " " + figure.unit();
+  private static Figure figure(Comparison comparison, Row row, Result result) {
+    return comparison.figure(row, result).orElseThrow();
+  }
+
+  /** A median of 0 would hide that a late write can happen at all, so writes show their range. */
+  private static String value(Figure figure) {
+    return figure.unit().equals("writes")
+        ? figure.range() + " " + figure.unitOf(figure.summary().highest())
+        : figure.median();
   }
 }

@@ -58,14 +58,13 @@ public final class ResultFolder {
     write(stored.map(earlier -> earlier.with(result)).orElse(result));
   }
 
-  /** Writes the page from the stored results. */
-  public void writePage() throws IOException {
-    List<Result> results = read();
+  /** Writes the page. */
+  public void writePage(Report report) throws IOException {
     Path page = folder.resolve(PAGE);
     if (!Files.exists(page)) {
       Files.writeString(page, "# Benchmark results\n\n" + BEGIN + END);
     }
-    replaceGenerated(page, new Report(results).page());
+    replaceGenerated(page, report.page());
   }
 
   /** All stored results. */

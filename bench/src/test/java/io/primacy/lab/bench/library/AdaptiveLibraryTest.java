@@ -18,6 +18,12 @@ class AdaptiveLibraryTest {
     assertEquals(Duration.ofSeconds(6), lease(AdaptiveLibrary.afterStalls(Backend.ZOOKEEPER)));
   }
 
+  @Test
+  void theTablesShowThatLease() throws Exception {
+    AdaptiveLibrary library = AdaptiveLibrary.afterStalls(Backend.ZOOKEEPER);
+    assertEquals(lease(library), library.firstLease(LONGEST));
+  }
+
   /** As another process reads it from the store. */
   private static Duration lease(AdaptiveLibrary library) throws Exception {
     byte[] stored = SessionRecord.FORMAT.encoder().apply(library.record(LONGEST));

@@ -5,52 +5,62 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.primacy.lab.bench.report.Comparison.Row;
 import io.primacy.lab.bench.report.Result.Figure;
-import io.primacy.lab.bench.report.Result.Goal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.stream.DoubleStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine.Help.Ansi;
 
 class ReportTest {
 
-  private static final Figure OURS = new Figure("Primacy", "close", "ms", List.of(1.0, 2.0, 9.0));
-  private static final Figure THEIRS =
-      new Figure("LeaderLatch", "close", "ms", List.of(3.0, 4.0, 5.0));
-  private static final Figure ALONE =
-      new Figure("Primacy", "targeted handover", "ms", List.of(6.0));
+  private static final Duration SESSION = Duration.ofSeconds(2);
+  private static final Lease LEASE = Lease.of(SESSION);
+  private static final Figure OURS = close("Primacy", 5, 6, 6, 7);
   private static final Result.Setting SETTING =
       new Result.Setting(
-          "2026-01-02", true, "VM 17", "Linux", "a CPU", 2, 0.5, 0.1, 90, Map.of("Curator", "5"));
-  private static final Goal REACHED = Goal.ratio("Close", "Primacy", "close", "LeaderLatch", 0.5);
-  private static final Goal MISSED = Goal.limit("Targeted", "Primacy", "targeted handover", 5);
+          "2026-01-02", true, "VM 17", "Linux", "a CPU", 2, 0.5, 0.1, 120, Map.of("Curator", "5"));
+  private static final Comparison CLOSE =
+      Comparison.of(
+          "Leaving",
+          "close",
+          Row.primacy(SESSION),
+          Row.rival("Slow", LEASE),
+          Row.rival("Equal", LEASE),
+          Row.rival("Fast", LEASE),
+          Row.ours("Primacy tuned", LEASE),
+          Row.uncompared("Plain", Lease.NONE));
+  private static final Result ALL =
+      result(
+          OURS,
+          close("Slow", 8, 9, 9, 10),
+          close("Equal", 4, 5, 5, 9),
+          close("Fast", 2, 3, 3, 4),
+          close("Primacy tuned", 1, 1, 1, 1),
+          close("Plain", 1, 1, 1, 1));
 
-  private static final String HALF = "reached: 0.500 × LeaderLatch ≤ 0.500 |\n";
+  private static Figure close(String peer, double... values) {
+    return new Figure(peer, "close", "ms", DoubleStream.of(values).boxed().toList());
+  }
 
-  private static Result result(Goal... goals) {
-    return new Result(
-        "handover",
-        "Handover",
-        "About.",
-        "LeaderLatch",
-        SETTING,
-        List.of(OURS, THEIRS, ALONE),
-        List.of(goals));
+  private static Result result(Figure... figures) {
+    return new Result("handover", "Handover", "About.", SETTING, List.of(figures));
+  }
+
+  private static Report report(Result result, Comparison comparison) {
+    return new Report(List.of(new Section("Handover", "Method.", List.of(comparison), result)));
   }
 
   @Test
-  void aSummaryHasTheMedianAndTheSpread() {
-    Figure.Summary summary = Figure.Summary.of(List.of(5.0, 1.0, 4.0, 2.0, 3.0));
-    assertEquals(5, summary.count());
-    assertEquals(3, summary.median());
-    assertEquals(5, summary.highest());
-    assertTrue(summary.tenth() < summary.median() && summary.median() < summary.ninetieth());
+  void aSummaryHasTheMedianAndTheRange() {
+    assertEquals(
+        new Figure.Summary(5, 3, 1, 5), Figure.Summary.of(List.of(5.0, 1.0, 4.0, 2.0, 3.0)));
   }
 
   @Test
@@ -60,46 +70,56 @@ class ReportTest {
   }
 
   @Test
-  void aRatioIsRelativeToTheBaselineOfTheSameQuantity() {
-    assertEquals(Optional.of(0.5), result().ratio(OURS));
-    assertEquals(Optional.empty(), result().ratio(THEIRS));
-    assertEquals(Optional.empty(), result().ratio(ALONE), "not measured for the baseline");
-  }
-
-  @Test
-  void aGoalIsReachedOrMissed() {
-    assertTrue(only(REACHED).isReached());
-    assertFalse(only(Goal.ratio("", "Primacy", "close", "LeaderLatch", 0.49)).isReached());
-    Goal ofOtherQuantities =
-        Goal.ratio("", "Primacy", "targeted handover", "LeaderLatch", "close", 1);
-    assertEquals(1.5, only(ofOtherQuantities).measured());
-    assertFalse(only(MISSED).isReached());
-    assertTrue(only(Goal.never("", "Primacy", "close")).measured() == 9, "the highest value");
-    assertEquals(List.of(), result(Goal.limit("", "Primacy", "unknown", 5)).outcomes());
-  }
-
-  @Test
   void aStoredResultIsReadAndHasAPage(@TempDir Path folder) throws IOException {
-    Result result = result(REACHED);
     ResultFolder files = new ResultFolder(folder, List.of("other", "handover"));
-    files.write(result);
-    files.writePage();
-    assertEquals(List.of(result), files.read());
-    String page = Files.readString(folder.resolve(ResultFolder.PAGE));
-    assertTrue(page.contains("| Handover | close, ms | 2 | LeaderLatch 4 | " + HALF), page);
-    assertFalse(page.contains("targeted handover"), "measured for one library only");
-    assertTrue(page.contains("* 2026-01-02: 2 cores, a CPU, Linux, VM 17; Curator 5.\n"), page);
-    assertTrue(
-        page.contains(
-            "### Handover\n\nAbout. (2026-01-02, 1.5 min, other load 0.100, in a quick run"),
-        page);
-    assertFalse(page.contains("disturbed"), page);
+    files.write(ALL);
+    files.writePage(report(ALL, CLOSE));
+    assertEquals(List.of(ALL), files.read());
+    assertEquals(
+        """
+
+        ## Handover
+
+        | Measured | Using | Lease | Median | Range | Values | Result |
+        |---|---|---:|---:|---:|---:|---|
+        | Leaving | Primacy | 2 s | 6 ms | 5 to 7 | 4 |  |
+        |  | Slow | 2 s | 9 ms | 8 to 10 | 4 | worse than Primacy |
+        |  | Equal | 2 s | 5 ms | 4 to 9 | 4 | tie |
+        |  | Fast | 2 s | 3 ms | 2 to 4 | 4 | better than Primacy |
+        |  | Primacy tuned | 2 s | 1 ms | 1 | 4 | better than Primacy |
+        |  | Plain | none | 1 ms | 1 | 4 |  |
+
+        Method.
+
+        Measured on 2026-01-02 with `./primacy bench --only handover` (2 min). \
+        This was a quick run, which gives only a first impression.
+
+        ## Machine and versions
+
+        * 2026-01-02: 2 cores, a CPU, Linux, VM 17; Curator 5.
+
+        """,
+        ResultFolder.generated(folder.resolve(ResultFolder.PAGE)));
   }
 
   @Test
-  void aGoalWithoutAnotherLibraryIsShownWithItsQuantity() {
-    String page = new Report(List.of(result(MISSED))).page();
-    assertTrue(page.contains("|  | targeted handover, ms | 6 |  | **missed**: 6 ≤ 5 |"), page);
+  void anUnexpectedFigureIsNotHidden() {
+    Figure failed = new Figure("Primacy", "close, no new leader", "runs", List.of(1.0));
+    String page = report(result(OURS, failed), CLOSE).page();
+    assertTrue(page.contains("| close, no new leader | Primacy |  | 1 run |"), page);
+  }
+
+  @Test
+  void anAdaptiveLeaseIsShownAsItWasObserved() {
+    Lease auto = Lease.auto(Duration.ofSeconds(1)).observedAs("lease");
+    Comparison comparison = Comparison.of("Leaving", "close", Row.ours("Primacy", auto));
+    String expected = report(result(OURS), comparison).page();
+    assertTrue(expected.contains("| Primacy | auto: 1 s at first | 6 ms |"), expected);
+
+    Figure leases = new Figure("Primacy", "lease", "ms", List.of(1000.0, 1500.0));
+    String observed = report(result(OURS, leases), comparison).page();
+    assertTrue(observed.contains("| Primacy | auto: 1 s to 1.50 s | 6 ms |"), observed);
+    assertFalse(observed.contains("| lease |"), observed);
   }
 
   @Test
@@ -110,8 +130,7 @@ class ReportTest {
     assertFalse(quiet.wasDisturbed());
     assertFalse(unknown.wasDisturbed());
     assertTrue(disturbed.wasDisturbed());
-    Result result = new Result("a", "A", "", "LeaderLatch", disturbed, List.of(OURS), List.of());
-    String page = new Report(List.of(result)).page();
+    String page = report(new Result("a", "A", "", disturbed, List.of(OURS)), CLOSE).page();
     assertTrue(
         page.contains("**disturbed**: other programs used 0.110 processors, so it must be"), page);
   }
@@ -120,62 +139,48 @@ class ReportTest {
   @Test
   void onlyTheGeneratedPartOfAPageIsReplaced(@TempDir Path folder) throws IOException {
     ResultFolder files = new ResultFolder(folder, List.of("handover"));
-    files.write(result());
-    files.writePage();
+    files.writePage(report(result(OURS), CLOSE));
     Path page = folder.resolve(ResultFolder.PAGE);
-    Files.writeString(page, "Method.\n" + Files.readString(page) + "Notes.\n");
-    files.write(result(REACHED));
-    files.writePage();
+    Files.writeString(page, "Before.\n" + Files.readString(page) + "Notes.\n");
+    files.writePage(report(ALL, CLOSE));
     String text = Files.readString(page);
-    assertTrue(text.startsWith("Method.\n") && text.endsWith("Notes.\n"), text);
-    assertTrue(text.contains(HALF), text);
+    assertTrue(text.startsWith("Before.\n") && text.endsWith("Notes.\n"), text);
+    assertTrue(text.contains("| Fast |"), text);
   }
 
   @Test
-  void theReadmeSaysHowOftenALockChangesTheInstance() {
-    List<Figure> figures =
-        List.of(
-            new Figure("Primacy", LockClaim.OTHER, "runs", List.of(0.0)),
-            new Figure("ShedLock", LockClaim.RUNS, "runs", List.of(30.0)),
-            new Figure("ShedLock", LockClaim.OTHER, "runs", List.of(14.0)));
-    Result jobs =
-        new Result(
-            LockClaim.MEASUREMENT, "Jobs", "About.", "ShedLock", SETTING, figures, List.of());
-    String text = new Report(List.of(jobs)).readme("docs/bench");
-    assertTrue(text.contains("14 of 30 times on the less busy one (`@LeaderOnly`: 0)."), text);
-    String without = new Report(List.of(result())).readme("docs/bench");
-    assertFalse(without.contains("ShedLock"), without);
+  void theReadmeComparesWithTheBestAlternativeAndNamesTheWinner() {
+    assertReadme("| 2 s | 6 ms | 3 ms | Fast | Fast |\n", ALL);
+    assertReadme("| 2 s | 6 ms | 5 ms | Equal | tie |\n", result(OURS, close("Equal", 4, 5, 5, 9)));
+    assertReadme(
+        "| 2 s | 6 ms | 9 ms | Slow | Primacy |\n", result(OURS, close("Slow", 8, 9, 9, 10)));
+    assertFalse(report(result(OURS), CLOSE).readme().contains("6 ms"), "nothing to compare with");
   }
 
-  @Test
-  void theReadmeHasARowForEachMeasuredClaim() {
-    String text = new Report(List.of(result(REACHED, MISSED))).readme("docs/bench");
-    assertTrue(text.contains("| 2 ms | 4 ms |"), text);
-    assertTrue(text.contains("1 of 2 [goals](docs/bench/README.md#results) are reached"), text);
+  private static void assertReadme(String row, Result result) {
+    String text = report(result, CLOSE).readme();
+    assertTrue(text.contains(row), text);
   }
 
   @Test
   void theReadmeShowsTheMostWritesOfAFrozenLeader() {
+    String late = "writes after another one led";
     List<Figure> figures =
         List.of(
-            new Figure("Primacy", "writes after another one led", "writes", List.of(0.0, 0.0, 1.0)),
-            new Figure("LeaderLatch", "writes after another one led", "writes", List.of(7.0, 9.0)));
-    Result frozen = new Result("frozen", "", "", "LeaderLatch", SETTING, figures, List.of());
-    String text = new Report(List.of(frozen)).readme("docs/bench");
-    assertTrue(text.contains(" (highest value) | 1 writes | 9 writes |\n"), text);
+            new Figure("Primacy", late, "writes", List.of(0.0, 0.0, 0.0, 1.0)),
+            new Figure("LeaderLatch", late, "writes", List.of(7.0, 8.0, 8.0, 9.0)));
+    String text =
+        report(
+                new Result("frozen", "", "", SETTING, figures),
+                Comparison.of("", late, Row.primacy(SESSION), Row.rival("LeaderLatch", LEASE)))
+            .readme();
+    assertTrue(text.contains("| 0 to 1 write | 7 to 9 writes | LeaderLatch | Primacy |\n"), text);
   }
 
   @Test
-  void theTerminalShowsReachedAndMissedGoals() {
-    String text = new Report(List.of(result(REACHED, MISSED))).text(Ansi.OFF);
-    assertTrue(text.contains("reached Close: at most 0.500, measured 0.500"), text);
-    assertTrue(text.contains("missed  Targeted: at most 5, measured 6"), text);
+  void theTerminalShowsLeasesAndResults() {
+    String text = report(ALL, CLOSE).text(Ansi.OFF);
+    assertTrue(text.matches("(?s).*Fast +2 s +3 ms +2 to 4 +better than Primacy.*"), text);
     assertTrue(text.lines().allMatch(line -> line.length() <= 80), text);
-  }
-
-  private static Goal.Outcome only(Goal goal) {
-    List<Goal.Outcome> outcomes = result(goal).outcomes();
-    assertEquals(1, outcomes.size());
-    return outcomes.get(0);
   }
 }
