@@ -253,8 +253,7 @@ enum Scenario {
   private static List<Check> checkTransfer(ScenarioEvents events, Check... more) {
     List<Check> checks = new ArrayList<>(List.of(events.oneLeader(), events.otherNodeLeads()));
     checks.addAll(List.of(more));
-    checks.add(
-        events.gapWithin(Demo.TIMING.callTimeout().multipliedBy(2), "two calls to the store"));
+    checks.add(events.gapWithin(Demo.TIMING.callTimeout().multipliedBy(2), "two store calls"));
     checks.add(events.nothingRefused());
     return checks;
   }

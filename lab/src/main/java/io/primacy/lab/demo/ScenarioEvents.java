@@ -156,7 +156,7 @@ record ScenarioEvents(List<Event> before, List<Event> during, Duration storeElec
     Optional<Duration> gap = withoutLeader();
     Duration checked = limit.plus(MEASUREMENT_ERROR);
     return new Check(
-        "at most %s without a leader (%s + %s measurement error)"
+        "at most %s without a leader (%s + %s)"
             .formatted(Timeline.text(checked), reason, Timeline.text(MEASUREMENT_ERROR)),
         gap.isPresent() && gap.get().compareTo(checked) <= 0,
         gap.map(Timeline::text).orElse("no new leader"));
@@ -166,7 +166,7 @@ record ScenarioEvents(List<Event> before, List<Event> during, Duration storeElec
   Check gapWithinTenthOf(Duration lease) {
     return gapWithin(
         lease.dividedBy(10).plus(storeElection),
-        "a tenth of the lease" + (storeElection.isZero() ? "" : " + an election of the store"));
+        "lease/10" + (storeElection.isZero() ? "" : " + election"));
   }
 
   /** The time without a leader is shorter than after the first kill, which had no supervisor. */

@@ -13,8 +13,7 @@ import org.junit.jupiter.api.Test;
 class ScenarioTest {
 
   private static final String COMMANDS = "all operator commands succeeded";
-  private static final String NO_GAP =
-      "at most 1.70 s without a leader (two calls to the store + 200 ms measurement error)";
+  private static final String NO_GAP = "at most 1.70 s without a leader (two store calls + 200 ms)";
 
   @Test
   void firstElectionPassesWhenOneNodeLeads() {
@@ -33,9 +32,7 @@ class ScenarioTest {
     }
     assertEquals(List.of("exactly one leader"), failed(Scenario.FIRST_ELECTION, two));
     assertEquals(
-        List.of(
-            "exactly one leader",
-            "at most 3.20 s without a leader (one lease + 200 ms measurement error)"),
+        List.of("exactly one leader", "at most 3.20 s without a leader (one lease + 200 ms)"),
         failed(Scenario.FIRST_ELECTION, new TestTimeline().scenario().candidate("n1", 1, 900)));
   }
 
@@ -47,7 +44,7 @@ class ScenarioTest {
   @Test
   void powerFailureFailsWhenTheNextLeaderIsLate() {
     assertEquals(
-        List.of("at most 7.01 s without a leader (the worst case + 200 ms measurement error)"),
+        List.of("at most 7.01 s without a leader (the worst case + 200 ms)"),
         failed(Scenario.POWER_FAILURE, led().leads("n2", 2, 1450 + 7100)));
   }
 
@@ -121,8 +118,7 @@ class ScenarioTest {
   void terminateFailsWhenItTakesALease() {
     assertEquals(List.of(), failed(Scenario.TERMINATE, led().leads("n2", 2, 1500)));
     assertEquals(
-        List.of(
-            "at most 1.70 s without a leader (two calls to the store + 200 ms measurement error)"),
+        List.of("at most 1.70 s without a leader (two store calls + 200 ms)"),
         failed(Scenario.TERMINATE, led().leads("n2", 2, 4500)));
   }
 
@@ -134,8 +130,7 @@ class ScenarioTest {
             Scenario.SUPERVISED_KILL,
             killedBefore().leads("n1", 3, 7600).candidate("n2", 2, 8000)));
     assertEquals(
-        List.of(
-            "at most 500 ms without a leader (a tenth of the lease + 200 ms measurement error)"),
+        List.of("at most 500 ms without a leader (lease/10 + 200 ms)"),
         failed(
             Scenario.SUPERVISED_KILL,
             killedBefore().leads("n1", 3, 8000).candidate("n2", 2, 8100)));
@@ -149,8 +144,7 @@ class ScenarioTest {
                 .leads("n1", 3, 8900)
                 .candidate("n2", 2, 9000)));
     assertEquals(
-        List.of(
-            "at most 1.50 s without a leader (a tenth of the lease + an election of the store + 200 ms measurement error)"),
+        List.of("at most 1.50 s without a leader (lease/10 + election + 200 ms)"),
         failed(
             Scenario.SUPERVISED_KILL,
             killedBefore()
@@ -159,7 +153,7 @@ class ScenarioTest {
                 .candidate("n2", 2, 9000)));
     assertEquals(
         List.of(
-            "at most 500 ms without a leader (a tenth of the lease + 200 ms measurement error)",
+            "at most 500 ms without a leader (lease/10 + 200 ms)",
             "faster than without a supervisor",
             "the node is a candidate again"),
         failed(Scenario.SUPERVISED_KILL, killedBefore().leads("n1", 3, 11_000)));
