@@ -35,7 +35,7 @@ final class ManyElections extends Measurement {
   private static final String LOST = "lost in a start on busy processors";
 
   ManyElections() {
-    super("elections", "1,000 elections on one ZooKeeper connection");
+    super("elections", "Many elections on one ZooKeeper connection");
   }
 
   @Override
