@@ -86,6 +86,17 @@
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
     </dependency>
+    <!-- What a ZooKeeper server needs in a test without installed backends. -->
+    <dependency>
+      <groupId>io.dropwizard.metrics</groupId>
+      <artifactId>metrics-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.xerial.snappy</groupId>
+      <artifactId>snappy-java</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The benchmarks start it with the class path in its folder. Named here so that it is built before. -->
     <dependency>
       <groupId>io.primacy</groupId>
