@@ -19,12 +19,12 @@ public record Lease(String expected, Optional<String> observed) {
 
   /** A fixed lease. */
   public static Lease of(Duration lease) {
-    return new Lease(text(lease.toMillis()), Optional.empty());
+    return new Lease(text((double) lease.toMillis()), Optional.empty());
   }
 
   /** An adaptive lease that begins with this length. */
   public static Lease auto(Duration lease) {
-    return new Lease(AUTO + text(lease.toMillis()) + " at first", Optional.empty());
+    return new Lease(AUTO + text((double) lease.toMillis()) + " at first", Optional.empty());
   }
 
   /** This adaptive lease, in a measurement that also stores how long it really was. */
