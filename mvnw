@@ -75,7 +75,7 @@ log=''
 [[ " $* " != *' test '* && " $* " != *' verify '* ]] || log=$scratch/maven.log
 [[ " $* " != *' -Dtest='* && " $* " != *' -X '* ]] || log=''
 if [[ $log ]]; then
-  shown='Building Primacy|Tests run: .*[0-9]$|.* (SUCCESS|FAILURE|SKIPPED)( \[.*)?$|Total time'
+  shown='Building Primacy|Tests run: [1-9].*[0-9]$|.* (SUCCESS|FAILURE|SKIPPED)( \[.*)?$|Total time'
   mkfifo "$scratch/output"
   tee "$log" <"$scratch/output" | grep --line-buffered -aE "^([^[]|\[[^I]|\[INFO\] ($shown))" &
   exec 3>"$scratch/output"
