@@ -87,7 +87,8 @@ public final class JdbcLogin {
   }
 
   /**
-   * Connects to the first suitable server.
+   * Connects to the first suitable server. Use {@link ServerChoice} unless at most one of them can
+   * accept writes.
    *
    * @param servers not empty
    * @throws SQLException why none is suitable: what a server answered says more than that another
@@ -102,7 +103,11 @@ public final class JdbcLogin {
         refusals.add(e);
       }
     }
-    throw Collections.max(refusals, Comparator.comparing(JdbcLogin::importance));
+    throw mostTelling(refusals);
+  }
+
+  static SQLException mostTelling(List<SQLException> refusals) {
+    return Collections.max(refusals, Comparator.comparing(JdbcLogin::importance));
   }
 
   private static int importance(SQLException refusal) {

@@ -1,6 +1,6 @@
 /**
- * For stores in the database of the application: how to log in like the application, and how to
- * recognise a server that lacks commits.
+ * For stores in the database of the application: how to log in like the application, how to choose
+ * among several servers, and how to recognise a server that lacks commits.
  */
 @NullMarked
 package io.primacy.election.spi.jdbc;

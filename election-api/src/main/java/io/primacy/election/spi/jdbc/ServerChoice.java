@@ -1,0 +1,95 @@
+package io.primacy.election.spi.jdbc;
+
+import io.primacy.election.spi.BackendException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * Chooses the server that holds the elections when a URL lists several. Accepting writes does not
+ * make a server the primary: so do a replica with default settings and a former primary. Nodes that
+ * chose different ones would each elect a leader.
+ */
+public final class ServerChoice {
+
+  /**
+   * An open connection to a server that accepts writes, and what the server said about itself.
+   *
+   * @param <C> the class that implements this
+   */
+  public interface Candidate<C> extends AutoCloseable {
+
+    /** Its host and port, for messages. Must not contain credentials. */
+    String address();
+
+    /** Equal for two addresses of one server, and for the members of one synchronous cluster. */
+    String identity();
+
+    /**
+     * Whether nodes may be holding elections here: the server has Primacy's tables, and they are
+     * not known to be a copy of another server's.
+     */
+    boolean ownsTables();
+
+    /** Whether the other server was promoted in its place, and this one can no longer commit. */
+    default boolean isReplacedBy(C other) {
+      return false;
+    }
+
+    @Override
+    void close();
+  }
+
+  private final String database;
+  private final String remedy;
+  private final Duration callTimeout;
+
+  /**
+   * @param database its name for messages: "PostgreSQL"
+   * @param remedy what to do if several servers could be the primary
+   * @param callTimeout the longest wait for other servers once one accepts writes
+   */
+  public ServerChoice(String database, String remedy, Duration callTimeout) {
+    this.database = database;
+    this.remedy = remedy;
+    this.callTimeout = callTimeout;
+  }
+
+  /**
+   * Connects to all servers at once, and closes every connection but the chosen one. A server that
+   * fails or stays silent takes no part in the choice.
+   *
+   * @param servers not empty
+   * @param opener called on several threads; must write nothing, and limit its waits
+   * @throws SQLException why no server is suitable
+   * @throws BackendException if several servers could be the primary
+   */
+  public <C extends Candidate<C>> C open(List<JdbcLogin> servers, JdbcLogin.Opener<C> opener)
+      throws SQLException {
+    try (ServerSurvey<C> survey = new ServerSurvey<>(servers, opener)) {
+      return survey.keep(choose(survey.writable(callTimeout)));
+    }
+  }
+
+  /** Which server or cluster this returns does not depend on the order of the list. */
+  <C extends Candidate<C>> C choose(List<C> writable) {
+    List<C> current =
+        writable.stream().filter(each -> writable.stream().noneMatch(each::isReplacedBy)).toList();
+    List<C> owners = current.stream().filter(Candidate::ownsTables).toList();
+    List<C> rivals = owners.isEmpty() ? current : owners;
+    if (rivals.stream().map(Candidate::identity).distinct().count() == 1) {
+      return rivals.get(0);
+    }
+    throw BackendException.refused(
+        ("%s: the URL of the database lists several servers that accept writes and are not one"
+                + " cluster (%s), and %s. Each could elect its own leader, so Primacy uses none. %s")
+            .formatted(
+                database,
+                rivals.stream().map(Candidate::address).sorted().collect(Collectors.joining(", ")),
+                owners.isEmpty()
+                    ? "none of them has Primacy tables of its own"
+                    : "each of them has Primacy tables that could be its own",
+                remedy));
+  }
+}
