@@ -5,6 +5,7 @@ import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ReconnectPause;
 import io.primacy.election.spi.jdbc.ConnectionName;
 import io.primacy.election.spi.jdbc.JdbcLogin;
+import io.primacy.election.spi.jdbc.ServerChoice;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +20,7 @@ final class Connector implements Callable<Records> {
   private final Supplier<JdbcLogin> login;
   private final ConnectionName name;
   private final ServerHistory history;
+  private final ServerChoice choice;
 
   /* Many attempts with a wrong password can lock an account. */
   private final ReconnectPause afterWrongLogin = new ReconnectPause(Duration.ofSeconds(10));
@@ -31,6 +33,7 @@ final class Connector implements Callable<Records> {
   Connector(BackendContext context, Supplier<JdbcLogin> login) {
     this.context = context;
     this.login = login;
+    this.choice = new ServerChoice("MySQL", WritableServer.REMEDY, context.callTimeout());
     this.name = ConnectionName.of(context);
     this.history =
         new ServerHistory(
@@ -54,9 +57,11 @@ final class Connector implements Callable<Records> {
             .with("tcpKeepAlive", "true")
             .with("autoReconnect", "false") // It would continue without a notice.
             .with("useServerPrepStmts", "false"); // One message for each statement.
-    List<JdbcLogin> servers = server.servers();
     try {
-      return JdbcLogin.openFirst(servers.isEmpty() ? List.of(server) : servers, this::open);
+      return open(
+          Drivers.primaries(server.url()).stream()
+              .map(url -> new JdbcLogin(url, server.options()))
+              .toList());
     } catch (SQLException e) {
       BackendException explained = Problems.explain(e);
       if (Problems.isWrongLogin(e)) {
@@ -68,10 +73,43 @@ final class Connector implements Callable<Records> {
     }
   }
 
-  private Records open(JdbcLogin server) throws SQLException {
+  private Records open(List<JdbcLogin> servers) throws SQLException {
+    if (servers.isEmpty()) {
+      throw BackendException.refused(
+          "MySQL: each host in the URL of the database has the role of a replica. Add the primary,"
+              + " or set election.mysql.url to it.");
+    }
+    if (servers.size() == 1) {
+      return use(connect(servers.get(0)), servers.get(0));
+    }
+    WritableServer chosen = choice.open(servers, this::inspect);
+    return use(chosen.database(), chosen.login());
+  }
+
+  /* Called on several threads at once, like inspect. */
+  private Database connect(JdbcLogin server) throws SQLException {
     Database database = new Database(Drivers.open(server), name);
     try {
       database.prepareSession();
+      return database;
+    } catch (SQLException | RuntimeException e) {
+      database.close();
+      throw e;
+    }
+  }
+
+  private WritableServer inspect(JdbcLogin server) throws SQLException {
+    Database database = connect(server);
+    try {
+      return WritableServer.inspect(database, server, history.isManaged());
+    } catch (SQLException | RuntimeException e) {
+      database.close();
+      throw e;
+    }
+  }
+
+  private Records use(Database database, JdbcLogin server) throws SQLException {
+    try {
       if (database.hasEarlierStatements()) {
         throw new BackendException(
             "MySQL has not finished an earlier write. It probably waits for a replica: check SHOW"

@@ -8,7 +8,6 @@ import java.sql.Driver;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
@@ -17,13 +16,14 @@ import javax.sql.DataSource;
 final class Drivers {
 
   /*
-   * The words between the scheme and the servers choose how the driver continues on another server,
+   * The mode between the scheme and the hosts chooses how the driver continues on another server,
    * which Primacy does itself.
    */
   private static final Pattern URL =
       Pattern.compile(
-          "jdbc:(?:mysql|mariadb)(?::(?:sequential|failover|replication|loadbalance|load-balance|"
-              + "aurora))?:(//[^/?]+/[^/?]+(?:\\?.*)?)");
+          "jdbc:(?:mysql|mariadb)(?::(?<mode>sequential|failover|replication|loadbalance|"
+              + "load-balance|load-balance-read|aurora))?:"
+              + "(?<address>//(?<hosts>[^/?]+)(?<database>/[^/?]+(?:\\?.*)?))");
 
   /* Only a host and a port: other descriptions of a server can contain a password. */
   private static final Pattern SERVER = Pattern.compile("//(?:[^/?]*@)?([\\w.:\\[\\]-]+)/");
@@ -79,12 +79,12 @@ final class Drivers {
       if (driver.isPresent()) {
         try {
           Connection connection =
-              driver.get().connect(SCHEMES.get(i) + url.group(1), login.options());
+              driver.get().connect(SCHEMES.get(i) + url.group("address"), login.options());
           if (connection != null) {
             return connection;
           }
         } catch (SQLException e) {
-          throw withServer(e, url.group(1));
+          throw withServer(e, url.group("address"));
         }
       }
     }
@@ -107,12 +107,23 @@ final class Drivers {
         e);
   }
 
-  /** The login with a URL that leaves the choice of the server to Primacy. */
-  static JdbcLogin direct(JdbcLogin login) {
+  /** A URL for each host that can be the primary: none that this URL calls a replica. */
+  static List<String> primaries(String text) {
+    Matcher url = URL.matcher(text);
+    if (!url.matches()) {
+      return List.of();
+    }
+    boolean isMysql = text.startsWith("jdbc:mysql:");
+    boolean isReplication = "replication".equals(url.group("mode"));
+    return Hosts.primaries(url.group("hosts"), isReplication, isMysql).stream()
+        .map(host -> SCHEMES.get(isMysql ? 1 : 0) + "//" + host + url.group("database"))
+        .toList();
+  }
+
+  /** The name and the port of the only host in the URL. */
+  static String address(JdbcLogin login) {
     Matcher url = URL.matcher(login.url());
-    String scheme = login.url().startsWith("jdbc:mysql") ? SCHEMES.get(1) : SCHEMES.get(0);
-    Properties options = login.options();
-    return url.matches() ? new JdbcLogin(scheme + url.group(1), options) : login;
+    return url.matches() ? Hosts.address(url.group("hosts")) : "";
   }
 
   /*

@@ -115,10 +115,7 @@ public final class MysqlProvider implements ElectionProvider {
   public ElectionBackend open(BackendContext context) {
     Settings settings = context.settings();
     return new BlockingBackend(
-        context,
-        "MySQL",
-        settings.get(POLL),
-        new Connector(context, () -> Drivers.direct(login(settings))));
+        context, "MySQL", settings.get(POLL), new Connector(context, () -> login(settings)));
   }
 
   /** How to log in now: the application may have changed its password. */
@@ -152,6 +149,9 @@ public final class MysqlProvider implements ElectionProvider {
     }
     if (!Drivers.accepts(url)) {
       throw new IllegalArgumentException(URL_FORM);
+    }
+    if (Drivers.primaries(url).isEmpty()) {
+      throw new IllegalArgumentException("add the primary: each host has the role of a replica");
     }
     return url;
   }

@@ -104,7 +104,7 @@ final class ServerHistory {
   }
 
   /* The name of the server or cluster in the table; nothing if there is no table. */
-  private static Optional<String> stored(Database database) throws SQLException {
+  static Optional<String> stored(Database database) throws SQLException {
     List<String> found = new ArrayList<>();
     int[] format = {FORMAT};
     try {
@@ -152,8 +152,7 @@ final class ServerHistory {
    * commits, but only while they belong to it: a former primary that was started alone has the same
    * settings.
    */
-  private static List<String> names(Database database, Map<String, String> variables)
-      throws SQLException {
+  static List<String> names(Database database, Map<String, String> variables) throws SQLException {
     List<String> names = new ArrayList<>();
     if (Database.isOn(variables, "wsrep_on")) {
       String[] cluster = {"", ""};

@@ -12,6 +12,8 @@ import io.primacy.election.spi.jdbc.JdbcLogin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,24 +25,74 @@ import org.mariadb.jdbc.MariaDbDataSource;
 final class MysqlProviderTest {
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "jdbc:mysql://a:3307,b/app?sslMode=VERIFY_IDENTITY",
-        "jdbc:mysql:replication://a:3307,b/app?sslMode=VERIFY_IDENTITY",
-        "jdbc:mariadb:sequential://a:3307,b/app?sslMode=verify-full"
-      })
-  void eachServerIsTriedByItself(String url) {
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          mysql://a:3307,b                              | a:3307 b
+          mysql:loadbalance://a, b                      | a b
+          mariadb:sequential://a:3307,b                 | a:3307 b
+          mariadb:failover://a,b                        | a b
+          mariadb:aurora://a,b                          | a b
+          mysql:replication://a:3307,b,c                | a:3307
+          mariadb:replication://a,b                     | a
+          mariadb:replication://[::1]:3307,[::2]        | [::1]:3307
+          mysql://[fe80::1%eth0],[::2]                  | [fe80::1%eth0] [::2]
+          mysql:replication://[a:1,b:2]                 | a:1
+          mysql://me:x@[a,[::1]:2],c                    | me:x@a me:x@[::1]:2 c
+          mysql:replication://a,(host=b,TYPE=Source)    | (host=b,TYPE=Source)
+          mysql:replication://(type=replica,host=a),b,c | b
+          mysql:replication://a,address=(type=master)(host=b),address=(host=c)( type = source ) \
+            | address=(host=b) address=(host=c)
+          mysql://address=(host=a)(type=slave),b        | b
+          mariadb:replication://a,b,address=(host=c)(type=primary) | a address=(host=c)
+          mariadb:load-balance-read://a,address=(host=b)(type=replica),c | a c
+          """)
+  void eachHostThatCanBeThePrimaryIsTriedByItself(String hosts, String primaries) {
     HikariDataSource pool = new HikariDataSource();
-    pool.setJdbcUrl(url);
+    pool.setJdbcUrl("jdbc:" + hosts + "/app?sslMode=x");
     pool.setUsername("shop");
     pool.setPassword("secret");
-    JdbcLogin login = Drivers.direct(login(pool));
-    String end = url.substring(url.indexOf("/app"));
-    String start = url.startsWith("jdbc:mysql") ? "jdbc:mysql://" : "jdbc:mariadb://";
+    JdbcLogin login = login(pool);
+    String start = hosts.startsWith("mysql") ? "jdbc:mysql://" : "jdbc:mariadb://";
     assertEquals(
-        List.of(start + "a:3307" + end, start + "b" + end),
-        login.servers().stream().map(JdbcLogin::url).sorted().toList());
+        Stream.of(primaries.split(" ")).map(host -> start + host + "/app?sslMode=x").toList(),
+        Drivers.primaries(login.url()));
     assertEquals(Map.of("user", "shop", "password", "secret"), login.options());
+  }
+
+  /* MariaDbDataSource rewrites its URL. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "replication://a,b",
+        "replication://address=(host=b)(type=replica),address=(host=a)(type=primary)",
+        "sequential://address=(host=b)(type=replica),a"
+      })
+  void theDataSourcesOfBothDriversKeepTheRoles(String hosts) throws Exception {
+    MysqlDataSource mysql = new MysqlDataSource();
+    mysql.setUrl("jdbc:mysql:" + hosts + "/app");
+    MariaDbDataSource mariadb = new MariaDbDataSource("jdbc:mariadb:" + hosts + "/app");
+    mariadb.setUser("shop");
+    for (DataSource source : List.of(mysql, mariadb)) {
+      assertEquals(
+          List.of("a"),
+          Drivers.primaries(login(source).url()).stream()
+              .map(url -> Drivers.address(new JdbcLogin(url, new Properties())))
+              .map(address -> address.replace(":3306", ""))
+              .toList());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "me:x@a:1",
+        "(host=a,password=x@y,port=1)",
+        "address=(password=x)(port=1)(host=a)"
+      })
+  void aHostIsNamedWithoutItsPassword(String host) {
+    assertEquals("a:1", Hosts.address(host));
   }
 
   @Test
@@ -88,6 +140,7 @@ final class MysqlProviderTest {
         "jdbc:postgresql://a/app | set election.provider = postgres",
         "jdbc:mysql://(host=a,password=x)/app | write the user and the password into",
         "jdbc:mysql://address=(host=a)(password=x)/app | write the user and the password into",
+        "jdbc:mysql://(host=a,type=replica)/app | add the primary",
         "jdbc:mysql://a;b/app | write a comma between two servers, not a semicolon or a space",
         "jdbc:mysql://a/app?password=x | write the user and the password into election.mysql.user",
         "jdbc:mysql://me:x@a/app | write the user and the password into election.mysql.user"
