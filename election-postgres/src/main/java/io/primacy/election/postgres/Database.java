@@ -5,6 +5,7 @@ import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.jdbc.ConnectionName;
 import io.primacy.election.spi.jdbc.JdbcLogin;
+import io.primacy.election.spi.jdbc.ServerChoice;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -57,6 +58,7 @@ final class Database implements AutoCloseable {
     private final BackendContext context;
     private final Supplier<JdbcLogin> login;
     private final ConnectionName name;
+    private final ServerChoice choice;
     private volatile Set<String> schemasAtLogin = Set.of();
 
     /**
@@ -66,6 +68,7 @@ final class Database implements AutoCloseable {
       this.context = context;
       this.login = login;
       this.name = ConnectionName.of(context);
+      this.choice = new ServerChoice("PostgreSQL", WritableServer.REMEDY, context.callTimeout());
     }
 
     /**
@@ -89,7 +92,26 @@ final class Database implements AutoCloseable {
               PGProperty.ASSUME_MIN_SERVER_VERSION, "13", // Saves statements when connecting.
               PGProperty.PREFER_QUERY_MODE, "simple") // One message for each statement.
           .forEach((option, value) -> server.with(option.getName(), value));
-      return JdbcLogin.openFirst(Login.servers(server), each -> open(each, group));
+      List<JdbcLogin> servers = Login.servers(server);
+      Database database =
+          servers.size() == 1
+              ? open(servers.get(0), group)
+              : choice.open(servers, each -> inspect(each, group)).database();
+      schemasAtLogin = database.schemasAtLogin;
+      return database;
+    }
+
+    private WritableServer inspect(JdbcLogin server, String group) throws SQLException {
+      boolean isManaged =
+          context.settings().get(PostgresProvider.DURABILITY)
+              == PostgresProvider.Durability.MANAGED;
+      Database database = open(server, group);
+      try {
+        return WritableServer.inspect(database, Login.address(server), isManaged);
+      } catch (SQLException | RuntimeException e) {
+        database.close();
+        throw e;
+      }
     }
 
     private Database open(JdbcLogin server, String group) throws SQLException {
@@ -101,7 +123,7 @@ final class Database implements AutoCloseable {
               group + name.run());
       try {
         database.limitAnswers(context.callTimeout());
-        schemasAtLogin = database.prepareSession(context.callTimeout());
+        database.schemasAtLogin = database.prepareSession(context.callTimeout());
         return database;
       } catch (SQLException | RuntimeException e) {
         database.close();
@@ -127,6 +149,7 @@ final class Database implements AutoCloseable {
    */
   private long role;
 
+  private Set<String> schemasAtLogin = Set.of();
   private String channel = ""; // To which this connection listens.
   private @Nullable SQLWarning warning; // Of the last statement.
   private volatile long sentAt; // When the statement under way was sent; 0 if there is none.

@@ -4,13 +4,18 @@ import io.primacy.election.spi.ShortFile;
 import io.primacy.election.spi.embedded.TlsFiles;
 import io.primacy.election.spi.jdbc.JdbcLogin;
 import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Properties;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.postgresql.Driver;
 import org.postgresql.PGConnection;
@@ -22,6 +27,8 @@ final class Login {
   /* Of drivers that find or start the server themselves, such as jdbc:tc:postgresql:16:///app. */
   private static final Pattern OF_ANOTHER_DRIVER =
       Pattern.compile("jdbc[a-z0-9:-]*:(postgresql|postgis|timescaledb|pgvector):.*");
+
+  private static final Pattern HOSTS = Pattern.compile("^([^/?]*//)([^/?]+)");
 
   private static final List<PGProperty> KEY_FILES =
       List.of(PGProperty.SSL_KEY, PGProperty.SSL_CERT, PGProperty.SSL_ROOT_CERT);
@@ -42,12 +49,69 @@ final class Login {
 
   /** The same for each server that the URL names. A URL without such names stays as it is. */
   static List<JdbcLogin> servers(JdbcLogin login) {
-    List<JdbcLogin> servers = login.servers();
-    if (servers.isEmpty()) {
-      return List.of(login.with(PGProperty.TARGET_SERVER_TYPE.getName(), "primary"));
+    String type = PGProperty.TARGET_SERVER_TYPE.getName();
+    List<String> urls = inAuthority(login.url());
+    if (urls.isEmpty() || parsed(new JdbcLogin(urls.get(0), login.options())).size() > 1) {
+      urls = inParameters(login);
     }
-    servers.forEach(server -> server.with(PGProperty.TARGET_SERVER_TYPE.getName(), "any"));
-    return servers;
+    return urls.isEmpty()
+        ? List.of(login.with(type, "primary"))
+        : urls.stream().map(url -> new JdbcLogin(url, login.options()).with(type, "any")).toList();
+  }
+
+  /* Another driver can give a single name its own meaning, such as that of a container. */
+  private static List<String> inAuthority(String url) {
+    Matcher hosts = HOSTS.matcher(url);
+    if (!hosts.find() || !(url.startsWith("jdbc:postgresql:") || hosts.group(2).contains(","))) {
+      return List.of();
+    }
+    return Arrays.stream(hosts.group(2).split(",", -1))
+        .map(host -> hosts.group(1) + host + url.substring(hosts.end()))
+        .toList();
+  }
+
+  /*
+   * The driver also takes a list from the parameters host and port, from its properties, and from a
+   * service file. The last parameter of the URL overrides them all.
+   */
+  private static List<String> inParameters(JdbcLogin login) {
+    List<Host> hosts = parsed(login);
+    String start = login.url() + (login.url().contains("?") ? "&" : "?");
+    return hosts.size() < 2
+        ? List.of()
+        : hosts.stream()
+            .map(host -> start + "PGHOST=" + encoded(host.name) + "&PGPORT=" + encoded(host.port))
+            .toList();
+  }
+
+  private static String encoded(String text) {
+    return URLEncoder.encode(text, StandardCharsets.UTF_8);
+  }
+
+  private record Host(String name, String port) {}
+
+  /* Empty for the URL of another driver. */
+  private static List<Host> parsed(JdbcLogin login) {
+    Properties all = Driver.parseURL(login.url(), login.options());
+    List<Host> hosts = new ArrayList<>();
+    if (all != null) {
+      String[] names = all.getProperty(PGProperty.PG_HOST.getName(), "").split(",", -1);
+      String[] ports = all.getProperty(PGProperty.PG_PORT.getName(), "").split(",", -1);
+      for (int i = 0; i < names.length; i++) {
+        hosts.add(new Host(names[i], ports[Math.min(i, ports.length - 1)]));
+      }
+    }
+    return hosts;
+  }
+
+  /** The name and the port of one of the {@link #servers}, without credentials. */
+  static String address(JdbcLogin server) {
+    List<Host> hosts = parsed(server);
+    if (!hosts.isEmpty()) {
+      return hosts.get(0).name + ":" + hosts.get(0).port;
+    }
+    Matcher host = HOSTS.matcher(server.url());
+    return host.find() ? host.group(2).replaceFirst(".*@", "") : "";
   }
 
   /** Opens a connection. {@link #direct} returns the one to the server behind it. */

@@ -29,6 +29,11 @@ final class ServerHistory {
   private static final String ARE_REPLICATED =
       "SELECT (current_setting('synchronous_standby_names') <> '')::int";
 
+  static final String SYSTEM_AND_TIMELINE =
+      "SELECT system_identifier,"
+          + " ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint"
+          + " FROM pg_control_system()";
+
   /* One transaction: if the wait fails, for example because of a timeout, nothing is accepted. */
   private static final String ACCEPTANCE =
       "BEGIN; SELECT pg_sleep(%3$d); DELETE FROM %1$s.record;"
@@ -171,12 +176,7 @@ final class ServerHistory {
 
   private State state(Database database) throws SQLException {
     // Not every managed service supports these functions.
-    String server =
-        isManaged
-            ? "SELECT 0::bigint, 0::bigint"
-            : "SELECT system_identifier,"
-                + " ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint"
-                + " FROM pg_control_system()";
+    String server = isManaged ? "SELECT 0::bigint, 0::bigint" : SYSTEM_AND_TIMELINE;
     List<State> states = new ArrayList<>();
     database.query(
         "SELECT s.format, s.system, s.timeline, s.replicated, a.system, a.timeline,"

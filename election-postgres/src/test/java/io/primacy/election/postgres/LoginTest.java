@@ -8,12 +8,27 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Properties;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class LoginTest {
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "jdbc:postgresql://a:1,b:2/app?targetServerType=primary&loadBalanceHosts=true",
+        "jdbc:postgresql:///app?host=a,b&port=1,2",
+        "jdbc:postgresql://ignored/app?PGHOST=a,b&PGPORT=1,2",
+        "jdbc:tracing:postgresql://a:1,b:2/app"
+      })
+  void theDriverNeverChoosesAmongSeveralHosts(String url) {
+    assertEquals(
+        List.of("a:1", "b:2"),
+        Login.servers(new JdbcLogin(url, new Properties())).stream().map(Login::address).toList());
+  }
 
   @ParameterizedTest
   @ValueSource(strings = {"sslkey", "sslcert", "sslrootcert"})

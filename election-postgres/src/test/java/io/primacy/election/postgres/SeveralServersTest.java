@@ -1,0 +1,145 @@
+package io.primacy.election.postgres;
+
+import static io.primacy.election.postgres.Nodes.committed;
+import static io.primacy.election.postgres.Nodes.read;
+import static io.primacy.election.postgres.Nodes.sql;
+import static io.primacy.election.postgres.Nodes.write;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.primacy.election.spi.ElectionBackend;
+import io.primacy.postgres.PostgresServer;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** URLs with several servers that accept writes, as a logical subscriber does. */
+@Tag("service")
+@Execution(ExecutionMode.SAME_THREAD) // The tests share the servers.
+final class SeveralServersTest {
+
+  private static final String SEVERAL = "several servers that accept writes";
+
+  /* Says nothing about the choice of a server: a busy machine can cause it. */
+  private static final Pattern TOO_SLOW =
+      Pattern.compile("did not answer yet|answers slowly|attempt failed|I/O error|timed out");
+
+  private static PostgresServer primary;
+  private static PostgresServer other;
+  private static int schemas;
+
+  private String schema;
+
+  @BeforeAll
+  static void start() {
+    primary = PostgresServer.start();
+    other = PostgresServer.start();
+  }
+
+  @AfterAll
+  static void stop() {
+    other.close();
+    primary.close();
+  }
+
+  @BeforeEach
+  void chooseSchema() {
+    schema = "primacy" + ++schemas;
+  }
+
+  @Test
+  void theTablesDecideOrNobodyLeads() throws Exception {
+    assertRefused(Nodes.url(primary, other));
+    assertRefused(
+        "jdbc:postgresql:///postgres?host=127.0.0.1,127.0.0.1&port=%d,%d"
+            .formatted(primary.port(), other.port()));
+    assertEquals("null", sql(primary, "SELECT to_regnamespace('" + schema + "')"));
+
+    create(Nodes.url(primary), "1");
+    assertEachNodeReads("1", Nodes.url(other, primary));
+    assertEquals("null", sql(other, "SELECT to_regnamespace('" + schema + "')"));
+  }
+
+  @Test
+  void twoServersThatBothOwnTablesAreRefusedButACopyIsIgnored() throws Exception {
+    create(Nodes.url(primary), "1");
+    create(Nodes.url(other), "2");
+    assertRefused(Nodes.url(primary, other));
+
+    // What logical replication would write.
+    String system = sql(primary, "SELECT system FROM " + schema + ".server");
+    sql(other, "UPDATE " + schema + ".server SET system = " + system);
+    assertEachNodeReads("1", Nodes.url(other, primary));
+  }
+
+  @Test
+  void aPromotedStandbyIsNotUsedWhileItsPrimaryCanCommit() throws Exception {
+    create(Nodes.url(primary), "1");
+    try (PostgresServer standby = primary.standby()) {
+      sql(standby, "SELECT pg_promote()");
+      assertEachNodeReads("1", Nodes.url(standby, primary));
+
+      sql(standby, "UPDATE " + schema + ".server SET system = 0"); // Accepted too early.
+      assertRefused(Nodes.url(standby, primary));
+    }
+  }
+
+  @Test
+  void twoAddressesOfOneServerAreOneServer() throws Exception {
+    create(Nodes.url(primary, primary), "1");
+  }
+
+  @Test
+  void silentHostsDoNotBlockThePrimary() throws Exception {
+    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      String host = "127.0.0.1:" + silent.getLocalPort() + ",";
+      String url = Nodes.url(primary).replace("//", "//" + host.repeat(3));
+      create(url, "1");
+      assertEachNodeReads("1", url);
+    }
+  }
+
+  private ElectionBackend open(String url) {
+    return Nodes.open("n1", url, "schema", schema);
+  }
+
+  private void create(String url, String value) throws Exception {
+    try (ElectionBackend backend = open(url)) {
+      assertEquals("nothing", answer(backend));
+      committed(write(backend, "ledger", 0, value));
+    }
+  }
+
+  private void assertRefused(String url) throws Exception {
+    try (ElectionBackend backend = open(url)) {
+      String message = answer(backend);
+      assertTrue(message.contains(SEVERAL), message);
+      assertTrue(message.contains("127.0.0.1:" + primary.port()), message);
+    }
+  }
+
+  /* Several nodes, because a wrong choice would be random. */
+  private void assertEachNodeReads(String value, String url) throws Exception {
+    for (int i = 0; i < 4; i++) {
+      try (ElectionBackend backend = open(url)) {
+        assertEquals(value, answer(backend));
+      }
+    }
+  }
+
+  private static String answer(ElectionBackend backend) throws Exception {
+    for (int attempt = 1; ; attempt++) {
+      String answer = read(backend, "ledger");
+      if (!TOO_SLOW.matcher(answer).find() || attempt == 60) {
+        return answer;
+      }
+    }
+  }
+}
