@@ -1,5 +1,7 @@
 package io.primacy.spring;
 
+import static java.util.Objects.requireNonNull;
+
 import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
 import io.primacy.election.NotLeadingException;
@@ -10,6 +12,7 @@ import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
@@ -25,6 +28,7 @@ final class LeaderMethods implements Component {
   private final String election;
   private final ApplicationEventPublisher events;
   private final StartupWork startupWork = new StartupWork();
+  private final UnfinishedWork unfinished;
 
   /* All guarded by this. */
   private @Nullable Leadership leadership; // Only while methods may begin.
@@ -44,6 +48,7 @@ final class LeaderMethods implements Component {
   LeaderMethods(String election, ApplicationEventPublisher events) {
     this.election = election;
     this.events = events;
+    this.unfinished = new UnfinishedWork(election);
   }
 
   String election() {
@@ -90,17 +95,30 @@ final class LeaderMethods implements Component {
   }
 
   /* This thread is interrupted when little of the drain limit is left. */
-  private synchronized void awaitRunning(EndReason reason) {
-    while (!running.isEmpty()) {
+  private void awaitRunning(EndReason reason) {
+    while (true) {
       try {
-        wait();
+        awaitThreads(); // First, because only they add unfinished work.
+        unfinished.await();
+        return;
       } catch (InterruptedException e) {
         interruptRunning(reason);
       }
     }
   }
 
-  private synchronized void interruptRunning(EndReason reason) {
+  private synchronized void awaitThreads() throws InterruptedException {
+    while (!running.isEmpty()) {
+      wait();
+    }
+  }
+
+  private void interruptRunning(EndReason reason) {
+    interruptThreads(reason);
+    unfinished.cancel();
+  }
+
+  private synchronized void interruptThreads(EndReason reason) {
     running.forEach(
         (thread, call) -> {
           LOG.log(
@@ -144,16 +162,45 @@ final class LeaderMethods implements Component {
     }
   }
 
-  /** Runs a task if this instance leads, like a method. The methods that it calls belong to it. */
-  void runIfLeading(Consumer<Leadership> task) {
-    Call call = begin();
-    if (call != null) {
-      try {
-        task.accept(call.leadership);
-      } finally {
+  /**
+   * Runs a task if this instance leads, like a method. The methods that it calls belong to it.
+   *
+   * @return whether it ran
+   */
+  boolean runIfLeading(Consumer<Leadership> task) {
+    Call outer = call();
+    Call call = outer != null ? outer : begin();
+    if (call == null) {
+      return false;
+    }
+    try {
+      if (!call.leadership.isHeld()) {
+        return false;
+      }
+      task.accept(call.leadership);
+      return true;
+    } finally {
+      if (outer == null) {
         end();
       }
     }
+  }
+
+  /** The leadership of the method that this thread runs. */
+  Leadership leadershipOfCall() {
+    return requireNonNull(call()).leadership;
+  }
+
+  /** Lets work count as a part of the method that this thread runs, until the work is done. */
+  void include(Method method, Future<?> work) {
+    unfinished.add(method, work);
+    if (isInterrupted()) {
+      unfinished.cancel(); // The other work was cancelled before this was added.
+    }
+  }
+
+  private synchronized boolean isInterrupted() {
+    return requireNonNull(call()).interrupted;
   }
 
   private synchronized @Nullable Call call() {

@@ -17,8 +17,14 @@ import java.lang.annotation.Target;
  * that run such methods are interrupted, and the method throws {@code NotLeadingException} when it
  * returns.
  *
- * <p>As with {@code @Transactional}, only calls from other beans are intercepted, and work that the
- * method leaves to other threads is not covered.
+ * <p>A returned {@code Future} or {@code CompletionStage}, and each subscription to a returned
+ * {@code Mono} or {@code Flux}, count as a running method until they are done, and are cancelled
+ * where a thread would be interrupted. Other work that the method leaves to other threads is not
+ * covered.
+ *
+ * <p>As with {@code @Transactional}, only calls from other beans are intercepted. The application
+ * does not start if Spring's proxy cannot guard the method, for example a private method, an init
+ * method or a Kotlin {@code suspend fun}.
  */
 @Documented
 @Target(ElementType.METHOD)
@@ -35,7 +41,7 @@ public @interface LeaderOnly {
    *
    * <p>Requires PostgreSQL, MySQL or MariaDB, and the transaction manager of one database;
    * otherwise the application does not start. A statement outside of a transaction is not
-   * protected. A read-only transaction cannot write.
+   * protected, nor is a transaction on another thread. A read-only transaction cannot write.
    */
   boolean fenced() default false;
 

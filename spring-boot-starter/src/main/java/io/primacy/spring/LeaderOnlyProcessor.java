@@ -5,39 +5,57 @@ import static java.util.Objects.requireNonNull;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
-import java.lang.reflect.UndeclaredThrowableException;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.aopalliance.intercept.MethodInterceptor;
-import org.aopalliance.intercept.MethodInvocation;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopConfigException;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.AbstractBeanDefinition;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.MethodIntrospector.MetadataLookup;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.annotation.Schedules;
+import org.springframework.scheduling.config.TaskManagementConfigUtils;
+import org.springframework.util.ClassUtils;
 
-/** Intercepts the methods with {@link LeaderOnly}. */
-final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor {
+/** Puts a proxy around each bean with {@link LeaderOnly}, or refuses the bean. */
+final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor
+    implements ApplicationListener<ContextRefreshedEvent> {
 
   private static final long serialVersionUID = 1L;
   private static final Logger LOG = System.getLogger(LeaderOnlyProcessor.class.getName());
 
-  /**
-   * @param lifecycle read at the first call, because a post-processor is created before other beans
-   */
+  /* The classes of beans in creation, because another post-processor can hide them. */
+  private final transient Map<Creation, Class<?>> originals = new ConcurrentHashMap<>();
+
+  /* By name, because another post-processor can hide the proxy, too. */
+  private final transient Set<String> guarded = ConcurrentHashMap.newKeySet();
+
+  private transient @Nullable ConfigurableListableBeanFactory beans;
+
+  private record Creation(Thread thread, String bean) {}
+
   LeaderOnlyProcessor(ObjectProvider<PrimacyLifecycle> lifecycle, boolean proxyTargetClass) {
     setProxyTargetClass(proxyTargetClass);
     // Outside of @Transactional, so that the transaction ends before the method counts as finished.
@@ -47,29 +65,104 @@ final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
     advisor =
         new DefaultPointcutAdvisor(
             new AnnotationMatchingPointcut(null, LeaderOnly.class, true),
-            (MethodInterceptor) call -> intercept(call, lifecycle.getObject()));
+            new LeaderOnlyInterceptor(lifecycle));
   }
 
-  private static @Nullable Object intercept(MethodInvocation call, PrimacyLifecycle lifecycle)
-      throws Exception {
-    Object target = call.getThis();
-    Method method =
-        target == null
-            ? call.getMethod()
-            : AopUtils.getMostSpecificMethod(call.getMethod(), target.getClass());
-    return lifecycle.run(
-        method,
-        requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class)),
-        () -> proceed(call));
+  @Override
+  public void setBeanFactory(BeanFactory factory) {
+    super.setBeanFactory(factory);
+    beans = (ConfigurableListableBeanFactory) factory;
   }
 
-  private static @Nullable Object proceed(MethodInvocation call) throws Exception {
+  /* Before the init methods, which must not run if they have the annotation. */
+  @Override
+  public Object postProcessBeforeInitialization(Object bean, String name) {
+    Class<?> type = Proxies.classBehind(bean);
+    if (isEligible(type)) {
+      requireGuardable(name, type);
+      originals.put(new Creation(Thread.currentThread(), name), type);
+    }
+    return bean;
+  }
+
+  @Override
+  public Object postProcessAfterInitialization(Object bean, String name) {
+    Class<?> original = originals.remove(new Creation(Thread.currentThread(), name));
+    Class<?> type = original != null ? original : Proxies.classBehind(bean);
+    if (bean instanceof ScopedObject || !(isEligible(type) || isEligible(bean.getClass()))) {
+      return super.postProcessAfterInitialization(bean, name);
+    }
+    if (original == null) {
+      requireGuardable(name, type); // The product of a FactoryBean is not initialized.
+    }
+    Object proxy = proxy(bean, name, type);
+    if (!(proxy instanceof Advised advised) || !Proxies.isGuarded(proxy)) {
+      throw new StartupException(
+          "@LeaderOnly has no effect in bean '"
+              + name
+              + "': Primacy cannot add its check to "
+              + bean.getClass().getName()
+              + ", which is a frozen proxy, a wrapper from another library, or excluded from"
+              + " proxying. Move the method to another bean.");
+    }
+    Proxies.moveAsyncFirst(advised);
+    methodsOf(type).keySet().forEach(method -> requireIntercepted(method, type, proxy));
+    guarded.add(name);
+    return proxy;
+  }
+
+  private Object proxy(Object bean, String name, Class<?> type) {
     try {
-      return call.proceed();
-    } catch (Exception | Error e) {
-      throw e;
-    } catch (Throwable e) {
-      throw new UndeclaredThrowableException(e);
+      return super.postProcessAfterInitialization(bean, name);
+    } catch (AopConfigException e) {
+      throw new StartupException(
+          "@LeaderOnly needs a proxy for bean '"
+              + name
+              + "', but Spring cannot subclass "
+              + type.getName()
+              + ". The class must not be final, sealed or a record, and needs a constructor that"
+              + " is not private.",
+          e);
+    }
+  }
+
+  private void requireGuardable(String name, Class<?> type) {
+    ConfigurableListableBeanFactory factory = requireNonNull(beans);
+    // The definition of a FactoryBean does not describe its product.
+    AbstractBeanDefinition definition =
+        factory.containsBeanDefinition(name)
+                && (FactoryBean.class.isAssignableFrom(type) || !factory.isFactoryBean(name))
+                && factory.getMergedBeanDefinition(name) instanceof AbstractBeanDefinition merged
+            ? merged
+            : null;
+    methodsOf(type)
+        .forEach(
+            (method, annotation) ->
+                ProxyLimits.refusal(ClassUtils.getUserClass(type), definition, method, annotation)
+                    .ifPresent(
+                        reason -> {
+                          throw new StartupException(reason);
+                        }));
+  }
+
+  /* What only the finished proxy shows. */
+  private void requireIntercepted(Method method, Class<?> type, Object proxy) {
+    if (AopUtils.isCglibProxy(proxy) && !ProxyLimits.isVisible(method, proxy.getClass())) {
+      throw new StartupException(ProxyLimits.invisible(method, type));
+    }
+    boolean async =
+        AnnotatedElementUtils.hasAnnotation(method, Async.class)
+            || AnnotatedElementUtils.hasAnnotation(type, Async.class);
+    if (async
+        && (Proxies.hasInnerAsync(proxy)
+            || requireNonNull(beans)
+                .containsBean(TaskManagementConfigUtils.ASYNC_EXECUTION_ASPECT_BEAN_NAME))) {
+      throw new StartupException(
+          "@LeaderOnly cannot guard "
+              + method
+              + ": @Async is woven in by AspectJ or applied by an inner proxy, so the work would"
+              + " move to another thread after the check. Let the @Async method call a @LeaderOnly"
+              + " method of another bean.");
     }
   }
 
@@ -77,50 +170,89 @@ final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
   record Found(String bean, Method method, LeaderOnly annotation) {}
 
   /**
-   * Finds all methods with the annotation.
+   * Finds all methods with the annotation, including those of beans that do not exist yet.
    *
-   * @throws IllegalStateException if calls of a method cannot be intercepted
+   * @throws StartupException if one of them would run unguarded
    */
-  static List<Found> find(ConfigurableListableBeanFactory beans) {
-    List<Found> found = new ArrayList<>();
-    for (String bean : beans.getBeanNamesForType(Object.class)) {
-      Class<?> type = AutoProxyUtils.determineTargetClass(beans, bean);
-      if (type == null
-          || belongsToSpring(type)
-          || !AnnotationUtils.isCandidateClass(type, LeaderOnly.class)) {
-        continue;
-      }
-      Map<Method, LeaderOnly> methods = methodsOf(type);
-      methods.forEach(
-          (method, annotation) -> {
-            int fixed = Modifier.PRIVATE | Modifier.FINAL | Modifier.STATIC;
-            if ((method.getModifiers() & fixed) != 0) {
-              throw new StartupException(
-                  "@LeaderOnly has no effect on "
-                      + method
-                      + ". Remove the modifier private, final or static.");
-            }
-            if (isScheduled(method)
-                && beans.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class).length
-                    == 0) {
-              LOG.log(
-                  Level.WARNING,
-                  "@Scheduled has no effect on {0}. Add @EnableScheduling to the application.",
-                  method);
-            }
-            found.add(new Found(bean, method, annotation));
-          });
-      if (!methods.isEmpty()
-          && beans.containsSingleton(bean)
-          && !AopUtils.isAopProxy(beans.getBean(bean))) {
+  List<Found> find() {
+    ConfigurableListableBeanFactory factory = requireNonNull(beans);
+    List<Found> found = find(factory);
+    for (Found each : found) {
+      String bean = each.bean();
+      if (!factory.containsSingleton(bean)) {
+        requireGuardable(bean, requireNonNull(AutoProxyUtils.determineTargetClass(factory, bean)));
+      } else if (!Proxies.isGuarded(factory.getBean(bean)) && !guarded.contains(bean)) {
         throw new StartupException(
             "@LeaderOnly has no effect in bean '"
                 + bean
                 + "', because Spring created it before the post-processors. Move the method to"
                 + " another bean.");
       }
+      if (isScheduled(each.method())
+          && factory.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class).length == 0) {
+        LOG.log(
+            Level.WARNING,
+            "@Scheduled has no effect on {0}. Add @EnableScheduling to the application.",
+            each.method());
+      }
+    }
+    BeanFactory above = factory.getParentBeanFactory();
+    while (above instanceof ConfigurableListableBeanFactory parent) {
+      requireStarterIn(parent);
+      above = parent.getParentBeanFactory();
     }
     return found;
+  }
+
+  /* Child contexts pass their events to this one. */
+  @Override
+  public void onApplicationEvent(ContextRefreshedEvent event) {
+    if (event.getApplicationContext().getAutowireCapableBeanFactory()
+        instanceof ConfigurableListableBeanFactory factory) {
+      requireStarterIn(factory);
+    }
+  }
+
+  /* A post-processor sees only the beans of its own context. */
+  private static void requireStarterIn(ConfigurableListableBeanFactory factory) {
+    if (factory.getBeanNamesForType(LeaderOnlyProcessor.class, false, false).length > 0) {
+      return;
+    }
+    for (Found each : find(factory)) {
+      if (factory.containsSingleton(each.bean())
+          && !Proxies.isGuarded(factory.getBean(each.bean()))) {
+        throw new StartupException(
+            "@LeaderOnly has no effect in bean '"
+                + each.bean()
+                + "', because it is in a parent or child of the application context that has"
+                + " Primacy. Move the bean to that context.");
+      }
+    }
+  }
+
+  private static List<Found> find(ConfigurableListableBeanFactory factory) {
+    List<Found> found = new ArrayList<>();
+    for (String bean : factory.getBeanNamesForType(Object.class)) {
+      Class<?> type = AutoProxyUtils.determineTargetClass(factory, bean);
+      if (type == null) {
+        continue;
+      }
+      Map<Method, LeaderOnly> methods = methodsOfApplication(type);
+      if (methods.isEmpty()
+          && Proxy.isProxyClass(type)
+          && factory.getSingleton(bean) instanceof Advised proxy) {
+        // A JDK proxy lacks the annotations of the class behind it.
+        methods = methodsOfApplication(Proxies.classBehind(proxy));
+      }
+      methods.forEach((method, annotation) -> found.add(new Found(bean, method, annotation)));
+    }
+    return found;
+  }
+
+  private static Map<Method, LeaderOnly> methodsOfApplication(Class<?> type) {
+    return belongsToSpring(type) || !AnnotationUtils.isCandidateClass(type, LeaderOnly.class)
+        ? Map.of()
+        : methodsOf(type);
   }
 
   /*

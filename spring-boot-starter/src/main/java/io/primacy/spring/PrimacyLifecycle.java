@@ -83,8 +83,8 @@ final class PrimacyLifecycle implements SmartInitializingSingleton, SmartLifecyc
     }
   }
 
-  /* The first election if the name is empty. */
-  private LeaderMethods methods(String election) {
+  /** The methods of an election; of the first one if the name is empty. */
+  LeaderMethods methods(String election) {
     LeaderMethods found =
         election.isEmpty() ? methods.values().iterator().next() : methods.get(election);
     if (found == null) {
@@ -137,7 +137,7 @@ final class PrimacyLifecycle implements SmartInitializingSingleton, SmartLifecyc
   @Override
   public void afterSingletonsInstantiated() {
     Set<String> fenced = new HashSet<>();
-    found = LeaderOnlyProcessor.find(beans);
+    found = beans.getBean(LeaderOnlyProcessor.class).find();
     for (LeaderOnlyProcessor.Found method : found) {
       LeaderJobs.requireValidName(method);
       String election = methods(method.annotation().value()).election();

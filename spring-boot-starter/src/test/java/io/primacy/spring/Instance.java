@@ -1,5 +1,8 @@
 package io.primacy.spring;
 
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
 import io.primacy.election.spi.ElectionProvider;
@@ -40,6 +43,15 @@ record Instance(ConfigurableApplicationContext context, String name) implements 
                 })
             .run();
     return new Instance(context, name);
+  }
+
+  /** The message with which Primacy refuses a start, as Spring Boot prints it. */
+  static String refusal(Runnable start) {
+    Throwable failure = assertThrows(RuntimeException.class, start::run);
+    while (!(failure instanceof StartupException) && failure.getCause() != null) {
+      failure = failure.getCause();
+    }
+    return assertInstanceOf(StartupException.class, failure).getMessage();
   }
 
   <T> T bean(Class<T> type) {

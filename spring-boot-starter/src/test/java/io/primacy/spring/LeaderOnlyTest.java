@@ -483,8 +483,6 @@ final class LeaderOnlyTest {
   }
 
   private void assertRefused(Class<?> application, String message) {
-    Exception refused =
-        assertThrows(Exception.class, () -> Instance.start(store, "n1", application).close());
-    assertEquals(message, refused.getMessage());
+    assertEquals(message, Instance.refusal(() -> Instance.start(store, "n1", application).close()));
   }
 }

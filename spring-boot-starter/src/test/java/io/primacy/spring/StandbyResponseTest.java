@@ -41,6 +41,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.reactive.config.EnableWebFlux;
 import org.springframework.web.reactive.function.server.RouterFunction;
 import org.springframework.web.reactive.function.server.RouterFunctions;
@@ -55,6 +56,8 @@ final class StandbyResponseTest {
 
   @AfterEach
   void close() {
+    // After an exception, MockMvc leaves its request on this thread, which later tests use.
+    RequestContextHolder.resetRequestAttributes();
     store.close();
   }
 

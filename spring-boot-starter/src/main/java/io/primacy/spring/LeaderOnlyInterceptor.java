@@ -1,0 +1,116 @@
+package io.primacy.spring;
+
+import static java.util.Objects.requireNonNull;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.lang.reflect.Method;
+import java.lang.reflect.UndeclaredThrowableException;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ClassUtils;
+
+/** Ties a call of a method with {@link LeaderOnly}, and the work it returns, to the leadership. */
+final class LeaderOnlyInterceptor implements MethodInterceptor {
+
+  private static final Logger LOG = System.getLogger(LeaderOnlyInterceptor.class.getName());
+
+  private static final boolean HAS_REACTOR =
+      ClassUtils.isPresent(
+          "reactor.core.publisher.Flux", LeaderOnlyInterceptor.class.getClassLoader());
+
+  private final ObjectProvider<PrimacyLifecycle> lifecycle;
+  private final Set<Method> reported = ConcurrentHashMap.newKeySet();
+
+  /**
+   * @param lifecycle read at the first call, because a post-processor is created before other beans
+   */
+  LeaderOnlyInterceptor(ObjectProvider<PrimacyLifecycle> lifecycle) {
+    this.lifecycle = lifecycle;
+  }
+
+  /** Whether a method declares a reactive result that Primacy can guard. */
+  static boolean isReactive(Method method) {
+    return HAS_REACTOR && ReactiveWork.supports(method.getReturnType());
+  }
+
+  @Override
+  public @Nullable Object invoke(MethodInvocation call) throws Exception {
+    Object target = call.getThis();
+    Method method =
+        target == null
+            ? call.getMethod()
+            : AopUtils.getMostSpecificMethod(call.getMethod(), target.getClass());
+    LeaderOnly annotation =
+        requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class));
+    PrimacyLifecycle instance = lifecycle.getObject();
+    LeaderMethods methods = instance.methods(annotation.value());
+    if (isReactive(method) && LeaderOnlyProcessor.isScheduled(method)) {
+      // Spring calls it only once, before any instance leads, and subscribes for each run.
+      return ReactiveWork.deferred(
+          methods, method, () -> proceed(((ProxyMethodInvocation) call).invocableClone()));
+    }
+    return instance.run(
+        method, annotation, () -> follow(proceed(call), methods, method, annotation));
+  }
+
+  /* By the result and not by the declared type, which may be Object. */
+  private @Nullable Object follow(
+      @Nullable Object result, LeaderMethods methods, Method method, LeaderOnly annotation) {
+    if (result != null && HAS_REACTOR && ReactiveWork.canReplace(result, method)) {
+      warnIfFenced(method, annotation);
+      return ReactiveWork.guarded(methods, method, result);
+    }
+    Future<?> work = futureOf(result);
+    if (work != null && !work.isDone()) {
+      warnIfFenced(method, annotation);
+      methods.include(method, work);
+    }
+    return result;
+  }
+
+  private static @Nullable Future<?> futureOf(@Nullable Object result) {
+    if (result instanceof CompletionStage<?> stage) {
+      try {
+        return stage.toCompletableFuture();
+      } catch (UnsupportedOperationException e) {
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        var unused = stage.whenComplete((value, failure) -> ended.complete(true));
+        return ended;
+      }
+    }
+    return result instanceof Future<?> future ? future : null;
+  }
+
+  /* Not an error: the method may have committed its transaction and only wait for a message. */
+  private void warnIfFenced(Method method, LeaderOnly annotation) {
+    if (annotation.fenced() && reported.add(method)) {
+      LOG.log(
+          Level.WARNING,
+          "{0} has @LeaderOnly(fenced = true), but returned unfinished work. Transactions on other"
+              + " threads are not fenced. Use @Async, or annotate the method that those threads"
+              + " call.",
+          method);
+    }
+  }
+
+  private static @Nullable Object proceed(MethodInvocation call) throws Exception {
+    try {
+      return call.proceed();
+    } catch (Exception | Error e) {
+      throw e;
+    } catch (Throwable e) {
+      throw new UndeclaredThrowableException(e);
+    }
+  }
+}

@@ -1,0 +1,56 @@
+package io.primacy.spring;
+
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
+import org.springframework.aop.scope.ScopedObject;
+
+/** Reads and orders the advice in the proxies around a bean. */
+final class Proxies {
+
+  private Proxies() {}
+
+  /** The class inside all proxies of Spring, or that of the bean if it is not a proxy. */
+  static Class<?> classBehind(Object bean) {
+    return bean instanceof Advised ? AopProxyUtils.ultimateTargetClass(bean) : bean.getClass();
+  }
+
+  /** Whether calls pass the check. A scoped proxy calls another bean, which has its own proxy. */
+  static boolean isGuarded(Object bean) {
+    return bean instanceof ScopedObject || hasAdvice(bean, LeaderOnlyInterceptor.class);
+  }
+
+  /** Whether a proxy inside this one moves calls to another thread. */
+  static boolean hasInnerAsync(Object proxy) {
+    return hasAdvice(AopProxyUtils.getSingletonTarget(proxy), AsyncExecutionInterceptor.class);
+  }
+
+  /**
+   * Restores Spring's default order, in which {@code @Async} comes first, so that the check happens
+   * on the thread that runs the method. {@code @EnableAsync(order = ...)} changes that order.
+   */
+  static void moveAsyncFirst(Advised proxy) {
+    if (!proxy.isFrozen()) {
+      for (Advisor async : advisors(proxy, AsyncExecutionInterceptor.class)) {
+        proxy.removeAdvisor(async);
+        proxy.addAdvisor(0, async);
+      }
+    }
+  }
+
+  private static boolean hasAdvice(@Nullable Object bean, Class<?> type) {
+    return bean instanceof Advised proxy
+        && (!advisors(proxy, type).isEmpty()
+            || hasAdvice(AopProxyUtils.getSingletonTarget(proxy), type));
+  }
+
+  private static List<Advisor> advisors(Advised proxy, Class<?> type) {
+    return Arrays.stream(proxy.getAdvisors())
+        .filter(advisor -> type.isInstance(advisor.getAdvice()))
+        .toList();
+  }
+}

@@ -1,0 +1,87 @@
+package io.primacy.spring;
+
+import io.primacy.election.Leadership;
+import io.primacy.election.NotLeadingException;
+import java.lang.reflect.Method;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import org.springframework.core.ResolvableType;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+
+/**
+ * Treats each subscription to the result of a method with {@link LeaderOnly} like a call, because a
+ * publisher does its work then. Loaded only if the application has Reactor.
+ */
+final class ReactiveWork {
+
+  private ReactiveWork() {}
+
+  /** Whether a method can declare this result. The guarded one is not of any other subtype. */
+  static boolean supports(Class<?> type) {
+    return type == Mono.class || type == Flux.class || type == Publisher.class;
+  }
+
+  /** Whether a result is a publisher that {@link #guarded} can stand in for. */
+  static boolean canReplace(Object result, Method method) {
+    Class<?> type = method.getReturnType();
+    return supports(type)
+        || (result instanceof Mono && type.isAssignableFrom(Mono.class))
+        || (result instanceof Flux && type.isAssignableFrom(Flux.class));
+  }
+
+  /** Guards the result of the method that this thread runs. */
+  static Object guarded(LeaderMethods methods, Method method, Object result) {
+    Leadership ofCall = methods.leadershipOfCall();
+    // The method itself has run, so a client must not simply repeat its request.
+    Flux<Object> standby =
+        Flux.error(() -> NotLeadingException.during(ofCall.election(), ofCall.token()));
+    Flux<Object> guarded = onLeader(methods, method, Flux.from((Publisher<?>) result), standby);
+    return result instanceof Mono ? guarded.singleOrEmpty() : guarded;
+  }
+
+  /** Returns a publisher that calls the method for each subscription on the leader. */
+  static Object deferred(LeaderMethods methods, Method method, Callable<@Nullable Object> body) {
+    boolean likeVoid =
+        ResolvableType.forMethodReturnType(method).getGeneric().resolve() == Void.class
+            && !StandbyResponse.Detector.isInController();
+    Flux<Object> standby =
+        likeVoid ? Flux.empty() : Flux.error(() -> NotLeadingException.without(methods.election()));
+    Flux<Object> work = Mono.fromCallable(body).flatMapMany(result -> (Publisher<?>) result);
+    Flux<Object> guarded = onLeader(methods, method, work, standby);
+    return method.getReturnType() == Mono.class ? guarded.singleOrEmpty() : guarded;
+  }
+
+  /* Subscribing counts as a running method, because the work may block the subscribing thread. */
+  private static Flux<Object> onLeader(
+      LeaderMethods methods, Method method, Flux<Object> work, Flux<Object> standby) {
+    return Flux.from(
+        subscriber -> {
+          if (!methods.runIfLeading(
+              leadership -> whileHeld(methods, method, work, leadership).subscribe(subscriber))) {
+            standby.subscribe(subscriber);
+          }
+        });
+  }
+
+  private static Flux<Object> whileHeld(
+      LeaderMethods methods, Method method, Flux<Object> work, Leadership leadership) {
+    CompletableFuture<Boolean> subscription = new CompletableFuture<>();
+    Sinks.Empty<Object> cancelled = Sinks.empty();
+    var unused = subscription.exceptionally(cancellation -> cancelled.tryEmitEmpty().isSuccess());
+    methods.include(method, subscription);
+    Mono<Object> verdict =
+        Mono.defer(
+            () ->
+                leadership.isHeld() && !subscription.isCancelled()
+                    ? Mono.empty()
+                    : Mono.error(
+                        NotLeadingException.during(leadership.election(), leadership.token())));
+    return work.takeUntilOther(cancelled.asMono())
+        .concatWith(verdict)
+        .doFinally(signal -> subscription.complete(true));
+  }
+}

@@ -1,0 +1,72 @@
+package io.primacy.spring;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.lang.reflect.Method;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+
+/**
+ * The futures and subscriptions that have outlived their methods with {@link LeaderOnly}. Takes no
+ * lock, because a future runs code of the application.
+ */
+final class UnfinishedWork {
+
+  private static final Logger LOG = System.getLogger(UnfinishedWork.class.getName());
+
+  private final String election;
+  private final Map<Future<?>, Method> futures = new ConcurrentHashMap<>();
+
+  UnfinishedWork(String election) {
+    this.election = election;
+  }
+
+  void add(Method method, Future<?> work) {
+    futures.put(work, method);
+    if (work instanceof CompletableFuture<?> completable) {
+      var unused = completable.whenComplete((value, failure) -> futures.remove(work));
+    } else {
+      futures.keySet().removeIf(Future::isDone); // Other futures do not report their end.
+    }
+  }
+
+  /** Waits for all work that was added before. */
+  void await() throws InterruptedException {
+    for (Future<?> work : futures.keySet()) {
+      try {
+        work.get();
+      } catch (ExecutionException | CancellationException e) {
+        // It has ended, and the caller of the method receives the failure.
+      }
+      futures.remove(work);
+    }
+  }
+
+  /** Cancels all work and forgets it: a cancelled future does not tell when its task stops. */
+  void cancel() {
+    for (Future<?> work : futures.keySet()) {
+      Method method = futures.remove(work);
+      if (method != null && !work.isDone()) {
+        cancel(method, work);
+      }
+    }
+  }
+
+  private void cancel(Method method, Future<?> work) {
+    LOG.log(
+        Level.WARNING,
+        "Cancelled the work of {0}, because the leadership of {1} ends. A task that ignores"
+            + " cancellation, as that of a CompletableFuture does, keeps running.",
+        method,
+        election);
+    try {
+      work.cancel(true);
+    } catch (RuntimeException e) {
+      LOG.log(Level.WARNING, "The future of " + method + " refused the cancellation.", e);
+    }
+  }
+}
