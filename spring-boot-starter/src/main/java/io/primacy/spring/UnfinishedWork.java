@@ -3,7 +3,8 @@ package io.primacy.spring;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
-import java.util.Map;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,39 +20,51 @@ final class UnfinishedWork {
   private static final Logger LOG = System.getLogger(UnfinishedWork.class.getName());
 
   private final String election;
-  private final Map<Future<?>, Method> futures = new ConcurrentHashMap<>();
+  private final Set<Entry> entries = ConcurrentHashMap.newKeySet();
+
+  /* Not a record: several calls can return the same future, and its class may redefine equals. */
+  private static final class Entry {
+
+    private final Method method;
+    private final Future<?> work;
+
+    Entry(Method method, Future<?> work) {
+      this.method = method;
+      this.work = work;
+    }
+  }
 
   UnfinishedWork(String election) {
     this.election = election;
   }
 
   void add(Method method, Future<?> work) {
-    futures.put(work, method);
+    Entry entry = new Entry(method, work);
+    entries.add(entry);
     if (work instanceof CompletableFuture<?> completable) {
-      var unused = completable.whenComplete((value, failure) -> futures.remove(work));
+      var unused = completable.whenComplete((value, failure) -> entries.remove(entry));
     } else {
-      futures.keySet().removeIf(Future::isDone); // Other futures do not report their end.
+      entries.removeIf(each -> each.work.isDone()); // Other futures do not report their end.
     }
   }
 
   /** Waits for all work that was added before. */
   void await() throws InterruptedException {
-    for (Future<?> work : futures.keySet()) {
+    for (Entry entry : List.copyOf(entries)) {
       try {
-        work.get();
+        entry.work.get();
       } catch (ExecutionException | CancellationException e) {
         // It has ended, and the caller of the method receives the failure.
       }
-      futures.remove(work);
+      entries.remove(entry);
     }
   }
 
   /** Cancels all work and forgets it: a cancelled future does not tell when its task stops. */
   void cancel() {
-    for (Future<?> work : futures.keySet()) {
-      Method method = futures.remove(work);
-      if (method != null && !work.isDone()) {
-        cancel(method, work);
+    for (Entry entry : List.copyOf(entries)) {
+      if (entries.remove(entry) && !entry.work.isDone()) {
+        cancel(entry.method, entry.work);
       }
     }
   }

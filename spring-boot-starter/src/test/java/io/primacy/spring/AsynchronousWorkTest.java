@@ -140,7 +140,7 @@ final class AsynchronousWorkTest {
       case MONO_ON_THE_SUBSCRIBING_THREAD ->
           new Thread(() -> subscribe(jobs.mono(Mono.fromRunnable(work)))).start();
       case FLUX -> subscribe(jobs.flux(elsewhere.flux()));
-      case PUBLISHER -> subscribe(jobs.publisher(elsewhere::subscribe));
+      case PUBLISHER -> subscribe(jobs.publisher(subscriber -> elsewhere.subscribe(subscriber)));
       case UNDECLARED_MONO -> subscribe((Mono<?>) jobs.undeclared(elsewhere));
       case COMPLETABLE_FUTURE ->
           jobs.stage(CompletableFuture.runAsync(work, task -> new Thread(task).start()));
@@ -250,6 +250,17 @@ final class AsynchronousWorkTest {
 
   static class Ticks {
     private final AtomicInteger runs = new AtomicInteger();
+    private final AtomicInteger dailyRuns = new AtomicInteger();
+
+    @Scheduled(fixedDelayString = "P1D")
+    @LeaderOnly
+    Mono<Void> daily() {
+      return Mono.fromRunnable(dailyRuns::incrementAndGet);
+    }
+
+    int dailyRuns() {
+      return dailyRuns.get();
+    }
 
     @Scheduled(fixedDelay = 5)
     @LeaderOnly
@@ -273,6 +284,7 @@ final class AsynchronousWorkTest {
   void aScheduledPublisherRunsOnlyOnTheLeader(CapturedOutput output) throws Exception {
     try (Instance first = Instance.start(store, "n1", WithSchedule.class)) {
       Instance.await("the job runs", () -> first.bean(Ticks.class).runs() > 0);
+      Instance.await("the daily job runs", () -> first.bean(Ticks.class).dailyRuns() == 1);
       try (Instance second = Instance.start(store, "n2", WithSchedule.class)) {
         int before = first.bean(Ticks.class).runs();
         Instance.await("time passes", () -> first.bean(Ticks.class).runs() > before + 10);
@@ -282,6 +294,7 @@ final class AsynchronousWorkTest {
         first.stop();
 
         Instance.await("the job continues", () -> second.bean(Ticks.class).runs() > 1);
+        assertEquals(0, second.bean(Ticks.class).dailyRuns());
       }
     }
   }
