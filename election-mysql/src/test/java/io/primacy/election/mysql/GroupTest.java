@@ -140,7 +140,7 @@ final class GroupTest {
   void theRecordsBelongToTheGaleraCluster() throws Exception {
     assumeTrue(MysqlServer.hasGalera(), ".ci/database-servers unpacks Galera");
     try (MysqlServer server = MysqlServer.startGalera();
-        ElectionBackend backend = Nodes.open("n1", Nodes.url(server))) {
+        ElectionBackend backend = Nodes.open("n1", Nodes.url(server, server))) {
       long first = committed(write(backend, "ledger", 0, "1"));
       assertTrue(committed(write(backend, "ledger", first, "2")) > first);
       assertInstanceOf(WriteOutcome.Conflict.class, write(backend, "ledger", first, "3"));
