@@ -5,6 +5,7 @@ import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ReconnectPause;
 import io.primacy.election.spi.jdbc.ConnectionName;
 import io.primacy.election.spi.jdbc.JdbcLogin;
+import io.primacy.election.spi.jdbc.MysqlDurability;
 import io.primacy.election.spi.jdbc.ServerChoice;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -36,9 +37,7 @@ final class Connector implements Callable<Records> {
     this.choice = new ServerChoice("MySQL", WritableServer.REMEDY, context.callTimeout());
     this.name = ConnectionName.of(context);
     this.history =
-        new ServerHistory(
-            context.settings().get(MysqlProvider.DURABILITY) == MysqlProvider.Durability.MANAGED,
-            context.lease());
+        new ServerHistory(context.settings().get(MysqlDurability.SETTING), context.lease());
   }
 
   @Override

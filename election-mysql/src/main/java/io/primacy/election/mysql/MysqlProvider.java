@@ -11,8 +11,8 @@ import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.Settings;
 import io.primacy.election.spi.jdbc.ApplicationDataSource;
 import io.primacy.election.spi.jdbc.JdbcLogin;
+import io.primacy.election.spi.jdbc.MysqlDurability;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Properties;
@@ -26,14 +26,6 @@ import org.jspecify.annotations.Nullable;
  * uses. Keeps a connection of its own.
  */
 public final class MysqlProvider implements ElectionProvider {
-
-  /** What keeps commits when the primary fails. */
-  enum Durability {
-    /** Replicas of the database, or nothing. */
-    REPLICATION,
-    /** The storage below the database. */
-    MANAGED
-  }
 
   private static final String URL_FORM = "write jdbc:mariadb://host1:3306,host2:3306/database";
   private static final Pattern PASSWORD = Pattern.compile("[?&(,]password=|//[^/?]*@");
@@ -52,14 +44,6 @@ public final class MysqlProvider implements ElectionProvider {
 
   static final Setting<String> PASSWORD_OF_USER =
       Setting.text("password", "the password of the user").optional().secret();
-
-  static final Setting<Durability> DURABILITY =
-      Setting.of(
-              "durability",
-              "managed if the storage below the database keeps all commits during a failover",
-              "write replication or managed",
-              MysqlProvider::durability)
-          .withDefault(Durability.REPLICATION);
 
   static final Setting<Duration> POLL =
       Setting.duration("poll", "the time between two comparisons of versions")
@@ -99,8 +83,8 @@ public final class MysqlProvider implements ElectionProvider {
   @Override
   public List<Setting<?>> settings() {
     return application == null
-        ? List.of(URL, USER, PASSWORD_OF_USER, DURABILITY, POLL)
-        : List.of(USER, PASSWORD_OF_USER, DURABILITY, POLL);
+        ? List.of(URL, USER, PASSWORD_OF_USER, MysqlDurability.SETTING, POLL)
+        : List.of(USER, PASSWORD_OF_USER, MysqlDurability.SETTING, POLL);
   }
 
   @Override
@@ -161,12 +145,5 @@ public final class MysqlProvider implements ElectionProvider {
     if (poll.isZero()) {
       throw new IllegalArgumentException("write at least 1ms");
     }
-  }
-
-  private static Durability durability(String raw) {
-    return Arrays.stream(Durability.values())
-        .filter(value -> value.name().equalsIgnoreCase(raw))
-        .findAny()
-        .orElseThrow(IllegalArgumentException::new);
   }
 }

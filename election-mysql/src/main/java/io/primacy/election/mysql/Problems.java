@@ -3,6 +3,7 @@ package io.primacy.election.mysql;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.embedded.TlsFiles;
 import io.primacy.election.spi.jdbc.JdbcLogin;
+import io.primacy.election.spi.jdbc.MysqlDurability;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertPathBuilderException;
@@ -189,14 +190,10 @@ final class Problems {
    * Refuses a server that confirms commits before they are on its disk. After a power failure it
    * could grant a token twice, and it would be the same server.
    */
-  static void requireSynced(Map<String, String> variables) {
-    String flush = variables.getOrDefault("innodb_flush_log_at_trx_commit", "1");
-    if (!flush.equals("1") && !flush.equals("3")) {
-      throw unsynced("innodb_flush_log_at_trx_commit", flush);
-    }
-    String sync = variables.getOrDefault("sync_binlog", "1");
-    if (Database.isOn(variables, "log_bin") && !sync.equals("1")) {
-      throw unsynced("sync_binlog", sync);
+  static void requireSynced(Map<String, String> variables, MysqlDurability durability) {
+    Optional<String> unsynced = durability.unsyncedVariable(variables);
+    if (unsynced.isPresent()) {
+      throw unsynced(unsynced.get(), String.valueOf(variables.get(unsynced.get())));
     }
   }
 
@@ -209,15 +206,25 @@ final class Problems {
             .formatted(setting, value));
   }
 
-  /**
-   * What a failover can lose, and a connection that does not check the server.
-   *
-   * @param isManaged whether the storage below the database replicates commits
-   */
-  static List<String> warnings(Database database, JdbcLogin login, boolean isManaged)
+  /** Warns if the checks are off although nobody has chosen that. */
+  static Optional<String> assumedStorage(
+      Map<String, String> variables, MysqlDurability durability) {
+    return durability == MysqlDurability.AUTO && durability.trustsStorage(variables)
+        ? Optional.of(
+            "The database is Amazon Aurora, so Primacy trusts its storage to keep all commits."
+                + " Aurora Global Database replicates asynchronously, and a failover to another"
+                + " region could grant a token twice. Set election.mysql.durability = replication"
+                + " to turn the checks on, or managed if the cluster has one region.")
+        : Optional.empty();
+  }
+
+  /** What a failover can lose, and a connection that does not check the server. */
+  static List<String> warnings(Database database, JdbcLogin login, MysqlDurability durability)
       throws SQLException {
     List<String> found = new ArrayList<>();
-    if (!isManaged && replicas(database) > 0) {
+    Map<String, String> variables = database.variables();
+    assumedStorage(variables, durability).ifPresent(found::add);
+    if (!durability.trustsStorage(variables) && replicas(database) > 0) {
       found.add(
           "MySQL has replicas, and a failover can lose the last commits, also with semi-synchronous"
               + " replication, which ends silently after a timeout. So no node leads after a failover"

@@ -261,7 +261,7 @@ final class Records implements RecordConnection {
 
   @Override
   public List<String> warnings() throws SQLException {
-    return Problems.warnings(database, login, history.isManaged());
+    return Problems.warnings(database, login, history.durability());
   }
 
   @Override

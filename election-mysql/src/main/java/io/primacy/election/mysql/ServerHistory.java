@@ -1,6 +1,7 @@
 package io.primacy.election.mysql;
 
 import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.jdbc.MysqlDurability;
 import io.primacy.election.spi.jdbc.ServerMemory;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -44,20 +45,19 @@ final class ServerHistory {
   /* A new table does not have it. */
   private static final Pattern COUNTER = Pattern.compile(" AUTO_INCREMENT=(\\d+)");
 
-  private final boolean isManaged;
+  private final MysqlDurability durability;
   private final ServerMemory memory;
 
   /**
-   * @param isManaged whether the storage below the database keeps every commit
    * @param lease how long a node can lead after the old server has stopped
    */
-  ServerHistory(boolean isManaged, Duration lease) {
-    this.isManaged = isManaged;
+  ServerHistory(MysqlDurability durability, Duration lease) {
+    this.durability = durability;
     this.memory = new ServerMemory("MySQL", lease);
   }
 
-  boolean isManaged() {
-    return isManaged;
+  MysqlDurability durability() {
+    return durability;
   }
 
   /**
@@ -70,10 +70,7 @@ final class ServerHistory {
   boolean check(Database database, boolean mayWrite) throws SQLException {
     Map<String, String> variables = database.variables();
     Problems.requireOnePrimary(variables);
-    boolean keepsCommits = isManaged || variables.containsKey("aurora_version");
-    if (!keepsCommits) {
-      Problems.requireSynced(variables);
-    }
+    Problems.requireSynced(variables, durability);
     Optional<String> stored = stored(database);
     if (stored.isEmpty()) {
       if (!mayWrite) {
@@ -86,7 +83,7 @@ final class ServerHistory {
     if (memory.highest() / PER_ORIGIN >= counter) {
       throw refusal("it has not created all records that this process has seen", counter);
     }
-    if (keepsCommits) {
+    if (durability.trustsStorage(variables)) {
       return true;
     }
     List<String> names = names(database, variables);

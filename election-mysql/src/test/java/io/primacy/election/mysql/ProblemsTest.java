@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.jdbc.JdbcLogin;
+import io.primacy.election.spi.jdbc.MysqlDurability;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -13,6 +15,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.security.cert.CertPathValidatorException;
 import java.sql.SQLException;
+import java.util.Map;
 import java.util.Properties;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
@@ -90,6 +93,20 @@ final class ProblemsTest {
             + " in its URL. If it is right, let an administrator grant SELECT, INSERT, UPDATE and"
             + " CREATE in it.",
         Problems.explain(error).getMessage());
+  }
+
+  @Test
+  void auroraIsTrustedWithAWarningUnlessTheDurabilityIsSet() {
+    Map<String, String> aurora =
+        Map.of("aurora_version", "3.08.0", "innodb_flush_log_at_trx_commit", "0");
+    Problems.requireSynced(aurora, MysqlDurability.AUTO);
+    assertTrue(
+        Problems.assumedStorage(aurora, MysqlDurability.AUTO).orElseThrow().contains("Global"));
+    assertTrue(Problems.assumedStorage(aurora, MysqlDurability.MANAGED).isEmpty());
+    assertTrue(Problems.assumedStorage(Map.of(), MysqlDurability.AUTO).isEmpty());
+    assertFalse(MysqlDurability.REPLICATION.trustsStorage(aurora));
+    assertThrows(
+        BackendException.class, () -> Problems.requireSynced(aurora, MysqlDurability.REPLICATION));
   }
 
   private static SQLException linkFailure(Exception cause) {

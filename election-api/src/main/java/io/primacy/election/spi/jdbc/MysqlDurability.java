@@ -1,0 +1,71 @@
+package io.primacy.election.spi.jdbc;
+
+import io.primacy.election.spi.Setting;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What keeps the commits of a MySQL or MariaDB server when it fails. The store and the fence both
+ * judge a server by this rule.
+ */
+public enum MysqlDurability {
+  /** {@link #MANAGED} on Amazon Aurora, and {@link #REPLICATION} on all other servers. */
+  AUTO,
+  /** The disk of the server, and its replicas if it has any. */
+  REPLICATION,
+  /** The storage below the database, whatever the settings of the server are. */
+  MANAGED;
+
+  /** The setting {@code election.mysql.durability}. */
+  public static final Setting<MysqlDurability> SETTING =
+      Setting.of(
+              "durability",
+              "managed if the storage below the database keeps all commits during a failover",
+              "write auto, replication or managed",
+              MysqlDurability::named)
+          .withDefault(AUTO);
+
+  /* Only MariaDB has 3, which syncs even more often than 1. */
+  private static final Set<String> SYNCS_EACH_COMMIT = Set.of("1", "3");
+
+  private static final Set<String> OFF = Set.of("OFF", "0");
+
+  /**
+   * Whether the storage below a server is trusted to keep its commits.
+   *
+   * @param variables the system variables of the server, by their names in lower case
+   */
+  public boolean trustsStorage(Map<String, String> variables) {
+    return this == MANAGED || (this == AUTO && variables.containsKey("aurora_version"));
+  }
+
+  /**
+   * The variable that must be set to 1, if the server can lose confirmed commits in a power
+   * failure.
+   *
+   * @param variables the system variables of the server, by their names in lower case
+   */
+  public Optional<String> unsyncedVariable(Map<String, String> variables) {
+    if (trustsStorage(variables)) {
+      return Optional.empty();
+    }
+    String flush = "innodb_flush_log_at_trx_commit";
+    if (!SYNCS_EACH_COMMIT.contains(variables.getOrDefault(flush, "1"))) {
+      return Optional.of(flush);
+    }
+    String sync = "sync_binlog";
+    boolean hasBinaryLog = !OFF.contains(variables.getOrDefault("log_bin", "OFF"));
+    return hasBinaryLog && !variables.getOrDefault(sync, "1").equals("1")
+        ? Optional.of(sync)
+        : Optional.empty();
+  }
+
+  private static MysqlDurability named(String name) {
+    return Arrays.stream(values())
+        .filter(value -> value.name().equalsIgnoreCase(name))
+        .findAny()
+        .orElseThrow(IllegalArgumentException::new);
+  }
+}
