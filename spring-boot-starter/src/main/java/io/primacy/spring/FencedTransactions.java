@@ -8,6 +8,7 @@ import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
 import io.primacy.election.NotLeadingException;
 import io.primacy.election.service.NodeExtension;
+import io.primacy.election.spi.jdbc.MysqlDurability;
 import io.primacy.fence.jdbc.FenceEntry;
 import io.primacy.fence.jdbc.FencedContender;
 import io.primacy.fence.jdbc.JdbcFence;
@@ -27,6 +28,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -52,11 +55,12 @@ final class FencedTransactions implements NodeExtension {
   private final Elections elections;
   private final Set<String> fenced;
   private final DataSource source;
+  private final MysqlDurability durability;
   private final boolean inDatabase; // False only in a test with another database.
   private final Map<String, FenceEntry> entries = new ConcurrentHashMap<>(); // By election.
 
-  /* What guards each open transaction in MySQL: a deadlock or DDL ends the guard unnoticed. */
-  private final Map<ConnectionHolder, Set<Scope>> guarded =
+  /* The open transactions in MySQL, where a deadlock, DDL or a procedure ends a guard unnoticed. */
+  private final Map<ConnectionHolder, Guarded> guarded =
       Collections.synchronizedMap(new WeakHashMap<>());
 
   /**
@@ -68,6 +72,9 @@ final class FencedTransactions implements NodeExtension {
 
   /** A fenced method that runs on this thread, perhaps called by one of another election. */
   private record Scope(Leadership leadership, @Nullable FenceEntry entry, @Nullable Scope outer) {}
+
+  /** The connection of a transaction, and the methods that have guarded it. */
+  private record Guarded(Connection connection, Set<Scope> scopes) {}
 
   /**
    * Creates the table of the fence, and observes all transactions.
@@ -82,6 +89,7 @@ final class FencedTransactions implements NodeExtension {
     MigratedDatabase unused = beans.getBean(MigratedDatabase.class);
     PlatformTransactionManager manager = beans.getBean(PlatformTransactionManager.class);
     this.source = database(manager);
+    this.durability = durability(elections, beans.getBean(Environment.class));
     this.inDatabase =
         !beans.containsBean(SpringTest.BEAN)
             || !elections.config().provider().name().equals("simulated")
@@ -98,9 +106,23 @@ final class FencedTransactions implements NodeExtension {
     }
   }
 
+  /* The database can be fenced although the elections are in another store. */
+  private static MysqlDurability durability(Elections elections, Environment environment) {
+    if (elections.config().provider().name().equals("mysql")) {
+      return elections.config().settings().get(MysqlDurability.SETTING);
+    }
+    String key = "primacy.election.mysql.durability";
+    String value = Binder.get(environment).bind(key, String.class).orElse("auto");
+    try {
+      return MysqlDurability.SETTING.parse(value);
+    } catch (IllegalArgumentException e) {
+      throw new StartupException(key + " = '" + value + "': " + e.getMessage() + ".", e);
+    }
+  }
+
   private void createTables() {
     try (Connection connection = source.getConnection()) {
-      JdbcFence.migrate(connection);
+      JdbcFence.migrate(connection, durability);
     } catch (SQLException e) {
       throw new StartupException(
           "Cannot prepare the database for @LeaderOnly(fenced = true): " + e.getMessage(), e);
@@ -138,7 +160,9 @@ final class FencedTransactions implements NodeExtension {
     if (!fenced.contains(election) || !inDatabase) {
       return contender;
     }
-    JdbcFence fence = JdbcFence.of(source, elections.config().namespace() + "/" + election);
+    JdbcFence fence =
+        JdbcFence.of(source, elections.config().namespace() + "/" + election)
+            .withDurability(durability);
     return new FencedContender(
         elections.election(election),
         fence,
@@ -185,8 +209,12 @@ final class FencedTransactions implements NodeExtension {
     ConnectionHolder holder = holder();
     Connection connection = holder.getConnection();
     if (MYSQL.contains(connection.getMetaData().getDatabaseProductName())) {
-      scope.entry.guard(connection);
-      guarded.computeIfAbsent(holder, transaction -> new HashSet<>()).add(scope);
+      // First, because a refused guard rolls back: the rest of the transaction must not commit.
+      guarded
+          .computeIfAbsent(holder, transaction -> new Guarded(connection, new HashSet<>()))
+          .scopes
+          .add(scope);
+      scope.entry.guardUntilReleased(connection);
     } else if (readOnly) {
       // The guard locks a row, which such a transaction cannot do. Then it must not write at all.
       try (Statement statement = connection.createStatement()) {
@@ -239,10 +267,13 @@ final class FencedTransactions implements NodeExtension {
     the connection would commit the transaction. */
     @Override
     public void beforeCommit(TransactionExecution transaction) {
-      Object holder = TransactionSynchronizationManager.getResource(source);
-      for (Scope scope : guarded.getOrDefault(holder, Set.of())) {
+      Guarded open = guarded.get(TransactionSynchronizationManager.getResource(source));
+      if (open == null) {
+        return;
+      }
+      for (Scope scope : open.scopes) {
         try {
-          requireNonNull(scope.entry).guard(holder().getConnection());
+          requireNonNull(scope.entry).guardUntilReleased(open.connection);
         } catch (StaleTokenException e) {
           NotLeadingException late =
               NotLeadingException.during(scope.leadership.election(), scope.leadership.token());
@@ -251,6 +282,30 @@ final class FencedTransactions implements NodeExtension {
         } catch (SQLException e) {
           throw new IllegalStateException("Cannot check the fence before the commit", e);
         }
+      }
+    }
+
+    @Override
+    public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
+      release(transaction);
+    }
+
+    @Override
+    public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
+      release(transaction);
+    }
+
+    /* Spring calls this before it returns the connection to the pool, and for savepoints, too. */
+    private void release(TransactionExecution transaction) {
+      if (!transaction.isNewTransaction()) {
+        return;
+      }
+      Guarded ended = guarded.remove(TransactionSynchronizationManager.getResource(source));
+      if (ended != null) {
+        ended.scopes.stream()
+            .map(scope -> requireNonNull(scope.entry))
+            .distinct()
+            .forEach(entry -> entry.release(ended.connection));
       }
     }
 

@@ -11,6 +11,7 @@ import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.fence.jdbc.JdbcFence;
 import io.primacy.mysql.MysqlServer;
+import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
 import javax.sql.DataSource;
@@ -142,7 +143,56 @@ final class MysqlTransactionsTest {
     }
   }
 
-  /* DDL commits the transaction, so that the guard at its beginning has ended. */
+  @ParameterizedTest
+  @ValueSource(strings = {"mariadb", "mysql"})
+  void aProcedureCannotCommitLateAndUnfencedWorkGoesOn(String driver) throws Exception {
+    database.execute("drop procedure if exists book");
+    database.execute(
+        "create procedure book(n varchar(50))"
+            + " begin start transaction; insert into payment values (n); commit; end");
+    try (Instance instance =
+        driver.equals("mysql") ? start(server.mysqlUrl(), DIALECT) : start(server.url())) {
+      Payments payments = instance.bean(Payments.class);
+      DataSource pool = instance.bean(DataSource.class);
+      JdbcTemplate same = new JdbcTemplate(pool);
+      payments.pay(() -> {});
+      assertThrows(Exception.class, () -> payments.pay(() -> same.execute("wrong")));
+      database.execute("delete from payment");
+      // The pool gives this thread the connection that it has used last.
+      try (Connection unfenced = pool.getConnection()) {
+        unfenced.setAutoCommit(false);
+        unfenced.createStatement().execute("insert into payment values ('unfenced')");
+        assertThrows(
+            Exception.class,
+            () ->
+                payments.pay(
+                    () -> {
+                      same.update("call book('in time')");
+                      replaceLeader();
+                      same.update("call book('late')");
+                    }));
+        unfenced.commit();
+      }
+      assertEquals(
+          List.of("before", "in time", "unfenced"),
+          database.queryForList("select name from payment order by name", String.class));
+    }
+  }
+
+  @Test
+  void theFenceUsesTheDurabilityOfTheSettings() throws Exception {
+    JdbcTemplate administrator =
+        new JdbcTemplate(MysqlServer.dataSource(server.administratorUrl()));
+    administrator.execute("set global sync_binlog = 0");
+    try (Instance instance = start(server.url(), "primacy.election.mysql.durability=managed")) {
+      instance.bean(Payments.class).pay(() -> {});
+    } finally {
+      administrator.execute("set global sync_binlog = 1");
+    }
+  }
+
+  /* DDL commits the transaction, so that the guard at its beginning has ended. An earlier version
+  then enters without ending the connection. */
   @Test
   void aTransactionIsCheckedAgainBeforeItsCommit() throws Exception {
     try (Instance instance = start(server.url())) {
@@ -154,7 +204,7 @@ final class MysqlTransactionsTest {
               payments.pay(
                   () -> {
                     same.execute("create table other (id int)");
-                    replaceLeader();
+                    database.update("update primacy_fence set token = token + 1");
                   }));
       assertEquals(List.of("before"), instance.bean(Bookings.class).list());
     }

@@ -28,6 +28,7 @@ public final class FenceEntry {
   private final DataSource source;
   private final String election;
   private final FenceTable.Row row;
+  private final Committer committer = new Committer();
   private volatile Runnable refused = () -> {}; // Called for each transaction that is refused.
   private volatile boolean endsIdleTransactions; // Checked once.
   private volatile boolean noLeaderWaits; // As the last commit found it.
@@ -60,7 +61,9 @@ public final class FenceEntry {
    *
    * <p>In MySQL and MariaDB, a deadlock or DDL ends the transaction, and the next statement begins
    * another one without a guard. So end each transaction with {@link #commit}, or call this method
-   * again directly before a framework commits.
+   * again directly before a framework commits. In the second case, a stored procedure that commits
+   * is not protected: use {@link #guardUntilReleased} for that. If you use {@code commit}, call
+   * {@link #release} after a rollback of your own. A refused guard rolls back there.
    *
    * @param connection a connection without autocommit
    * @throws StaleTokenException if a later leader has entered; roll back
@@ -68,16 +71,54 @@ public final class FenceEntry {
    *     the same time: roll back and retry, as after any serialization failure
    */
   public void guard(Connection connection) throws SQLException, StaleTokenException {
+    requireTransaction(connection);
+    try {
+      FenceTable.of(connection).guardUntilCommit(connection, election, row, committer);
+    } catch (StaleTokenException e) {
+      refused.run();
+      throw e;
+    }
+  }
+
+  /**
+   * Like {@link #guard}, for a framework that commits itself and calls {@link #release} after each
+   * transaction, even after this method has failed. In MySQL and MariaDB, a later leader ends the
+   * connection unless it is released within the patience, so that not even a stored procedure can
+   * commit late. Call this again directly before the commit there.
+   */
+  public void guardUntilReleased(Connection connection) throws SQLException, StaleTokenException {
     guarded(FenceTable.of(connection), connection);
   }
 
-  private FenceTable.Transaction guarded(FenceTable table, Connection connection)
-      throws SQLException, StaleTokenException {
+  /**
+   * Declares that the guarded work on a connection has ended, so that a later leader neither waits
+   * for the connection nor ends it. Call this after the commit or the rollback, and before the
+   * connection returns to its pool. {@link #commit} and {@link #transact} do it themselves.
+   *
+   * <p>Costs one round trip in MySQL and MariaDB, and closes the connection if that fails. Has no
+   * effect in PostgreSQL, or if the connection is closed.
+   */
+  public void release(Connection connection) {
+    try {
+      if (!connection.isClosed()) {
+        FenceTable.of(connection).release(connection, row);
+      }
+    } catch (SQLException e) {
+      Jdbc.discard(connection);
+    }
+  }
+
+  private static void requireTransaction(Connection connection) throws SQLException {
     if (connection.getAutoCommit()) {
       throw new IllegalStateException(
           "The connection is in autocommit mode, so the guard would end with its own statement. Call"
               + " setAutoCommit(false), then guard again.");
     }
+  }
+
+  private FenceTable.Transaction guarded(FenceTable table, Connection connection)
+      throws SQLException, StaleTokenException {
+    requireTransaction(connection);
     try {
       return table.guard(connection, election, row);
     } catch (StaleTokenException e) {
@@ -93,7 +134,7 @@ public final class FenceEntry {
    * <p>Before its commit, the transaction neither delays a later leader nor is ended by one. If its
    * process is suspended, its rows stay locked until the database ends the transaction. Therefore,
    * {@code idle_in_transaction_session_timeout} must be set. MySQL and MariaDB have no such
-   * setting: there, call {@link #guard} first. This method then costs a round trip.
+   * setting: there, call {@link #guard} first. This method then costs two round trips.
    *
    * @param connection a connection without autocommit
    * @throws IllegalStateException if the connection is in autocommit mode, or if {@code
@@ -110,18 +151,21 @@ public final class FenceEntry {
               + " Call setAutoCommit(false) before the first statement.");
     }
     FenceTable table = FenceTable.of(connection);
+    committer.sawCommit();
     try {
       if (!endsIdleTransactions) {
         table.requireIdleTimeout(connection);
         endsIdleTransactions = true;
       }
       noLeaderWaits = table.commit(connection, election, row, !noLeaderWaits);
+      table.afterCommit(connection, row);
     } catch (StaleTokenException e) {
       Jdbc.rollback(connection);
       refused.run();
       throw e;
     } catch (SQLException e) {
       Jdbc.rollback(connection);
+      table.afterCommit(connection, row);
       if (!table.isOutcomeUnknown(e)) {
         explain(connection, e);
       }
@@ -152,6 +196,7 @@ public final class FenceEntry {
         return executeAndCommit(connection, work);
       } finally {
         Jdbc.restore(connection, autoCommit);
+        release(connection);
       }
     }
   }

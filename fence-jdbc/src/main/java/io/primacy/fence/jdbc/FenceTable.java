@@ -1,6 +1,7 @@
 package io.primacy.fence.jdbc;
 
 import io.primacy.election.FencingToken;
+import io.primacy.election.spi.jdbc.MysqlDurability;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
@@ -55,10 +56,15 @@ interface FenceTable {
 
   /** The table of the database that a connection leads to. */
   static FenceTable of(Connection connection) throws SQLException {
+    return of(connection, MysqlDurability.AUTO);
+  }
+
+  /** The same, for the methods that judge the server: those that migrate or enter. */
+  static FenceTable of(Connection connection, MysqlDurability durability) throws SQLException {
     String found = connection.getMetaData().getDatabaseProductName();
     return switch (String.valueOf(found)) {
       case "PostgreSQL" -> PostgresTable.INSTANCE;
-      case "MySQL", "MariaDB" -> MysqlTable.INSTANCE;
+      case "MySQL", "MariaDB" -> new MysqlTable(durability);
       default ->
           throw new SQLFeatureNotSupportedException(
               "JdbcFence requires PostgreSQL, MySQL or MariaDB, but its DataSource connects to "
@@ -75,9 +81,23 @@ interface FenceTable {
 
   /**
    * Prevents other leaders from entering until the transaction ends, if this entry is the last one.
+   * The caller must {@link #release} the connection afterwards.
    */
   Transaction guard(Connection connection, String election, Row mine)
       throws SQLException, StaleTokenException;
+
+  /** Removes what the guards have left on a connection whose transaction has ended. */
+  default void release(Connection connection, Row mine) {}
+
+  /** Like {@link #guard}, for a transaction whose end the fence may never see. */
+  default void guardUntilCommit(
+      Connection connection, String election, Row mine, Committer committer)
+      throws SQLException, StaleTokenException {
+    guard(connection, election, mine);
+  }
+
+  /** Like {@link #release}, but only for {@link #guardUntilCommit}. */
+  default void afterCommit(Connection connection, Row mine) {}
 
   /**
    * Whether a guarded transaction can end unnoticed, so that the next statement begins another one.
@@ -104,8 +124,12 @@ interface FenceTable {
   boolean commit(Connection connection, String election, Row mine, boolean inOrder)
       throws SQLException, StaleTokenException;
 
-  /** Enters in a separate transaction, which waits about this long for other transactions. */
-  void enter(Connection connection, String election, Row mine, Duration wait)
+  /**
+   * Enters in a separate transaction, which waits about this long for other transactions.
+   *
+   * @return the entry as the table has stored it
+   */
+  Row enter(Connection connection, String election, Row mine, Duration wait)
       throws SQLException, StaleTokenException;
 
   /**
@@ -114,8 +138,19 @@ interface FenceTable {
    *
    * @param ended receives the ids that the server gives to these connections
    */
-  void enterByForce(Connection connection, String election, Row mine, Set<Long> ended)
+  Row enterByForce(Connection connection, String election, Row mine, Set<Long> ended)
       throws SQLException, StaleTokenException;
+
+  /**
+   * After the row is written, waits for the work of former leaders that has {@linkplain
+   * #canLoseGuard lost its guard}, and then ends its connections.
+   *
+   * @param patientUntil when to stop waiting, as {@link System#nanoTime}
+   * @param latest when to fail
+   */
+  default void endFormerWork(
+      Connection connection, String election, Row entered, long patientUntil, long latest)
+      throws SQLException, StaleTokenException {}
 
   /** The longest duration of {@link #enterByForce}, and of a connection for it. */
   Duration longestForce();

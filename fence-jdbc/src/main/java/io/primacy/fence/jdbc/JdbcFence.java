@@ -3,6 +3,7 @@ package io.primacy.fence.jdbc;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.FencingToken;
+import io.primacy.election.spi.jdbc.MysqlDurability;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
@@ -11,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -43,14 +45,20 @@ public final class JdbcFence {
   private final DataSource source;
   private final String election;
   private final Duration patience;
+  private final MysqlDurability durability;
 
   /* Distinguishes this process from one that got the same token before the store was wiped. */
   private final UUID process = UUID.randomUUID();
 
-  private JdbcFence(DataSource source, String election, Duration patience) {
+  /* If this entry is repeated, the work that is under way is its own, and must not be ended. */
+  private final AtomicReference<FenceTable.@Nullable Row> lastEntered = new AtomicReference<>();
+
+  private JdbcFence(
+      DataSource source, String election, Duration patience, MysqlDurability durability) {
     this.source = source;
     this.election = election;
     this.patience = patience;
+    this.durability = durability;
   }
 
   /**
@@ -67,7 +75,7 @@ public final class JdbcFence {
       throw new IllegalArgumentException(
           "The name of an election must have 1 to 120 characters, not " + election.length());
     }
-    return new JdbcFence(source, election, PATIENCE);
+    return new JdbcFence(source, election, PATIENCE, MysqlDurability.AUTO);
   }
 
   /**
@@ -79,7 +87,15 @@ public final class JdbcFence {
     if (time.compareTo(Duration.ofMillis(1)) < 0 || time.compareTo(Duration.ofHours(1)) > 0) {
       throw new IllegalArgumentException("The patience must be 1 ms to 1 hour, not " + time);
     }
-    return new JdbcFence(source, election, time);
+    return new JdbcFence(source, election, time, durability);
+  }
+
+  /**
+   * Returns a fence that judges a MySQL or MariaDB server like a store with this value of {@code
+   * election.mysql.durability}. Has no effect with PostgreSQL.
+   */
+  public JdbcFence withDurability(MysqlDurability chosen) {
+    return new JdbcFence(source, election, patience, requireNonNull(chosen, "chosen"));
   }
 
   /**
@@ -89,7 +105,13 @@ public final class JdbcFence {
    * @return the version of the schema
    */
   public static int migrate(Connection connection) throws SQLException {
-    return FenceTable.of(connection).migrate(connection);
+    return migrate(connection, MysqlDurability.AUTO);
+  }
+
+  /** The same, for a fence {@linkplain #withDurability with another durability}. */
+  public static int migrate(Connection connection, MysqlDurability durability) throws SQLException {
+    requireNonNull(durability, "durability");
+    return FenceTable.of(connection, durability).migrate(connection);
   }
 
   /** The name of the election. */
@@ -130,49 +152,43 @@ public final class JdbcFence {
       throws SQLException, StaleTokenException {
     requireNonNull(node, "node");
     FenceTable.Row row = new FenceTable.Row(token.value(), node, process);
-    long latest = System.nanoTime() + longestEnter().toNanos();
+    long begun = System.nanoTime();
+    long latest = begun + longestEnter().toNanos();
     Set<Long> ended = new TreeSet<>();
-    Blocked blocked = enter(row, null);
-    while (blocked != null) {
-      if (System.nanoTime() + blocked.table.longestForce().toNanos() - latest > 0) {
-        throw timeout(row, ended, blocked);
-      }
-      blocked = enter(row, ended);
-    }
-    return new FenceEntry(source, election, row);
-  }
-
-  /** Another transaction holds a lock that a new leader needs. */
-  private record Blocked(FenceTable table, SQLException cause) {}
-
-  /* Without force if the set is null. Otherwise, it receives what was ended. */
-  private @Nullable Blocked enter(FenceTable.Row row, @Nullable Set<Long> ended)
-      throws SQLException, StaleTokenException {
-    try (Connection connection = source.getConnection()) {
-      FenceTable table = FenceTable.of(connection);
-      try {
-        if (ended == null) {
-          table.enter(connection, election, row, patience);
-        } else {
-          table.enterByForce(connection, election, row, ended);
+    for (boolean byForce = false; ; byForce = true) {
+      try (Connection connection = source.getConnection()) {
+        FenceTable table = FenceTable.of(connection, durability);
+        try {
+          FenceTable.Row entered =
+              byForce
+                  ? table.enterByForce(connection, election, row, ended)
+                  : table.enter(connection, election, row, patience);
+          FenceTable.Row before = lastEntered.get();
+          if (before == null || !before.isSameEntry(entered)) {
+            table.endFormerWork(connection, election, entered, begun + patience.toNanos(), latest);
+            lastEntered.set(entered);
+          }
+          return new FenceEntry(source, election, entered);
+        } catch (SQLException e) {
+          if (!table.isBlocked(e)) {
+            throw e;
+          }
+          if (System.nanoTime() + table.longestForce().toNanos() - latest > 0) {
+            throw timeout(row, ended, table, e);
+          }
         }
-        return null;
-      } catch (SQLException e) {
-        if (!table.isBlocked(e)) {
-          throw e;
-        }
-        return new Blocked(table, e);
       }
     }
   }
 
-  private SQLException timeout(FenceTable.Row row, Set<Long> ended, Blocked blocked) {
+  private SQLException timeout(
+      FenceTable.Row row, Set<Long> ended, FenceTable table, SQLException cause) {
     return new SQLTimeoutException(
         ("Token %d of election %s could not enter within %s. Ended server processes that held its"
                     + " lock: %s. If the list is empty, ")
                 .formatted(row.token(), election, longestEnter(), ended)
-            + blocked.table.otherHolders(),
-        blocked.cause.getSQLState(),
-        blocked.cause);
+            + table.otherHolders(),
+        cause.getSQLState(),
+        cause);
   }
 }

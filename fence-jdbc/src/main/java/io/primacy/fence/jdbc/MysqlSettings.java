@@ -1,5 +1,6 @@
 package io.primacy.fence.jdbc;
 
+import io.primacy.election.spi.jdbc.MysqlDurability;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -16,7 +17,7 @@ final class MysqlSettings {
       "show variables where variable_name in ('version', 'aurora_version', 'read_only', 'wsrep_on',"
           + " 'group_replication_single_primary_mode', 'innodb_flush_log_at_trx_commit', 'log_bin',"
           + " 'sync_binlog', 'innodb_lock_wait_timeout', 'lock_wait_timeout', 'max_statement_time',"
-          + " 'autocommit')";
+          + " 'max_execution_time', 'autocommit')";
 
   private MysqlSettings() {}
 
@@ -33,8 +34,9 @@ final class MysqlSettings {
   }
 
   /** Refuses a server on which a former leader could commit after another one has entered. */
-  static void requireSafe(Map<String, String> settings) throws SQLException {
-    String reason = danger(settings);
+  static void requireSafe(Map<String, String> settings, MysqlDurability durability)
+      throws SQLException {
+    String reason = danger(settings, durability);
     if (!reason.isEmpty()) {
       throw new SQLFeatureNotSupportedException(
           "The fence cannot protect this database: " + reason);
@@ -42,7 +44,7 @@ final class MysqlSettings {
   }
 
   /** Why the fence is not safe on a server; empty if it is. */
-  static String danger(Map<String, String> settings) {
+  static String danger(Map<String, String> settings, MysqlDurability durability) {
     String version = settings.getOrDefault("version", "");
     if (version.contains("TiDB") || version.contains("Vitess")) {
       return version + " is neither MySQL nor MariaDB, and locks rows in another way.";
@@ -58,23 +60,16 @@ final class MysqlSettings {
     if (isOn(settings, "read_only")) {
       return "this server is a replica (read_only = ON). Connect to the primary.";
     }
-    if (settings.containsKey("aurora_version")) {
-      return ""; // Its storage keeps each commit, whatever these settings are.
-    }
-    if (!settings.getOrDefault("innodb_flush_log_at_trx_commit", "1").equals("1")) {
-      return notSynced("innodb_flush_log_at_trx_commit");
-    }
-    if (isOn(settings, "log_bin") && !settings.getOrDefault("sync_binlog", "1").equals("1")) {
-      return notSynced("sync_binlog");
-    }
-    return "";
+    return durability.unsyncedVariable(settings).map(MysqlSettings::notSynced).orElse("");
   }
 
   private static String notSynced(String setting) {
     return "its server confirms commits before they are on the disk, so that a former leader could"
         + " write again after a power failure. Set "
         + setting
-        + " = 1.";
+        + " = 1. If the storage below the database keeps all commits, set"
+        + " primacy.election.mysql.durability = managed with Spring Boot, or pass"
+        + " MysqlDurability.MANAGED to JdbcFence.migrate and withDurability.";
   }
 
   private static boolean isOn(Map<String, String> settings, String name) {

@@ -1,7 +1,10 @@
 package io.primacy.fence.jdbc;
 
+import static io.primacy.fence.jdbc.MysqlSession.SHORTEST_WAIT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.primacy.election.spi.jdbc.MysqlDurability;
+import io.primacy.fence.jdbc.MysqlHolders.Holder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -9,86 +12,63 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.SQLTransactionRollbackException;
+import java.sql.SQLTimeoutException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
-import java.util.stream.Collectors;
 
 /**
  * The statements for MySQL and MariaDB.
  *
- * <p>Each connection that guards a transaction also takes a lock with its own name, so that a new
- * leader finds and ends the connections of a suspended one. The lock lasts as long as the
- * connection. Its name contains the process of the entry, which only readers of the table know:
- * every user can take any name. Nothing but the end of a suspended transaction relies on it.
+ * <p>A stored procedure or DDL can commit in the middle of the guarded work, which releases the
+ * lock on the row. The work could then commit again without a check. Therefore, each guard also
+ * {@linkplain MysqlMark marks} its connection, and a new leader has entered only when it has
+ * written the row and no marked work of a former leader is left.
  *
  * <p>InnoDB grants the lock on the row in order, so that a stream of transactions cannot block a
  * new leader.
  */
 final class MysqlTable implements FenceTable {
 
-  static final FenceTable INSTANCE = new MysqlTable();
-
   private static final int DUPLICATE = 1062;
   private static final int NO_SUCH_TABLE = 1146;
   private static final int NO_RIGHT = 1142;
-  private static final int NO_SUCH_CONNECTION = 1094;
   private static final int LOCK_TIMEOUT = 1205;
   private static final int DEADLOCK = 1213;
-  private static final int CHANGED_SINCE_SNAPSHOT = 1020;
-
-  private static final Duration SHORTEST_WAIT = Duration.ofSeconds(1);
 
   private static final Duration MIGRATION_WAIT = Duration.ofSeconds(5);
-
-  /* The server measures the waits in seconds. Only MariaDB has a limit for writing statements. */
-  private static final String WAIT = "wait_timeout";
-  private static final String AUTOCOMMIT = "autocommit";
-  private static final Set<String> CHANGED =
-      Set.of("innodb_lock_" + WAIT, "lock_" + WAIT, "max_statement_time", AUTOCOMMIT);
 
   private static final String ROW =
       "select token, node, process from primacy_fence where election = ?";
 
-  private static final String GUARD =
-      "select token, node, process, get_lock(concat(?, '.', connection_id()), 0)"
-          + " from primacy_fence where election = ? lock in share mode";
-
-  private static final String CHECK =
-      "select token, node, process, is_used_lock(concat(?, '.', connection_id())) <=> connection_id()"
-          + " from primacy_fence where election = ? lock in share mode";
+  /* With sql_mode = EMPTY_STRING_IS_NULL, MariaDB turns empty literals and parameters into NULL. */
+  private static final String EMPTY = "left('-', 0)";
 
   private static final String CREATE_ROW =
-      "insert into primacy_fence (election, token, node, process) values (?, 0, '', ?)";
+      "insert into primacy_fence (election, token, node, process) values (?, 0, " + EMPTY + ", ?)";
 
   private static final String ENTER =
-      "update primacy_fence set token = ?, node = ?, process = ?, since = current_timestamp(6)"
-          + " where election = ? and (token < ? or token = ? and process = ?)";
+      ("update primacy_fence set token = ?, node = coalesce(?, %1$s),"
+              + " process = concat(left(process, %2$d), ?), since = current_timestamp(6) where"
+              + " election = ? and (token < ? or token = ? and substring(process, %2$d + 1) = ?)")
+          .formatted(EMPTY, MysqlMark.INHERITED);
 
-  private static final String HOLDERS =
-      "select id from information_schema.processlist"
-          + " where is_used_lock(concat(?, '.', id)) = id and id <> connection_id()";
+  private final MysqlDurability durability;
 
-  private MysqlTable() {}
+  MysqlTable(MysqlDurability durability) {
+    this.durability = durability;
+  }
 
   @Override
   public int migrate(Connection connection) throws SQLException {
-    try {
-      inSession(
-          connection,
-          MIGRATION_WAIT,
-          () -> {
-            if (!isPresent(connection)) {
-              run(connection, script());
-            }
-          });
+    try (MysqlSession session = MysqlSession.open(connection, durability, MIGRATION_WAIT)) {
+      if (!isPresent(session)) {
+        session.run(script());
+      }
       return 1;
     } catch (SQLException e) {
       throw e.getErrorCode() == NO_RIGHT ? withoutRight(e) : e;
@@ -106,9 +86,9 @@ final class MysqlTable implements FenceTable {
         e);
   }
 
-  private static boolean isPresent(Connection connection) throws SQLException {
+  private static boolean isPresent(MysqlSession session) throws SQLException {
     try {
-      run(connection, "select 1 from primacy_fence limit 0");
+      session.run("select 1 from primacy_fence limit 0");
       return true;
     } catch (SQLException e) {
       if (e.getErrorCode() == NO_SUCH_TABLE) {
@@ -129,7 +109,7 @@ final class MysqlTable implements FenceTable {
 
   @Override
   public Optional<Row> row(Connection connection, String election) throws SQLException {
-    try (PreparedStatement statement = prepared(connection, ROW, election);
+    try (PreparedStatement statement = MysqlSession.prepared(connection, ROW, election);
         ResultSet rows = statement.executeQuery()) {
       return rows.next() ? Optional.of(read(rows)) : Optional.empty();
     } catch (SQLException e) {
@@ -148,27 +128,25 @@ final class MysqlTable implements FenceTable {
   @Override
   public Transaction guard(Connection connection, String election, Row mine)
       throws SQLException, StaleTokenException {
-    lock(connection, GUARD, election, mine);
+    MysqlGuard.untilRelease(connection, election, mine);
     return new Transaction(0, "");
   }
 
-  /** Locks the row until the transaction ends, and returns the last column. */
-  private static boolean lock(Connection connection, String sql, String election, Row mine)
+  @Override
+  public void release(Connection connection, Row mine) {
+    MysqlGuard.release(connection, mine);
+  }
+
+  @Override
+  public void guardUntilCommit(
+      Connection connection, String election, Row mine, Committer committer)
       throws SQLException, StaleTokenException {
-    try (PreparedStatement statement =
-            prepared(connection, sql, mine.process().toString(), election);
-        ResultSet rows = statement.executeQuery()) {
-      if (!rows.next()) {
-        throw mine.missing(election);
-      }
-      mine.requireSame(election, read(rows));
-      return rows.getBoolean(4);
-    } catch (SQLException e) {
-      throw e.getErrorCode() == CHANGED_SINCE_SNAPSHOT
-          ? new SQLTransactionRollbackException(
-              "A leader has entered since this transaction began: " + e.getMessage(), "40001", e)
-          : e;
-    }
+    MysqlGuard.untilCommit(connection, election, mine, committer);
+  }
+
+  @Override
+  public void afterCommit(Connection connection, Row mine) {
+    MysqlGuard.afterCommit(connection, mine);
   }
 
   /* After a deadlock, the server has rolled back the transaction, and after DDL, it has committed
@@ -185,7 +163,7 @@ final class MysqlTable implements FenceTable {
   @Override
   public boolean commit(Connection connection, String election, Row mine, boolean inOrder)
       throws SQLException, StaleTokenException {
-    if (!lock(connection, CHECK, election, mine)) {
+    if (!MysqlGuard.check(connection, election, mine)) {
       throw new IllegalStateException(
           "This transaction was not guarded at its beginning. MySQL and MariaDB would keep its rows"
               + " locked if its leader were suspended: call guard first.");
@@ -195,134 +173,118 @@ final class MysqlTable implements FenceTable {
   }
 
   @Override
-  public void enter(Connection connection, String election, Row mine, Duration wait)
+  public Row enter(Connection connection, String election, Row mine, Duration wait)
       throws SQLException, StaleTokenException {
-    inSession(
-        connection,
-        wait,
-        () -> {
-          requireNotStale(connection, election, mine);
-          write(connection, election, mine);
-        });
+    try (MysqlSession session = MysqlSession.open(connection, durability, wait)) {
+      requireNotStale(connection, election, mine);
+      return write(session, election, mine);
+    }
   }
 
   @Override
-  public void enterByForce(Connection connection, String election, Row mine, Set<Long> ended)
+  public Row enterByForce(Connection connection, String election, Row mine, Set<Long> ended)
       throws SQLException, StaleTokenException {
-    inSession(
-        connection,
-        SHORTEST_WAIT,
-        () -> {
-          requireNotStale(connection, election, mine);
-          Optional<Row> last = row(connection, election);
-          if (last.isPresent() && last.get().token() < mine.token()) {
-            ended.addAll(endHolders(connection, last.get().process()));
+    try (MysqlSession session = MysqlSession.open(connection, durability, SHORTEST_WAIT)) {
+      Optional<Row> last = row(connection, election);
+      if (last.isEmpty() || last.get().token() >= mine.token()) {
+        requireNotStale(connection, election, mine);
+        return write(session, election, mine);
+      }
+      MysqlHolders holders = new MysqlHolders(session, last.get().process());
+      List<Holder> working = holders.working();
+      // The suspected ones may do unrelated work, so try without ending them first.
+      if (ended.isEmpty() && !working.isEmpty()) {
+        requireNotStale(connection, election, mine);
+        holders.end(working, ended);
+        try {
+          return write(session, election, mine);
+        } catch (SQLException e) {
+          if (!isBlocked(e)) {
+            throw e;
           }
-          write(connection, election, mine);
-        });
+        }
+      }
+      List<Holder> suspected = holders.suspected();
+      requireNotStale(connection, election, mine);
+      holders.end(suspected, ended);
+      return write(session, election, mine);
+    }
   }
 
-  /* Checked first, so that a stale leader neither delays nor ends other transactions. */
+  @Override
+  public void endFormerWork(
+      Connection connection, String election, Row entered, long patientUntil, long latest)
+      throws SQLException, StaleTokenException {
+    try (MysqlSession session = MysqlSession.open(connection, durability, SHORTEST_WAIT)) {
+      MysqlHolders holders = new MysqlHolders(session, entered.process());
+      Set<Long> ended = new TreeSet<>();
+      while (true) {
+        List<Holder> working = holders.working();
+        // After the search: if a later leader has entered, the work can be its own.
+        entered.requireSame(election, present(connection, election, entered));
+        if (working.isEmpty()) {
+          return;
+        }
+        long now = System.nanoTime();
+        if (!ended.isEmpty() && now + SHORTEST_WAIT.toNanos() - latest > 0) {
+          throw notEnded(election, entered, working);
+        }
+        if (now - patientUntil >= 0) {
+          holders.end(working, ended);
+        }
+        holders.await(working.get(0), Duration.ofNanos(patientUntil - now));
+      }
+    }
+  }
+
+  private static SQLException notEnded(String election, Row entered, List<Holder> working) {
+    return new SQLTimeoutException(
+        ("Token %d of election %s could not enter in time: the server has not yet ended the"
+                + " connections %s of a former leader. It may be rolling back a large transaction;"
+                + " check SHOW PROCESSLIST.")
+            .formatted(entered.token(), election, MysqlHolders.ids(working)));
+  }
+
+  /* Checked before each step, so that a stale leader neither delays nor ends other transactions. */
   private void requireNotStale(Connection connection, String election, Row mine)
       throws SQLException, StaleTokenException {
     Optional<Row> last = row(connection, election);
     if (last.isPresent() && last.get().token() >= mine.token()) {
-      mine.requireSame(election, last.get());
+      requireOwn(election, mine, last.get());
     }
   }
 
-  private void write(Connection connection, String election, Row mine)
+  private static void requireOwn(String election, Row mine, Row last) throws StaleTokenException {
+    if (last.token() != mine.token() || !ownPart(last).equals(ownPart(mine))) {
+      throw mine.stale(election, last);
+    }
+  }
+
+  /* 62 random bits, which distinguish the processes. */
+  private static String ownPart(Row row) {
+    return row.process().toString().substring(MysqlMark.INHERITED);
+  }
+
+  private Row write(MysqlSession session, String election, Row mine)
       throws SQLException, StaleTokenException {
-    String process = mine.process().toString();
-    if (row(connection, election).isEmpty()) {
+    if (row(session.connection(), election).isEmpty()) {
       try {
-        run(connection, CREATE_ROW, election, process);
+        session.run(CREATE_ROW, election, mine.process().toString());
       } catch (SQLException e) {
         if (e.getErrorCode() != DUPLICATE) {
           throw e;
         } // Another node has created it.
       }
     }
-    run(
-        connection,
-        ENTER,
-        mine.token(),
-        mine.node(),
-        process,
-        election,
-        mine.token(),
-        mine.token(),
-        process);
-    mine.requireSame(election, row(connection, election).orElseThrow());
+    String own = ownPart(mine);
+    session.run(ENTER, mine.token(), mine.node(), own, election, mine.token(), mine.token(), own);
+    Row written = present(session.connection(), election, mine);
+    requireOwn(election, mine, written);
+    return written;
   }
 
-  private interface Task<X extends Exception> {
-    void run() throws SQLException, X;
-  }
-
-  /**
-   * Runs statements that commit themselves, so that no lock remains if this process is suspended.
-   * Only their wait for locks is limited. Rolls back an open transaction before. The session can
-   * belong to a pool, so its settings are restored.
-   */
-  private static <X extends Exception> void inSession(
-      Connection connection, Duration wait, Task<X> task) throws SQLException, X {
-    boolean autoCommit = connection.getAutoCommit();
-    Map<String, String> settings = MysqlSettings.of(connection);
-    MysqlSettings.requireSafe(settings);
-    settings.keySet().retainAll(CHANGED);
-    Map<String, String> changed = new HashMap<>(settings);
-    long seconds = Math.max(SHORTEST_WAIT.toSeconds(), wait.plusMillis(999).toSeconds());
-    changed.replaceAll((name, value) -> name.endsWith(WAIT) ? Long.toString(seconds) : "0");
-    changed.put(AUTOCOMMIT, "1");
-    /* MariaDB Connector/J does not notice if MySQL begins without autocommit. */
-    run(connection, "rollback");
-    try {
-      connection.setAutoCommit(true);
-      set(connection, changed);
-      task.run();
-    } finally {
-      restore(connection, settings, autoCommit);
-    }
-  }
-
-  private static void restore(
-      Connection connection, Map<String, String> settings, boolean autoCommit) {
-    try {
-      connection.setAutoCommit(autoCommit);
-      set(connection, settings);
-    } catch (SQLException e) {
-      Jdbc.discard(connection);
-    }
-  }
-
-  private static void set(Connection connection, Map<String, String> settings) throws SQLException {
-    run(
-        connection,
-        settings.entrySet().stream()
-            .map(each -> "session " + each.getKey() + " = " + each.getValue())
-            .collect(Collectors.joining(", ", "set ", "")));
-  }
-
-  /* A connection outlives its transaction, so this can also end idle ones of a pool. */
-  private static List<Long> endHolders(Connection connection, UUID process) throws SQLException {
-    List<Long> holders = new ArrayList<>();
-    try (PreparedStatement statement = prepared(connection, HOLDERS, process.toString());
-        ResultSet rows = statement.executeQuery()) {
-      while (rows.next()) {
-        holders.add(rows.getLong(1));
-      }
-    }
-    for (long holder : holders) {
-      try {
-        run(connection, "kill " + holder);
-      } catch (SQLException e) {
-        if (e.getErrorCode() != NO_SUCH_CONNECTION) {
-          throw e;
-        } // It has ended meanwhile.
-      }
-    }
-    return holders;
+  private Row present(Connection connection, String election, Row mine) throws SQLException {
+    return row(connection, election).orElseThrow(() -> mine.missing(election));
   }
 
   @Override
@@ -352,25 +314,7 @@ final class MysqlTable implements FenceTable {
     return isOutcomeUnknown(failure) ? Outcome.UNKNOWN : Outcome.ABORTED;
   }
 
-  private static Row read(ResultSet rows) throws SQLException {
+  static Row read(ResultSet rows) throws SQLException {
     return new Row(rows.getLong(1), rows.getString(2), UUID.fromString(rows.getString(3)));
-  }
-
-  /* Without the query timeout of the driver or the pool: the wait for locks has its own limit. */
-  private static void run(Connection connection, String sql, Object... arguments)
-      throws SQLException {
-    try (PreparedStatement statement = prepared(connection, sql, arguments)) {
-      statement.setQueryTimeout(0);
-      statement.execute();
-    }
-  }
-
-  private static PreparedStatement prepared(Connection connection, String sql, Object... arguments)
-      throws SQLException {
-    PreparedStatement statement = connection.prepareStatement(sql);
-    for (int i = 0; i < arguments.length; i++) {
-      statement.setObject(i + 1, arguments[i]);
-    }
-    return statement;
   }
 }

@@ -171,7 +171,7 @@ final class PostgresTable implements FenceTable {
   }
 
   @Override
-  public void enter(Connection connection, String election, Row mine, Duration wait)
+  public Row enter(Connection connection, String election, Row mine, Duration wait)
       throws SQLException, StaleTokenException {
     Postgres.inTransaction(
         connection,
@@ -180,11 +180,12 @@ final class PostgresTable implements FenceTable {
           requireNotStale(connection, election, mine);
           write(connection, election, mine, wait);
         });
+    return mine;
   }
 
   /* Enters in the same transaction, before others can take the place of those that it ended. */
   @Override
-  public void enterByForce(Connection connection, String election, Row mine, Set<Long> ended)
+  public Row enterByForce(Connection connection, String election, Row mine, Set<Long> ended)
       throws SQLException, StaleTokenException {
     Postgres.inTransaction(
         connection,
@@ -194,6 +195,7 @@ final class PostgresTable implements FenceTable {
           ended.addAll(endHolders(connection, election, mine.token()));
           write(connection, election, mine, ROUND);
         });
+    return mine;
   }
 
   @Override

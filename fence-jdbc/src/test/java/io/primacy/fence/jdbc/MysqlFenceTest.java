@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.primacy.election.spi.jdbc.MysqlDurability;
 import io.primacy.mysql.MysqlServer;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -167,7 +168,7 @@ class MysqlFenceTest {
         connection -> {
           line(connection, 41, "rolled back");
           loseADeadlock(connection);
-          ledger.fence().withPatience(LONG).enter(token(42), "n2");
+          EarlierMysqlFence.enter(ledger, 42); // It ends no connection, so only the check is left.
           return line(connection, 41, "late");
         };
     assertThrows(StaleTokenException.class, () -> run(first, work, transact));
@@ -206,7 +207,7 @@ class MysqlFenceTest {
         connection -> {
           line(connection, 41, "in time");
           connection.createStatement().execute("create table another (id int)");
-          ledger.fence().withPatience(LONG).enter(token(42), "n2");
+          EarlierMysqlFence.enter(ledger, 42); // It ends no connection, so only the check is left.
           return line(connection, 41, "late");
         };
     assertThrows(StaleTokenException.class, () -> run(first, work, transact));
@@ -414,13 +415,23 @@ class MysqlFenceTest {
       assertEquals(
           "The fence cannot protect this database: its server confirms commits before they are on the"
               + " disk, so that a former leader could write again after a power failure. Set"
-              + " sync_binlog = 1.",
+              + " sync_binlog = 1. If the storage below the database keeps all commits, set"
+              + " primacy.election.mysql.durability = managed with Spring Boot, or pass"
+              + " MysqlDurability.MANAGED to JdbcFence.migrate and withDurability.",
           assertThrows(SQLException.class, () -> ledger.fence().enter(token(1), "n1"))
               .getMessage());
+      assertEquals(Optional.empty(), ledger.fence().floor());
+      try (Connection connection = ledger.open()) {
+        JdbcFence.migrate(connection, MysqlDurability.MANAGED);
+      }
+      ledger
+          .fence()
+          .withDurability(MysqlDurability.MANAGED)
+          .withPatience(LONG)
+          .enter(token(1), "n1");
     } finally {
       administrator.run("set global sync_binlog = 1");
     }
-    assertEquals(Optional.empty(), ledger.fence().floor());
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.primacy.fence.jdbc;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.primacy.election.spi.jdbc.MysqlDurability;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -24,23 +25,33 @@ class MysqlSettingsTest {
 
   @Test
   void aServerThatSyncsItsCommitsIsAccepted() {
-    assertEquals("", MysqlSettings.danger(SAFE));
-    assertEquals("", MysqlSettings.danger(with("read_only", "0")));
-    assertEquals("", MysqlSettings.danger(Map.of("version", "9.7.4")));
+    assertEquals("", danger(SAFE));
+    assertEquals("", danger(with("innodb_flush_log_at_trx_commit", "3")));
+    assertEquals("", danger(with("read_only", "0")));
+    assertEquals("", danger(Map.of("version", "9.7.4")));
   }
 
   @Test
   void theBinaryLogMattersOnlyIfItIsWritten() {
     Map<String, String> settings = with("sync_binlog", "0");
     settings.put("log_bin", "OFF");
-    assertEquals("", MysqlSettings.danger(settings));
+    assertEquals("", danger(settings));
   }
 
   @Test
   void theStorageOfAuroraKeepsCommits() {
     Map<String, String> settings = with("innodb_flush_log_at_trx_commit", "0");
     settings.put("aurora_version", "3.08.0");
-    assertEquals("", MysqlSettings.danger(settings));
+    assertEquals("", danger(settings));
+    String checked = MysqlSettings.danger(settings, MysqlDurability.REPLICATION);
+    assertTrue(checked.contains("Set innodb_flush_log_at_trx_commit = 1."), checked);
+  }
+
+  @Test
+  void managedStorageExcusesOnlyCommitsThatAreNotSynced() {
+    assertEquals("", MysqlSettings.danger(with("sync_binlog", "0"), MysqlDurability.MANAGED));
+    String galera = MysqlSettings.danger(with("wsrep_on", "ON"), MysqlDurability.MANAGED);
+    assertTrue(galera.contains("Galera"), galera);
   }
 
   @ParameterizedTest
@@ -55,8 +66,12 @@ class MysqlSettingsTest {
     "version, 8.0.11-TiDB-v8.5.0, neither MySQL nor MariaDB",
   })
   void anUnsafeServerIsRefusedWithAReason(String setting, String value, String reason) {
-    String danger = MysqlSettings.danger(with(setting, value));
+    String danger = danger(with(setting, value));
     assertTrue(danger.contains(reason), danger);
+  }
+
+  private static String danger(Map<String, String> settings) {
+    return MysqlSettings.danger(settings, MysqlDurability.AUTO);
   }
 
   private static Map<String, String> with(String setting, String value) {

@@ -1,0 +1,159 @@
+package io.primacy.fence.jdbc;
+
+import static io.primacy.fence.jdbc.MysqlMark.ROW;
+import static io.primacy.fence.jdbc.MysqlMark.UNTIL_COMMIT;
+import static io.primacy.fence.jdbc.MysqlMark.UNTIL_RELEASE;
+
+import io.primacy.fence.jdbc.FenceTable.Row;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+
+/**
+ * The statements that check a transaction in MySQL and MariaDB, and mark its connection.
+ *
+ * <p>A connection is marked as working only while it holds the lock on the row and finds its own
+ * entry there. So when a new leader has written the row, all marks of former leaders exist already.
+ */
+final class MysqlGuard {
+
+  private static final int CHANGED_SINCE_SNAPSHOT = 1020;
+
+  private static final int NOT_TAKEN = 0;
+  private static final int HELD_ALREADY = 2;
+
+  /* A new leader holds a name for an instant after it has waited for it. */
+  private static final int WAIT_SECONDS = 1;
+
+  private static final String GUARD_UNTIL_RELEASE = query(UNTIL_RELEASE.take(WAIT_SECONDS));
+  private static final String GUARD_UNTIL_COMMIT = query(UNTIL_COMMIT.take(WAIT_SECONDS));
+  private static final String GUARD_WITHOUT_MARK = query(UNTIL_COMMIT.drop());
+  private static final String CHECK = query("null");
+
+  private static final String NAME = "concat(?, connection_id())";
+  private static final String RELEASE = "release_lock(" + NAME + ")";
+
+  /* The work of transact can call commit, and go on. */
+  private static final String AFTER_COMMIT =
+      "do %1$s, if(is_used_lock(%2$s) <=> connection_id(), 0, %1$s)".formatted(RELEASE, NAME);
+
+  /** What {@link MysqlMark#take} has returned for the mark of the row, and for that of the work. */
+  private record Marks(int row, int work) {}
+
+  private MysqlGuard() {}
+
+  private static String query(String ifAccepted) {
+    return ("select token, node, process, %s, if(token = ? and process = ?, %s, null)"
+            + " from primacy_fence where election = ? lock in share mode")
+        .formatted(ROW.take(0), ifAccepted);
+  }
+
+  static void untilRelease(Connection connection, String election, Row mine)
+      throws SQLException, StaleTokenException {
+    requireMarked(lock(connection, GUARD_UNTIL_RELEASE, election, mine), election);
+  }
+
+  static void untilCommit(Connection connection, String election, Row mine, Committer committer)
+      throws SQLException, StaleTokenException {
+    if (committer.isApplication()) {
+      lock(connection, GUARD_WITHOUT_MARK, election, mine);
+      return;
+    }
+    Marks marks = lock(connection, GUARD_UNTIL_COMMIT, election, mine);
+    requireMarked(marks, election);
+    if (marks.work == HELD_ALREADY) {
+      committer.sawSecondGuard();
+      if (committer.isApplication()) {
+        lock(connection, GUARD_WITHOUT_MARK, election, mine);
+      }
+    }
+  }
+
+  /** Checks a transaction directly before its commit, and returns whether it was guarded. */
+  static boolean check(Connection connection, String election, Row mine)
+      throws SQLException, StaleTokenException {
+    return lock(connection, CHECK, election, mine).row == HELD_ALREADY;
+  }
+
+  private static void requireMarked(Marks marks, String election) throws SQLException {
+    if (marks.work == NOT_TAKEN) {
+      throw new SQLException(
+          ("Cannot guard a transaction of election %s: another connection holds the named lock by"
+                  + " which the next leader would find this one. Find out who else reads"
+                  + " primacy_fence and calls GET_LOCK, and end that connection.")
+              .formatted(election));
+    }
+  }
+
+  /** Locks the row until the transaction ends. */
+  private static Marks lock(Connection connection, String sql, String election, Row mine)
+      throws SQLException, StaleTokenException {
+    Row last;
+    Marks marks;
+    try (PreparedStatement statement =
+            MysqlSession.prepared(
+                connection, sql, mine.token(), mine.process().toString(), election);
+        ResultSet rows = statement.executeQuery()) {
+      if (!rows.next()) {
+        throw mine.missing(election);
+      }
+      last = MysqlTable.read(rows);
+      marks = new Marks(rows.getInt(4), rows.getInt(5));
+    } catch (SQLException e) {
+      throw e.getErrorCode() == CHANGED_SINCE_SNAPSHOT
+          ? new SQLTransactionRollbackException(
+              "A leader has entered since this transaction began: " + e.getMessage(), "40001", e)
+          : e;
+    }
+    if (!last.isSameEntry(mine)) {
+      throw refuse(connection, election, mine, last);
+    }
+    return marks;
+  }
+
+  /* A refused transaction has locked the row, too, and would delay each later leader. */
+  private static StaleTokenException refuse(
+      Connection connection, String election, Row mine, Row last) {
+    StaleTokenException stale = mine.stale(election, last);
+    try {
+      connection.rollback();
+    } catch (SQLException e) {
+      stale.addSuppressed(e); // The marks stay, so that a later leader can end the connection.
+      return stale;
+    }
+    unmark(connection, "do " + RELEASE, ROW.prefix(last.process()));
+    afterCommit(connection, mine);
+    return stale;
+  }
+
+  /** Removes the marks of {@link #untilCommit}, after the transaction has ended. */
+  static void afterCommit(Connection connection, Row mine) {
+    unmark(
+        connection,
+        AFTER_COMMIT,
+        UNTIL_COMMIT.prefix(mine.process()),
+        UNTIL_RELEASE.prefix(mine.process()),
+        ROW.prefix(mine.process()));
+  }
+
+  /** Removes all marks, after the transaction has ended. */
+  static void release(Connection connection, Row mine) {
+    unmark(
+        connection,
+        "do " + String.join(", ", RELEASE, RELEASE, RELEASE),
+        UNTIL_COMMIT.prefix(mine.process()),
+        UNTIL_RELEASE.prefix(mine.process()),
+        ROW.prefix(mine.process()));
+  }
+
+  /* Throws nothing, because the result of the transaction is known already. */
+  private static void unmark(Connection connection, String sql, Object... prefixes) {
+    try (PreparedStatement statement = MysqlSession.prepared(connection, sql, prefixes)) {
+      statement.execute();
+    } catch (SQLException e) {
+      Jdbc.discard(connection); // That releases its locks, too.
+    }
+  }
+}

@@ -1,0 +1,93 @@
+package io.primacy.fence.jdbc;
+
+import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+
+/** Finds the connections that have a {@link MysqlMark}, waits for them, and ends them. */
+final class MysqlHolders {
+
+  private static final int NO_SUCH_CONNECTION = 1094;
+
+  private static final String HOLDERS =
+      "select id from information_schema.processlist"
+          + " where is_used_lock(concat(?, id)) = id and id <> connection_id()";
+
+  /** A connection, and the name of the lock by which it was found. */
+  record Holder(long id, String lock) {}
+
+  private final MysqlSession session;
+  private final UUID process;
+
+  /**
+   * @param process the value in the row of the election
+   */
+  MysqlHolders(MysqlSession session, UUID process) {
+    this.session = session;
+    this.process = process;
+  }
+
+  /** The connections with guarded work, whether or not they still lock the row. */
+  List<Holder> working() throws SQLException {
+    List<Holder> found = with(MysqlMark.UNTIL_RELEASE);
+    found.addAll(with(MysqlMark.UNTIL_COMMIT));
+    return found;
+  }
+
+  /** The connections that may lock the row. Some may be back in their pool, and do other work. */
+  List<Holder> suspected() throws SQLException {
+    return with(MysqlMark.ROW);
+  }
+
+  private List<Holder> with(MysqlMark mark) throws SQLException {
+    String prefix = mark.prefix(process);
+    List<Holder> found = new ArrayList<>();
+    for (long id : session.numbers(HOLDERS, prefix)) {
+      found.add(new Holder(id, prefix + id));
+    }
+    return found;
+  }
+
+  /** Waits until a connection has released its lock or is gone, at most about this long. */
+  void await(Holder holder, Duration wait) throws SQLException {
+    session.run(
+        "do if(get_lock(?, ?), release_lock(?), 0)",
+        holder.lock,
+        MysqlSession.seconds(wait),
+        holder.lock);
+  }
+
+  /**
+   * Tells the server to end connections, which it does a moment later.
+   *
+   * @param ended receives their ids
+   */
+  void end(List<Holder> holders, Set<Long> ended) throws SQLException {
+    if (!holders.isEmpty() && MysqlProxy.renumbersConnections(session)) {
+      throw new SQLTimeoutException(
+          ("Cannot end the connections of a former leader: this node reaches the database through"
+                  + " a proxy that renumbers connections, where KILL could hit another client."
+                  + " Execute KILL for %s on the server itself, or give the fence a data source"
+                  + " without the proxy.")
+              .formatted(ids(holders)));
+    }
+    for (long id : ids(holders)) {
+      try {
+        session.run("kill " + id);
+      } catch (SQLException e) {
+        if (e.getErrorCode() != NO_SUCH_CONNECTION) {
+          throw e;
+        } // It has ended meanwhile.
+      }
+      ended.add(id);
+    }
+  }
+
+  static List<Long> ids(List<Holder> holders) {
+    return holders.stream().map(Holder::id).distinct().sorted().toList();
+  }
+}

@@ -1,0 +1,63 @@
+package io.primacy.fence.jdbc;
+
+import java.util.UUID;
+
+/**
+ * The named locks by which a new leader finds the connections of former ones: only administrators
+ * can see who has locked a row. A named lock outlasts commits and rollbacks.
+ *
+ * <p>Each name ends with the id of its connection. Every user can take any name, so it begins with
+ * a part of the column {@code process}, which only readers of the table know.
+ */
+enum MysqlMark {
+
+  /**
+   * The connection may hold the lock on the row. Its name contains the process that is in the row,
+   * even if the guard is refused. Earlier versions take and find only this one, and never release
+   * it, so it does not prove that any work is under way.
+   */
+  ROW(36, "."),
+
+  /** The connection is between {@code guard} and {@code commit}. */
+  UNTIL_COMMIT(MysqlMark.INHERITED, "c."),
+
+  /** The connection is between {@code guardUntilReleased} and {@code release}. */
+  UNTIL_RELEASE(MysqlMark.INHERITED, "r.");
+
+  /**
+   * How many characters of the column {@code process} each leader takes over from the one before.
+   * They let it find the work of all earlier leaders, even if one died while it entered.
+   */
+  static final int INHERITED = 19;
+
+  private final int length;
+  private final String separator;
+
+  MysqlMark(int length, String separator) {
+    this.length = length;
+    this.separator = separator;
+  }
+
+  /** The name of the lock without the id of the connection. */
+  String prefix(UUID process) {
+    return process.toString().substring(0, length) + separator;
+  }
+
+  /**
+   * SQL for a query of {@code primacy_fence}: 2 if the connection holds the lock already, 1 if it
+   * has taken it, and 0 if it could not. The server counts, so a lock is never taken twice.
+   */
+  String take(int seconds) {
+    return "if(is_used_lock(%1$s) <=> connection_id(), 2, get_lock(%1$s, %2$d))"
+        .formatted(nameInRow(), seconds);
+  }
+
+  /** SQL for a query of {@code primacy_fence}, which releases the lock if it is held. */
+  String drop() {
+    return "release_lock(" + nameInRow() + ")";
+  }
+
+  private String nameInRow() {
+    return "concat(left(process, %d), '%s', connection_id())".formatted(length, separator);
+  }
+}

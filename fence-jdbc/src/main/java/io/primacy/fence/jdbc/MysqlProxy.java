@@ -1,0 +1,64 @@
+package io.primacy.fence.jdbc;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Map;
+import java.util.OptionalLong;
+
+/**
+ * Recognises a proxy that gives its clients other connection ids than the server does. It takes the
+ * id in a {@code KILL} for one of its own, and ends the wrong client.
+ */
+final class MysqlProxy {
+
+  /* JDBC has no method for the id that a client was greeted with. */
+  private static final Map<String, String> GETTERS =
+      Map.of(
+          "com.mysql.cj.jdbc.JdbcConnection", "getId",
+          "org.mariadb.jdbc.Connection", "getThreadId");
+
+  private MysqlProxy() {}
+
+  static boolean renumbersConnections(MysqlSession session) throws SQLException {
+    if (isProxySql(session.connection())) {
+      return true;
+    }
+    OptionalLong greeted = idOfGreeting(session.connection());
+    // An expression, which a proxy does not answer itself. The greeting has only 32 bits.
+    long onServer = session.numbers("select 0 + connection_id()").get(0);
+    return greeted.isPresent() && (int) greeted.getAsLong() != (int) onServer;
+  }
+
+  /* ProxySQL answers exactly this text itself. Its ids can equal those of the server by chance. */
+  private static boolean isProxySql(Connection connection) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet rows = statement.executeQuery("select @@version_comment limit 1")) {
+      return rows.next() && String.valueOf(rows.getString(1)).contains("ProxySQL");
+    }
+  }
+
+  /* Empty for another driver, and for a pool that hides the driver. */
+  private static OptionalLong idOfGreeting(Connection connection) throws SQLException {
+    ClassLoader[] loaders = {
+      connection.unwrap(Connection.class).getClass().getClassLoader(),
+      Thread.currentThread().getContextClassLoader(),
+      MysqlProxy.class.getClassLoader()
+    };
+    for (ClassLoader loader : loaders) {
+      for (Map.Entry<String, String> getter : GETTERS.entrySet()) {
+        try {
+          Class<?> type = Class.forName(getter.getKey(), false, loader);
+          if (connection.isWrapperFor(type)) {
+            Object id = type.getMethod(getter.getValue()).invoke(connection.unwrap(type));
+            return OptionalLong.of(((Number) id).longValue());
+          }
+        } catch (ReflectiveOperationException e) {
+          // The application does not have this driver.
+        }
+      }
+    }
+    return OptionalLong.empty();
+  }
+}

@@ -1,0 +1,127 @@
+package io.primacy.fence.jdbc;
+
+import io.primacy.election.spi.jdbc.MysqlDurability;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * A connection of the application while the fence uses it for statements that commit themselves, so
+ * that no lock remains if this process is suspended. Only their wait for locks is limited. The
+ * connection can belong to a pool, so {@link #close} restores its settings.
+ */
+final class MysqlSession implements AutoCloseable {
+
+  /** The server measures waits in seconds. */
+  static final Duration SHORTEST_WAIT = Duration.ofSeconds(1);
+
+  private static final String WAIT = "wait_timeout";
+  private static final String AUTOCOMMIT = "autocommit";
+
+  /* MariaDB has the first limit for statements, and MySQL the second. */
+  private static final Set<String> CHANGED =
+      Set.of(
+          "innodb_lock_" + WAIT,
+          "lock_" + WAIT,
+          "max_statement_time",
+          "max_execution_time",
+          AUTOCOMMIT);
+
+  private final Connection connection;
+  private final Map<String, String> settings;
+  private final boolean autoCommit;
+
+  private MysqlSession(Connection connection, Map<String, String> settings, boolean autoCommit) {
+    this.connection = connection;
+    this.settings = settings;
+    this.autoCommit = autoCommit;
+  }
+
+  /** Refuses an unsafe server, and rolls back an open transaction. */
+  static MysqlSession open(Connection connection, MysqlDurability durability, Duration wait)
+      throws SQLException {
+    boolean autoCommit = connection.getAutoCommit();
+    Map<String, String> settings = MysqlSettings.of(connection);
+    MysqlSettings.requireSafe(settings, durability);
+    settings.keySet().retainAll(CHANGED);
+    Map<String, String> changed = new HashMap<>(settings);
+    changed.replaceAll((name, value) -> name.endsWith(WAIT) ? Long.toString(seconds(wait)) : "0");
+    changed.put(AUTOCOMMIT, "1");
+    MysqlSession session = new MysqlSession(connection, settings, autoCommit);
+    /* MariaDB Connector/J does not notice if MySQL begins without autocommit. */
+    session.run("rollback");
+    try {
+      connection.setAutoCommit(true);
+      session.set(changed);
+      return session;
+    } catch (SQLException | RuntimeException e) {
+      session.close();
+      throw e;
+    }
+  }
+
+  /** A wait as the server takes it: rounded up, and never 0. */
+  static long seconds(Duration wait) {
+    return Math.max(SHORTEST_WAIT.toSeconds(), wait.plusMillis(999).toSeconds());
+  }
+
+  Connection connection() {
+    return connection;
+  }
+
+  /* Without the query timeout of the driver or the pool: the wait for locks has its own limit. */
+  void run(String sql, Object... arguments) throws SQLException {
+    try (PreparedStatement statement = prepared(connection, sql, arguments)) {
+      statement.setQueryTimeout(0);
+      statement.execute();
+    }
+  }
+
+  /** The first column of all rows of a query. */
+  List<Long> numbers(String sql, Object... arguments) throws SQLException {
+    List<Long> numbers = new ArrayList<>();
+    try (PreparedStatement statement = prepared(connection, sql, arguments)) {
+      statement.setQueryTimeout(0);
+      try (ResultSet rows = statement.executeQuery()) {
+        while (rows.next()) {
+          numbers.add(rows.getLong(1));
+        }
+      }
+    }
+    return numbers;
+  }
+
+  static PreparedStatement prepared(Connection connection, String sql, Object... arguments)
+      throws SQLException {
+    PreparedStatement statement = connection.prepareStatement(sql);
+    for (int i = 0; i < arguments.length; i++) {
+      statement.setObject(i + 1, arguments[i]);
+    }
+    return statement;
+  }
+
+  private void set(Map<String, String> values) throws SQLException {
+    run(
+        values.entrySet().stream()
+            .map(each -> "session " + each.getKey() + " = " + each.getValue())
+            .collect(Collectors.joining(", ", "set ", "")));
+  }
+
+  @Override
+  public void close() {
+    try {
+      connection.setAutoCommit(autoCommit);
+      set(settings);
+    } catch (SQLException e) {
+      Jdbc.discard(connection);
+    }
+  }
+}
