@@ -12,14 +12,14 @@ final class RenumberingProxy implements AutoCloseable {
   private final ServerSocket listener = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
 
   RenumberingProxy(int serverPort) throws IOException {
-    var unused =
-        Ledger.later(
-            () -> {
-              while (true) {
-                Socket client = listener.accept();
-                var alsoUnused = Ledger.later(() -> forward(client, serverPort));
-              }
-            });
+    var unused = Ledger.later(() -> acceptUntilClosed(serverPort));
+  }
+
+  private void acceptUntilClosed(int serverPort) throws IOException {
+    while (true) {
+      Socket client = listener.accept();
+      var unused = Ledger.later(() -> forward(client, serverPort));
+    }
   }
 
   int port() {
