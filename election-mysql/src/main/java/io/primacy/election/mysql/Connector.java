@@ -100,7 +100,7 @@ final class Connector implements Callable<Records> {
   private WritableServer inspect(JdbcLogin server) throws SQLException {
     Database database = connect(server);
     try {
-      return WritableServer.inspect(database, server, history.isManaged());
+      return WritableServer.inspect(database, server, history.durability());
     } catch (SQLException | RuntimeException e) {
       database.close();
       throw e;

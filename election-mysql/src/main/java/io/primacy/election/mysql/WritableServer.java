@@ -2,6 +2,7 @@ package io.primacy.election.mysql;
 
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.jdbc.JdbcLogin;
+import io.primacy.election.spi.jdbc.MysqlDurability;
 import io.primacy.election.spi.jdbc.ServerChoice;
 import java.sql.SQLException;
 import java.util.List;
@@ -15,14 +16,12 @@ record WritableServer(Database database, JdbcLogin login, String identity, boole
   static final String REMEDY =
       "Set read_only = ON on every replica, or list only the primary in the URL.";
 
-  /**
-   * Asks the server, and changes nothing.
-   *
-   * @param isManaged whether the storage keeps every commit; the tables name no server then
-   */
-  static WritableServer inspect(Database database, JdbcLogin login, boolean isManaged)
+  /** Asks the server, and changes nothing. */
+  static WritableServer inspect(Database database, JdbcLogin login, MysqlDurability durability)
       throws SQLException {
-    List<String> names = ServerHistory.names(database, database.variables());
+    Map<String, String> variables = database.variables();
+    List<String> names = ServerHistory.names(database, variables);
+    boolean isManaged = durability.trustsStorage(variables); // The tables name no server then.
     boolean isInCluster = names.size() > 1;
     return new WritableServer(
         database,
