@@ -1,5 +1,6 @@
 package io.primacy.fence.jdbc;
 
+import static io.primacy.fence.jdbc.MysqlMark.EVER_GUARDED;
 import static io.primacy.fence.jdbc.MysqlMark.ROW;
 import static io.primacy.fence.jdbc.MysqlMark.UNTIL_COMMIT;
 import static io.primacy.fence.jdbc.MysqlMark.UNTIL_RELEASE;
@@ -27,10 +28,10 @@ final class MysqlGuard {
   /* A new leader holds a name for an instant after it has waited for it. */
   private static final int WAIT_SECONDS = 1;
 
-  private static final String GUARD_UNTIL_RELEASE = query(UNTIL_RELEASE.take(WAIT_SECONDS));
-  private static final String GUARD_UNTIL_COMMIT = query(UNTIL_COMMIT.take(WAIT_SECONDS));
-  private static final String GUARD_WITHOUT_MARK = query(UNTIL_COMMIT.drop());
-  private static final String CHECK = query("null");
+  private static final String GUARD_UNTIL_RELEASE = guard(UNTIL_RELEASE.take(WAIT_SECONDS));
+  private static final String GUARD_UNTIL_COMMIT = guard(UNTIL_COMMIT.take(WAIT_SECONDS));
+  private static final String GUARD_WITHOUT_MARK = guard(UNTIL_COMMIT.drop());
+  private static final String CHECK = query("null", EVER_GUARDED.isHeld());
 
   private static final String NAME = "concat(?, connection_id())";
   private static final String RELEASE = "release_lock(" + NAME + ")";
@@ -39,15 +40,21 @@ final class MysqlGuard {
   private static final String AFTER_COMMIT =
       "do %1$s, if(is_used_lock(%2$s) <=> connection_id(), 0, %1$s)".formatted(RELEASE, NAME);
 
-  /** What {@link MysqlMark#take} has returned for the mark of the row, and for that of the work. */
-  private record Marks(int row, int work) {}
+  /**
+   * @param work what {@link MysqlMark#take} has returned for the mark of the work
+   */
+  private record Marks(int work, boolean everGuarded) {}
 
   private MysqlGuard() {}
 
-  private static String query(String ifAccepted) {
-    return ("select token, node, process, %s, if(token = ? and process = ?, %s, null)"
+  private static String guard(String ifAccepted) {
+    return query(ifAccepted, EVER_GUARDED.take(0));
+  }
+
+  private static String query(String ifAccepted, String everGuarded) {
+    return ("select token, node, process, %s, if(token = ? and process = ?, %s, null), %s"
             + " from primacy_fence where election = ? lock in share mode")
-        .formatted(ROW.take(0), ifAccepted);
+        .formatted(ROW.take(0), ifAccepted, everGuarded);
   }
 
   static void untilRelease(Connection connection, String election, Row mine)
@@ -71,10 +78,13 @@ final class MysqlGuard {
     }
   }
 
-  /** Checks a transaction directly before its commit, and returns whether it was guarded. */
+  /**
+   * Checks a transaction directly before its commit, and returns whether its connection was
+   * guarded.
+   */
   static boolean check(Connection connection, String election, Row mine)
       throws SQLException, StaleTokenException {
-    return lock(connection, CHECK, election, mine).row == HELD_ALREADY;
+    return lock(connection, CHECK, election, mine).everGuarded;
   }
 
   private static void requireMarked(Marks marks, String election) throws SQLException {
@@ -100,7 +110,7 @@ final class MysqlGuard {
         throw mine.missing(election);
       }
       last = MysqlTable.read(rows);
-      marks = new Marks(rows.getInt(4), rows.getInt(5));
+      marks = new Marks(rows.getInt(5), rows.getBoolean(6));
     } catch (SQLException e) {
       throw e.getErrorCode() == CHANGED_SINCE_SNAPSHOT
           ? new SQLTransactionRollbackException(

@@ -18,6 +18,12 @@ enum MysqlMark {
    */
   ROW(36, "."),
 
+  /**
+   * The connection has been guarded at some time, which is all that {@code commit} demands:
+   * applications may guard once and commit in batches. Never released, and no reason to end it.
+   */
+  EVER_GUARDED(36, "g."),
+
   /** The connection is between {@code guard} and {@code commit}. */
   UNTIL_COMMIT(MysqlMark.INHERITED, "c."),
 
@@ -48,8 +54,12 @@ enum MysqlMark {
    * has taken it, and 0 if it could not. The server counts, so a lock is never taken twice.
    */
   String take(int seconds) {
-    return "if(is_used_lock(%1$s) <=> connection_id(), 2, get_lock(%1$s, %2$d))"
-        .formatted(nameInRow(), seconds);
+    return "if(%s, 2, get_lock(%s, %d))".formatted(isHeld(), nameInRow(), seconds);
+  }
+
+  /** SQL for a query of {@code primacy_fence}: 1 if the connection holds the lock, otherwise 0. */
+  String isHeld() {
+    return "is_used_lock(" + nameInRow() + ") <=> connection_id()";
   }
 
   /** SQL for a query of {@code primacy_fence}, which releases the lock if it is held. */

@@ -362,6 +362,23 @@ class MysqlFenceTest {
     assertEquals(List.of(), ledger.lines());
   }
 
+  /* Released versions demanded the guard only once on each connection. */
+  @Test
+  void aConnectionThatWasGuardedOnceCanCommitInBatches() throws Exception {
+    FenceEntry entry = ledger.fence().enter(token(41), "n1");
+    try (Connection connection = ledger.open()) {
+      entry.guard(connection);
+      for (String batch : List.of("one", "two")) {
+        write(connection, token(41), batch);
+        entry.commit(connection);
+      }
+      ledger.fence().enter(token(42), "n2");
+      write(connection, token(41), "late");
+      assertThrows(StaleTokenException.class, () -> entry.commit(connection));
+    }
+    assertEquals(2, ledger.lines().size());
+  }
+
   /* With MariaDB Connector/J, each connection then begins without autocommit. */
   @Test
   void aServerWithoutAutocommitIsSupported() throws Exception {
