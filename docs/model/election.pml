@@ -82,6 +82,11 @@ byte token = EQUAL;
 bool sent[NODES]; /* a pending write names this node: a claim, or a handover to it */
 bool sentLate;    /* a pending write names an incarnation that has ended */
 
+/* With OLD_RECORDS, somebody writes back old copies of it. */
+#ifdef NO_VERSION_TOKEN /* the next token follows the one in the record, not its version */
+#define OLD_RECORDS
+#endif
+
 /* After an operator deleted the election record. */
 byte unheard;      /* ticks until each process has noticed it */
 byte stale[NODES]; /* FRESH or OUTDONE: an old version names this node, which has never led with it */
@@ -155,7 +160,11 @@ inline electionWritten(named) {
 inline transferred(named) {
   electionWritten(named);
 #ifndef NO_NEXT_TOKEN /* a new leader keeps the token */
+#if defined(NO_FLOOR) || defined(NO_VERSION_TOKEN)
   token = (token == BELOW -> BELOW : ABOVE)
+#else
+  token = ABOVE /* It is above the version, and so above all earlier ones, whatever the record says. */
+#endif
 #endif
 }
 
@@ -255,6 +264,12 @@ active proctype others() {
        reborn = LEASE
 #endif
      }
+#ifdef OLD_RECORDS
+  /* An old copy replaces the record after its leader has stopped, and no process remembers the later token. */
+  :: d_step { exists && !reborn && (holder == NOBODY || (spent && !leads[holder])) ->
+       electionWritten(NOBODY);
+       token = BELOW }
+#endif
   /* A tick. */
   :: d_step { true ->
        for (k : 0 .. NODES - 1) {

@@ -2,7 +2,7 @@ package io.primacy.election;
 
 /**
  * The number of a leadership. It is larger than that of all earlier leaderships of the same
- * election in the same store. There can be gaps.
+ * election in the same store. There are gaps, so the difference between two tokens means nothing.
  *
  * <p>Send the token with each write to a resource, and let the resource reject a write whose token
  * is lower than the highest one it has seen. This also protects the time between a check of {@link

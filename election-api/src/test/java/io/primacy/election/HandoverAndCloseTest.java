@@ -56,7 +56,7 @@ class HandoverAndCloseTest {
     assertEquals(
         List.of("granted " + held.token(), "revoked " + held.token() + " HANDED_OVER"), first.told);
     Leadership next = lead(three.election("ledger"));
-    assertEquals(held.token().value() + 1, next.token().value());
+    assertTrue(next.token().compareTo(held.token()) > 0);
     ElectionView view = three.election("ledger").view().orElseThrow();
     assertEquals(
         List.of("n1", "n2", "n3"),

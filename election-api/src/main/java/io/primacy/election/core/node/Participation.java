@@ -351,9 +351,25 @@ final class Participation
 
   @Override
   public void found(long version, Optional<ElectionRecord> content) {
+    content.ifPresent(this::warnIfRewound);
     state = state.withRecord(version, content, context.now());
     if (!state.isLeader() && node.rules().hasMovedOn(state)) {
       state = state.with(draft -> draft.transfer = Optional.empty());
+    }
+  }
+
+  private void warnIfRewound(ElectionRecord found) {
+    if (state.isBehindLast(found) && state.record().filter(state::isBehindLast).isEmpty()) {
+      LOG.log(
+          Level.WARNING,
+          "The record "
+              + record.key()
+              + " went back from token "
+              + state.lastRecord().orElseThrow().epoch()
+              + " to "
+              + found.epoch()
+              + ": somebody deleted it or wrote back an old copy. The next leader gets a higher"
+              + " token. Check pauses, drains and preferences with 'status': they may be outdated.");
     }
   }
 

@@ -27,8 +27,8 @@ import java.util.stream.Stream;
  * The record of an election, as stored. Immutable.
  *
  * @param epoch the fencing token of the last leadership; 0 before the first
- * @param recreationWaitMillis 0, or how long candidates wait because the record was deleted and
- *     created again: an earlier leader needs this time to notice
+ * @param recreationWaitMillis 0, or how long candidates wait because the record was deleted or
+ *     replaced by an old copy: an earlier leader needs this time to notice
  * @param holder the leader, if there is one
  * @param candidates in no particular order; at most one for each node
  * @param directives what operators have decided
@@ -314,13 +314,32 @@ public record ElectionRecord(
         });
   }
 
+  /**
+   * Whether another record has a later epoch. An epoch close to the largest number does not count:
+   * no node has written it, and a repair must be able to get rid of it.
+   */
+  public boolean isBehind(ElectionRecord other) {
+    return epoch < other.epoch && other.epoch <= Line.LARGEST_COUNT / 2;
+  }
+
+  /**
+   * What a node writes after this old copy has replaced a later record. It keeps the content, which
+   * somebody has restored on purpose, but not its leader and its epoch.
+   */
+  public ElectionRecord caughtUpWith(ElectionRecord later, long ownLeaseMillis) {
+    return recreated(later.longestLease(ownLeaseMillis)).with(draft -> draft.epoch = later.epoch);
+  }
+
+  private long longestLease(long leastMillis) {
+    return Stream.concat(
+            candidates.stream().map(Candidate::leaseMillis),
+            holder.stream().map(Holder::leaseMillis))
+        .reduce(Math.max(leastMillis, recreationWaitMillis), Math::max);
+  }
+
   /** What a node writes after this record was deleted. */
   public ElectionRecord recreated(long ownLeaseMillis) {
-    long longest =
-        Stream.concat(
-                candidates.stream().map(Candidate::leaseMillis),
-                holder.stream().map(Holder::leaseMillis))
-            .reduce(Math.max(ownLeaseMillis, recreationWaitMillis), Math::max);
+    long longest = longestLease(ownLeaseMillis);
     return with(
         draft -> {
           draft.leaderChanges(HandoverOutcome.OVERTAKEN);

@@ -179,7 +179,12 @@ public record ElectionRules(
     if (state.isLeader()) {
       return whileLeading(state, record, me);
     }
-    if (record.namesAsLeader(me.node(), me.incarnation())) {
+    boolean named = record.namesAsLeader(me.node(), me.incarnation());
+    if (state.isBehindLast(record) && (named || isCandidate(state))) {
+      // The leader of the lost epoch may not have noticed yet, just as after a deletion.
+      return write(state, record.caughtUpWith(state.lastRecord().orElseThrow(), me.leaseMillis()));
+    }
+    if (named) {
       // Also after this node has led: then its epoch is used, so it passes the election on.
       return mayBeginToLead(state, record)
           ? new Decision.Lead(record.epoch())

@@ -27,7 +27,8 @@ import java.util.function.Consumer;
  * @param seen whether the record was read since this node began to follow it
  * @param version of the record, 0 while it is absent
  * @param record the content, if there is any
- * @param lastRecord the last content, in case an operator deletes the record
+ * @param lastRecord the last content with the highest epoch, in case somebody deletes the record or
+ *     writes back an old copy
  * @param leadership what this process leads
  * @param usedEpoch the highest epoch that this process led or gave up; it never leads it again
  * @param floor the highest fencing token that a resource is known to have seen
@@ -168,11 +169,17 @@ public record ElectionState(
           draft.seen = true;
           draft.version = newVersion;
           draft.record = content;
-          draft.lastRecord = content.isPresent() ? content : lastRecord;
+          draft.lastRecord =
+              content.isEmpty() || isBehindLast(content.get()) ? lastRecord : content;
           draft.pendingWrite = settled ? OptionalLong.empty() : pendingWrite;
           draft.pauses = seenPauses.isEmpty() ? Map.of() : Map.copyOf(seenPauses);
           draft.leaderlessSince = leaderlessSince(content, now);
         });
+  }
+
+  /** Whether this content has an earlier epoch than this process has seen. */
+  public boolean isBehindLast(ElectionRecord content) {
+    return lastRecord.filter(content::isBehind).isPresent();
   }
 
   /** A time that was noted in an earlier epoch is about an earlier leader. */

@@ -115,12 +115,20 @@ public class Safety {
     return since + failback.holdOff().toNanos();
   }
 
-  /** The fencing token of the next leadership. */
+  /**
+   * The fencing token of the next leadership. No epoch exceeds the version of the write that set
+   * it, so the version is at least every earlier token, even if somebody has deleted the record or
+   * written back an old copy. Only a floor from an earlier store can lift an epoch above it.
+   */
   public long nextEpoch(ElectionRecord record, long version, long floor) {
-    // An epoch never exceeds the version of the write that sets it. A record that was created again
-    // therefore continues above its version. Only a floor from an earlier store can be higher.
-    boolean recreated = record.epoch() == 0 || record.recreationWaitMillis() > 0;
-    long highest = recreated ? Math.max(record.epoch(), version) : record.epoch();
-    return 1 + Math.max(highest, floor);
+    return 1 + Math.max(Math.max(record.epoch(), version), floor);
+  }
+
+  /**
+   * The incarnation of the next session, which follows the version for the same reason. If it were
+   * used twice, a process could find itself in an old election record, and lead with its token.
+   */
+  public long nextIncarnation(SessionRecord session, long version) {
+    return 1 + Math.max(session.incarnation(), version);
   }
 }

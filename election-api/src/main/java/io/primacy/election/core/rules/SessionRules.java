@@ -186,10 +186,9 @@ public record SessionRules(
     return safety.expiresAt(unchangedSince, session.leaseMillis(), timing);
   }
 
-  /** The first incarnation of a new record is above its version, and so above all earlier ones. */
-  private static Decision openAfter(long version, SessionRecord session, long leaseMillis) {
+  private Decision openAfter(long version, SessionRecord session, long leaseMillis) {
     boolean first = session.incarnation() == 0;
-    long incarnation = 1 + (first ? version : session.incarnation());
+    long incarnation = safety.nextIncarnation(session, version);
     long firstIncarnation = first ? incarnation : session.firstIncarnation();
     return new Decision.Open(new OpenSession(incarnation, firstIncarnation), leaseMillis);
   }

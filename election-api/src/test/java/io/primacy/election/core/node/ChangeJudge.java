@@ -45,6 +45,7 @@ final class ChangeJudge {
     if (!changed || after.holder().isEmpty()) {
       return;
     }
+    judge.issued(election, after.epoch());
     Holder next = after.holder().get();
     String cause = after.transitions().get(after.transitions().size() - 1).cause().word();
     Optional<String> last =

@@ -500,7 +500,9 @@ class HandDrivenNodeTest extends HandDriven {
     for (String leader : List.of("ghost", "n1")) {
       store.put(
           LEDGER,
-          "primacy/1\nelection epoch=9 reborn=0ms\nholder node="
+          "primacy/1\nelection epoch="
+              + (store.versions + 1)
+              + " reborn=0ms\nholder node="
               + leader
               + " incarnation=700 lease=600000ms\n");
       pass(20_000);

@@ -145,6 +145,23 @@ public record Mutations(
     }
   }
 
+  /** Only the first token of a record follows its version; later ones trust the content. */
+  static final class TokenTrustsTheContent extends Safety {
+    @Override
+    public long nextEpoch(ElectionRecord election, long version, long floor) {
+      boolean recreated = election.epoch() == 0 || election.recreationWaitMillis() > 0;
+      return super.nextEpoch(election, recreated ? version : 0, floor);
+    }
+  }
+
+  /** Only the first incarnation of a record follows its version. */
+  static final class IncarnationTrustsTheContent extends Safety {
+    @Override
+    public long nextIncarnation(SessionRecord session, long version) {
+      return super.nextIncarnation(session, session.incarnation() == 0 ? version : 0);
+    }
+  }
+
   /** An epoch that was led here already, or given up, is led again. */
   public static final class SpentIsForgotten extends Safety {
     @Override

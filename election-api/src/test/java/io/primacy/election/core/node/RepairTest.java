@@ -220,7 +220,9 @@ class RepairTest {
   @Test
   void aRecordWithoutRoomForALeaderIsReplaced() {
     long before = world.token();
-    String present = new String(world.store.current(LEDGER).orElseThrow().value(), UTF_8);
+    String present =
+        new String(world.store.current(LEDGER).orElseThrow().value(), UTF_8)
+            .replaceAll("candidate .*\n", ""); // Removing a dead one would make room.
     String note = "note text=" + "x".repeat(65_520 - present.length()) + "\n";
     world.damage(LEDGER, present + note);
     for (SimNode candidate : List.of(world.n1, world.n2)) {

@@ -31,6 +31,8 @@ final class SimJudge {
   private final Map<String, Set<Long>> believed = new HashMap<>();
   private final Map<String, SimContender> believers = new HashMap<>();
   private final Map<String, Long> leaders = new HashMap<>();
+  private final Map<String, Long> highestIssued = new HashMap<>();
+  private final Map<String, Long> overwrittenAt = new HashMap<>();
   private String violation;
   private boolean operatorDeletes;
   private boolean wiped;
@@ -88,6 +90,30 @@ final class SimJudge {
       note(() -> "tokens of " + election + " begin anew: " + epoch + " was above " + versions);
       begunAnew.add(election);
     }
+  }
+
+  /**
+   * An old copy replaces a record with this epoch. Its leader may not have begun yet, and a node
+   * that never saw the epoch does not wait for it. So it may begin after its successor, until it
+   * notices the change.
+   */
+  void writtenBack(String election, long epoch) {
+    note(() -> "somebody writes back an old record of " + election + " over epoch " + epoch);
+    overwrittenAt.put(election + " " + epoch, agenda.now());
+  }
+
+  private boolean wasJustOverwritten(String election, long token) {
+    Long at = overwrittenAt.get(election + " " + token);
+    return at != null && agenda.now() - at <= Simulation.LEASE;
+  }
+
+  /** S21: a write that names a new leader has a higher token than all such writes before it. */
+  void issued(String election, long token) {
+    long highest = highestIssued.getOrDefault(election, 0L);
+    if (token <= highest && !overwrittenAt.isEmpty()) {
+      fail("S21: token " + token + " of " + election + " is issued after " + highest);
+    }
+    highestIssued.put(election, token);
   }
 
   /** What an operator asks may come to nothing while the store is away. */
@@ -199,7 +225,9 @@ final class SimJudge {
     if (believed.computeIfAbsent(contender.election, e -> new HashSet<>()).add(token)) {
       long highest = highestToken.getOrDefault(contender.election, 0L);
       expect(
-          token > highest || begunAnew.contains(contender.election),
+          token > highest
+              || begunAnew.contains(contender.election)
+              || wasJustOverwritten(contender.election, token),
           "S3",
           contender,
           "token " + token + " after " + highest);

@@ -79,6 +79,16 @@ final class SimStore {
     }
   }
 
+  /** Somebody writes back one of the earlier contents of a record, which gets a new version. */
+  void writeBack(RecordKey key) {
+    List<StoredRecord> copies = history(key).stream().filter(r -> present(r).isPresent()).toList();
+    if (!copies.isEmpty()) {
+      byte[] old = copies.get(agenda.random.nextInt(copies.size())).value();
+      histories.get(key).add(new StoredRecord(nextVersion(), old));
+      changed(key);
+    }
+  }
+
   /** Another store takes its place, which knows nothing. What is under way to this one is lost. */
   void wipe() {
     life++;

@@ -19,6 +19,15 @@ import java.util.Optional;
  */
 final class Simulation {
 
+  /** What happens in addition to the usual trouble. */
+  enum World {
+    PLAIN,
+    /** Nodes change their lease with each renewal. */
+    CHANGING_LEASES,
+    /** Somebody writes back old records. */
+    OLD_RECORDS
+  }
+
   static final long LEASE = 200_000_000; // 200 ms, in true nanoseconds.
   private static final double DRIFT = 0.05;
 
@@ -38,14 +47,11 @@ final class Simulation {
   private final Trouble trouble;
 
   Simulation(long seed, Mutations flaws, boolean keepNotes) {
-    this(seed, false, flaws, keepNotes);
+    this(seed, World.PLAIN, flaws, keepNotes);
   }
 
-  /**
-   * @param changesLeases whether nodes change their lease with each renewal
-   */
-  Simulation(long seed, boolean changesLeases, Mutations flaws, boolean keepNotes) {
-    this.agenda = new SimAgenda(seed, changesLeases);
+  Simulation(long seed, World world, Mutations flaws, boolean keepNotes) {
+    this.agenda = new SimAgenda(seed, world == World.CHANGING_LEASES);
     this.store = new SimStore(agenda, flaws);
     this.judge = new SimJudge(agenda, keepNotes);
     store.reportChangesTo(new ChangeJudge(agenda, judge));
@@ -58,7 +64,9 @@ final class Simulation {
     if (agenda.chance(0.5)) {
       nodes.forEach(node -> supervisors.add(new SimSupervisor(node, agenda, store, judge, flaws)));
     }
-    this.trouble = new Trouble(agenda, store, judge, nodes, supervisors, elections);
+    this.trouble =
+        new Trouble(
+            agenda, store, judge, nodes, supervisors, elections, world == World.OLD_RECORDS);
   }
 
   SimJudge judge() {

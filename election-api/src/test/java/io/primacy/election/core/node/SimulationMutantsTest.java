@@ -3,6 +3,7 @@ package io.primacy.election.core.node;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.primacy.election.core.node.Simulation.World;
 import io.primacy.election.core.rules.Safety;
 import java.util.List;
 import java.util.Optional;
@@ -22,20 +23,24 @@ class SimulationMutantsTest {
 
   private static final long SEARCHED_SEEDS = 4_000;
 
-  private record Mutant(
-      String name, long seed, boolean changesLeases, Mutations flaws, Set<String> breaks) {}
+  private record Mutant(String name, long seed, World world, Mutations flaws, Set<String> breaks) {}
 
   private static Mutant mutant(String name, long seed, Safety proof, String... breaks) {
     return mutant(name, seed, Mutations.of(proof), breaks);
   }
 
   private static Mutant mutant(String name, long seed, Mutations flaws, String... breaks) {
-    return new Mutant(name, seed, false, flaws, Set.of(breaks));
+    return new Mutant(name, seed, World.PLAIN, flaws, Set.of(breaks));
   }
 
   /** Only a world in which leases change detects it. */
   private static Mutant ofChangingLeases(String name, long seed, Safety proof) {
-    return new Mutant(name, seed, true, Mutations.of(proof), Set.of("S2"));
+    return new Mutant(name, seed, World.CHANGING_LEASES, Mutations.of(proof), Set.of("S2"));
+  }
+
+  /** Only a world in which old records are written back detects it. */
+  private static Mutant ofOldRecords(String name, long seed, Safety proof, String... breaks) {
+    return new Mutant(name, seed, World.OLD_RECORDS, Mutations.of(proof), Set.of(breaks));
   }
 
   private static final List<Mutant> MUTANTS =
@@ -67,6 +72,14 @@ class SimulationMutantsTest {
               "S3",
               "S4",
               "S1"),
+          ofOldRecords(
+              "tokens follow an old record", 9, new Mutations.TokenTrustsTheContent(), "S21"),
+          ofOldRecords(
+              "incarnations follow an old record",
+              48,
+              new Mutations.IncarnationTrustsTheContent(),
+              "S1",
+              "S3"),
           mutant("a spent epoch is led again", 11, new Mutations.SpentIsForgotten(), "S1", "S4"),
           mutant(
               "what a resource has seen is taken no notice of",
@@ -157,6 +170,6 @@ class SimulationMutantsTest {
   }
 
   private static Optional<String> run(Mutant mutant, long seed) {
-    return new Simulation(seed, mutant.changesLeases(), mutant.flaws(), false).run();
+    return new Simulation(seed, mutant.world(), mutant.flaws(), false).run();
   }
 }

@@ -3,6 +3,7 @@ package io.primacy.election.core.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.primacy.election.core.node.Simulation.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,23 +26,36 @@ class SimulationTest {
 
   @Test
   void noSeedBreaksAPropertyOfTheElection() {
-    requireSound(false, Long.getLong("simulation.first", 1), Long.getLong("simulation.seeds", FEW));
+    requireSound(
+        World.PLAIN, Long.getLong("simulation.first", 1), Long.getLong("simulation.seeds", FEW));
   }
 
   @Test
   void noSeedBreaksAPropertyIfLeasesChange() {
-    requireSound(true, Long.getLong("simulation.first", 1), Long.getLong("simulation.seeds", FEW));
+    requireSound(
+        World.CHANGING_LEASES,
+        Long.getLong("simulation.first", 1),
+        Long.getLong("simulation.seeds", FEW));
+  }
+
+  @Test
+  void noSeedBreaksAPropertyIfOldRecordsAreWrittenBack() {
+    requireSound(
+        World.OLD_RECORDS,
+        Long.getLong("simulation.first", 1),
+        Long.getLong("simulation.seeds", FEW));
   }
 
   @Test
   @Tag("soak")
   void noneOfManySeedsBreaksAPropertyOfTheElection() {
     assumeTrue(Long.getLong("simulation.seeds") == null, "the seeds are given");
-    requireSound(false, FEW + 1, MANY - FEW);
-    requireSound(true, FEW + 1, MANY - FEW);
+    requireSound(World.PLAIN, FEW + 1, MANY - FEW);
+    requireSound(World.CHANGING_LEASES, FEW + 1, MANY - FEW);
+    requireSound(World.OLD_RECORDS, FEW + 1, MANY - FEW);
   }
 
-  private static void requireSound(boolean changesLeases, long first, long seeds) {
+  private static void requireSound(World world, long first, long seeds) {
     long begun = System.nanoTime();
     List<Long> grants = new ArrayList<>();
     Optional<Long> broken =
@@ -49,8 +63,7 @@ class SimulationTest {
             .parallel()
             .filter(
                 seed -> {
-                  Simulation simulation =
-                      new Simulation(seed, changesLeases, Mutations.NONE, false);
+                  Simulation simulation = new Simulation(seed, world, Mutations.NONE, false);
                   boolean violated = simulation.run().isPresent();
                   synchronized (grants) {
                     grants.add(simulation.judge().grants);
@@ -62,16 +75,13 @@ class SimulationTest {
     double minutes = (System.nanoTime() - begun) / 6e10;
     long total = grants.stream().mapToLong(Long::longValue).sum();
     System.out.printf(
-        "simulation: %d seeds%s, %d leaderships, %.0f seeds a minute%n",
-        grants.size(),
-        changesLeases ? " with changing leases" : "",
-        total,
-        grants.size() / minutes);
-    assertEquals("", broken.map(seed -> replay(seed, changesLeases)).orElse(""));
+        "simulation: %d seeds of %s, %d leaderships, %.0f seeds a minute%n",
+        grants.size(), world, total, grants.size() / minutes);
+    assertEquals("", broken.map(seed -> replay(seed, world)).orElse(""));
   }
 
-  private static String replay(long seed, boolean changesLeases) {
-    Simulation simulation = new Simulation(seed, changesLeases, Mutations.NONE, true);
+  private static String replay(long seed, World world) {
+    Simulation simulation = new Simulation(seed, world, Mutations.NONE, true);
     Optional<String> violation = simulation.run();
     StringBuilder text =
         new StringBuilder("seed " + seed + ": " + violation.orElse("no violation"));

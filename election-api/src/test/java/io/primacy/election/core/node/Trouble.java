@@ -24,6 +24,7 @@ final class Trouble {
   private final boolean sessionDeletions; // These alone must never cause two leaders.
   private final boolean suspensions;
   private final boolean wipes;
+  private final boolean writesBack;
   private final boolean failsBack;
   private final Operating operating;
 
@@ -33,7 +34,9 @@ final class Trouble {
       SimJudge judge,
       List<SimNode> nodes,
       List<SimSupervisor> supervisors,
-      List<String> elections) {
+      List<String> elections,
+      boolean writesBack) {
+    this.writesBack = writesBack;
     this.supervisors = supervisors;
     this.agenda = agenda;
     this.store = store;
@@ -44,10 +47,10 @@ final class Trouble {
     this.deletions = agenda.chance(0.1);
     this.suspensions = agenda.chance(0.5);
     this.failsBack = agenda.chance(0.3);
-    this.wipes = agenda.chance(0.1);
+    this.wipes = agenda.chance(0.1) && !writesBack; // Together, tokens can repeat: docs/adr/0003.
     this.operating = new Operating(agenda, judge, nodes, elections);
     this.sessionDeletions = agenda.changesLeases && !deletions && agenda.chance(0.5);
-    if (deletions) {
+    if (deletions || writesBack) {
       judge.operatorDeletes();
     }
   }
@@ -75,6 +78,27 @@ final class Trouble {
         at < until;
         at += agenda.delay((long) (Simulation.LEASE / (0.2 + 2 * intensity)))) {
       agenda.in(at, this::oneTrouble);
+    }
+    for (int i = 0; writesBack && i < 3; i++) {
+      agenda.in((long) (until * agenda.random.nextDouble()), this::writeBack);
+    }
+  }
+
+  /* A backup tool copies one record after the other, so they can be from different times. */
+  private void writeBack() {
+    if (agenda.chance(0.3)) {
+      nodes.forEach(this::crash); // Then no process remembers what was lost.
+    }
+    for (String election : elections) {
+      RecordKey key = new RecordKey("elections", election);
+      judge.writtenBack(election, store.epoch(key));
+      store.writeBack(key);
+    }
+    for (SimNode node : nodes) {
+      if (agenda.chance(0.5)) {
+        judge.note(() -> "somebody writes back an old session of " + node.name);
+        store.writeBack(new RecordKey("sessions", node.name));
+      }
     }
   }
 

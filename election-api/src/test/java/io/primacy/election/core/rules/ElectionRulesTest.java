@@ -175,6 +175,7 @@ class ElectionRulesTest {
     if (newLeader) {
       leaderChanges++;
       require(epochRose > 0, "reuses a token", rules, state, write);
+      require(after.epoch() > state.version(), "may repeat a lost token", rules, state, write);
       long most = 1 + Math.max(state.version(), state.floor());
       require(after.epoch() <= most, "outruns the versions", rules, state, write);
       require(after.epoch() > state.floor(), "names below the floor", rules, state, write);

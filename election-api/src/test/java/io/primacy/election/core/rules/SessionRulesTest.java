@@ -145,7 +145,7 @@ class SessionRulesTest {
       require(record.isPresent(), "has not created the record", state, decision);
       require(incarnation > record.get().incarnation(), "repeats", state, decision);
       boolean first = record.get().incarnation() == 0;
-      require(!first || incarnation > VERSION, "may repeat a deleted session", state, decision);
+      require(incarnation > VERSION, "may repeat a session that was lost", state, decision);
       judgeLease(state, decision);
     } else {
       require(record.isEmpty(), "replaces the record", state, decision);
