@@ -1,6 +1,7 @@
 package io.primacy.election.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.primacy.election.spi.ElectionBackend.Hint;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.ReconnectPause;
 import io.primacy.election.spi.Registration;
@@ -72,10 +73,11 @@ final class ChangeWatch {
       }
       problem = "";
       long version = LeaseObject.resourceVersion(object);
-      if (type.equals("DELETED")) {
-        watchers.hint(LeaseObject.name(object));
-      } else if (!type.equals("BOOKMARK")) {
-        watchers.hint(LeaseObject.name(object), version + LeaseObject.added(object));
+      if (!type.equals("BOOKMARK")) {
+        long added = LeaseObject.added(object);
+        // With an outdated offset, the sum would look like a version that is already known.
+        boolean hasVersion = !type.equals("DELETED") && added >= records.offset();
+        watchers.hint(LeaseObject.name(object), hasVersion ? version + added : Hint.UNKNOWN);
       }
       position = version;
     }
@@ -116,7 +118,6 @@ final class ChangeWatch {
   }
 
   private void list() {
-    long before = records.latest();
     int era = records.era();
     CompletableFuture<?> unused =
         api.send(
@@ -133,7 +134,7 @@ final class ChangeWatch {
                     again(this::list);
                   } else {
                     long version = LeaseObject.resourceVersion(answer.body());
-                    records.reached(version, before);
+                    records.listed(version);
                     Connections.THREADS.execute(watchers::hintAll);
                     follow(version, era);
                   }

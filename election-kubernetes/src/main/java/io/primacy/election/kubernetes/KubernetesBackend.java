@@ -12,6 +12,7 @@ import io.primacy.election.spi.Registration;
 import io.primacy.election.spi.TimeSource;
 import io.primacy.election.spi.Watchers;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -44,7 +45,14 @@ final class KubernetesBackend implements ElectionBackend {
       throw e;
     }
     this.calls = new Calls(callTimeout, loop, () -> "check " + api.access().server() + ".");
-    this.records = new Records(api, loop, namespace, context.lease(), context.environment()::nonce);
+    this.records =
+        new Records(
+            api,
+            loop,
+            namespace,
+            context.lease(),
+            context.environment()::nonce,
+            () -> Instant.ofEpochMilli(time.wallMillis()));
     this.changes = new ChangeWatch(api, records, watchers, loop, time, callTimeout, namespace);
   }
 

@@ -7,8 +7,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.Excerpt;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -79,11 +82,7 @@ final class LeaseObject {
   static byte[] created(String namespace, String path, byte[] value, long added, long write) {
     ObjectNode object = JSON.createObjectNode();
     object.put("apiVersion", "coordination.k8s.io/v1").put("kind", "Lease");
-    ObjectNode metadata = content(object, namespace, path, value, write);
-    metadata.put("name", name(path));
-    if (added > 0) {
-      metadata.withObjectProperty("annotations").put(ADDED, Long.toString(added));
-    }
+    withAdded(content(object, namespace, path, value, write), added).put("name", name(path));
     return bytes(object);
   }
 
@@ -91,20 +90,36 @@ final class LeaseObject {
    * The body of a request that creates the object with the number for new records. It has another
    * label than they, so that an administrator can delete them without it.
    */
-  static byte[] history(String namespace) {
+  static byte[] offsetCreated(String namespace, long added) {
     ObjectNode object = JSON.createObjectNode();
     object.put("apiVersion", "coordination.k8s.io/v1").put("kind", "Lease");
     ObjectNode metadata = object.putObject("metadata").put("name", name(namespace));
     metadata.putObject("labels").put(MANAGED_BY, "primacy").put(VERSIONS, label(namespace));
     metadata.putObject("annotations").put(PATH, namespace);
+    withAdded(metadata, added);
     return bytes(object);
+  }
+
+  /** The body of a PATCH that sets this number if the object has this version of Kubernetes. */
+  static byte[] offsetRaised(long added, long resourceVersion) {
+    ObjectNode object = JSON.createObjectNode();
+    withAdded(object.putObject("metadata"), added)
+        .put("resourceVersion", Long.toString(resourceVersion));
+    return bytes(object);
+  }
+
+  private static ObjectNode withAdded(ObjectNode metadata, long added) {
+    if (added > 0) {
+      metadata.withObjectProperty("annotations").put(ADDED, Long.toString(added));
+    }
+    return metadata;
   }
 
   /** The body of a PATCH that replaces the record if the object has this version of Kubernetes. */
   static byte[] replaced(
-      String namespace, String path, byte[] value, long resourceVersion, long write) {
+      String namespace, String path, byte[] value, long added, long resourceVersion, long write) {
     ObjectNode object = JSON.createObjectNode();
-    content(object, namespace, path, value, write)
+    withAdded(content(object, namespace, path, value, write), added)
         .put("resourceVersion", Long.toString(resourceVersion));
     return bytes(object);
   }
@@ -148,6 +163,21 @@ final class LeaseObject {
   /** The version that Kubernetes has given to the last change of an object, or of any in a list. */
   static long resourceVersion(JsonNode object) {
     return number("resourceVersion", object.path("metadata").path("resourceVersion").asText());
+  }
+
+  /** When the API server created the object, on its own clock. */
+  static Instant createdAt(JsonNode object) {
+    String text = object.path("metadata").path("creationTimestamp").asText();
+    try {
+      return Instant.parse(text);
+    } catch (DateTimeParseException e) {
+      throw BackendException.refused(
+          "the creationTimestamp of the Lease "
+              + name(object)
+              + " is '"
+              + Excerpt.of(text)
+              + "', which is not a time. Check that the server is an API server of Kubernetes.");
+    }
   }
 
   static String name(JsonNode object) {

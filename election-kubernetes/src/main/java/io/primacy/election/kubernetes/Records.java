@@ -8,6 +8,7 @@ import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.EventLoop;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -27,15 +28,26 @@ final class Records {
   private final String namespace;
   private final Duration lease;
   private final LongSupplier nonce;
-  private final VersionHistory history = new VersionHistory();
+  private final VersionHistory history;
+  private final OffsetLease offsetLease;
   private @Nullable CompletableFuture<Answer> namespaceCheck;
+  private @Nullable CompletableFuture<Void> offsetRead;
+  private @Nullable CompletableFuture<Void> offsetPublished;
 
-  Records(ApiServer api, EventLoop loop, String namespace, Duration lease, LongSupplier nonce) {
+  Records(
+      ApiServer api,
+      EventLoop loop,
+      String namespace,
+      Duration lease,
+      LongSupplier nonce,
+      Supplier<Instant> clock) {
     this.api = api;
     this.loop = loop;
     this.namespace = namespace;
     this.lease = lease;
     this.nonce = nonce;
+    this.history = new VersionHistory(clock);
+    this.offsetLease = new OffsetLease(api, this::collection, namespace);
   }
 
   /** The URL path of all Lease objects. */
@@ -81,20 +93,21 @@ final class Records {
   private CompletableFuture<Optional<StoredRecord>> readNow(String path, long deadline) {
     long least = history.least(path);
     return api.send("GET", object(path), null, deadline)
-        .thenApply(
+        .thenCompose(
             answer ->
                 switch (answer.kind(false)) {
-                  case DONE -> Optional.of(record(path, answer.body(), least));
-                  case MISSING -> Optional.empty();
+                  case DONE ->
+                      whenOffsetIsKnown(deadline)
+                          .thenApply(known -> Optional.of(record(path, answer.body(), least)));
+                  case MISSING -> completedFuture(Optional.<StoredRecord>empty());
                   default -> throw answer.failure(api.access());
                 });
   }
 
   private StoredRecord record(String path, JsonNode object, long least) {
-    Seen now = seen(object);
-    history.read(path, now, least);
+    long version = history.read(path, seen(object), least);
     requireAccepted();
-    return new StoredRecord(now.version(), LeaseObject.value(object));
+    return new StoredRecord(version, LeaseObject.value(object));
   }
 
   private static Seen seen(JsonNode object) {
@@ -109,29 +122,34 @@ final class Records {
           if (expectedVersion == 0) {
             return create(path, value, deadline);
           }
-          return history.knows(path)
-              ? replace(path, expectedVersion, value, deadline)
-              : readNow(path, deadline)
-                  .thenCompose(current -> replace(path, expectedVersion, value, deadline));
+          CompletableFuture<?> known =
+              history.knows(path) ? completedFuture(path) : readNow(path, deadline);
+          return known
+              .thenCompose(current -> whenOffsetIsPublished(deadline))
+              .thenCompose(published -> replace(path, expectedVersion, value, deadline));
         });
   }
 
   private CompletableFuture<WriteOutcome> create(String path, byte[] value, long deadline) {
-    return added(deadline)
+    // Each time, because a missing record can mean that all Leases were deleted.
+    return publishOffset(deadline)
         .thenCompose(
-            added -> {
-              byte[] body = LeaseObject.created(namespace, path, value, added, nonce.getAsLong());
+            published -> {
+              byte[] body =
+                  LeaseObject.created(namespace, path, value, history.offset(), nonce.getAsLong());
               return write("POST", collection(), body, path, deadline);
             });
   }
 
   private CompletableFuture<WriteOutcome> replace(
       String path, long expectedVersion, byte[] value, long deadline) {
-    long resourceVersion = history.resourceVersion(path, expectedVersion);
-    if (resourceVersion <= 0) { // From before the cluster was restored.
+    long added = history.added(path);
+    long resourceVersion = expectedVersion - added;
+    if (resourceVersion <= 0) { // From before the offset was raised.
       return readNow(path, deadline).thenApply(WriteOutcome.Conflict::new);
     }
-    byte[] body = LeaseObject.replaced(namespace, path, value, resourceVersion, nonce.getAsLong());
+    byte[] body =
+        LeaseObject.replaced(namespace, path, value, added, resourceVersion, nonce.getAsLong());
     return write("PATCH", object(path), body, path, deadline);
   }
 
@@ -143,10 +161,9 @@ final class Records {
             answer ->
                 switch (answer.kind(method.equals("POST"))) {
                   case DONE -> {
-                    Seen now = seen(answer.body());
-                    history.committed(path, now, before);
+                    long version = history.committed(path, seen(answer.body()), before);
                     requireAccepted();
-                    yield completedFuture(new WriteOutcome.Committed(now.version()));
+                    yield completedFuture(new WriteOutcome.Committed(version));
                   }
                   case MISSING -> completedFuture(new WriteOutcome.Conflict(Optional.empty()));
                   case CONFLICT -> readNow(path, deadline).thenApply(WriteOutcome.Conflict::new);
@@ -154,11 +171,44 @@ final class Records {
                 });
   }
 
+  /* ---- The offset ---- */
+
+  /** See {@link VersionHistory#offset}. Can be called on any thread. */
+  long offset() {
+    return history.offset();
+  }
+
+  private CompletableFuture<Void> whenOffsetIsKnown(long deadline) {
+    if (offsetRead == null || offsetRead.isCompletedExceptionally()) {
+      offsetRead = offsetLease.read(deadline).thenAccept(history::raiseOffset);
+    }
+    return offsetRead;
+  }
+
+  /* Otherwise a node of an earlier release could create a record again with a lower offset. */
+  private CompletableFuture<Void> whenOffsetIsPublished(long deadline) {
+    if (offsetPublished == null || offsetPublished.isCompletedExceptionally()) {
+      offsetPublished = publishOffset(deadline);
+    }
+    return offsetPublished;
+  }
+
+  private CompletableFuture<Void> publishOffset(long deadline) {
+    return offsetLease
+        .publish(history.offset(), deadline)
+        .thenAccept(
+            offset -> {
+              history.raiseOffset(offset);
+              offsetRead = completedFuture(null);
+              offsetPublished = offsetRead;
+            });
+  }
+
   /* ---- Restored clusters ---- */
 
-  /** The cluster had reached a version when a request was answered, which began at another one. */
-  void reached(long resourceVersion, long before) {
-    history.reached(resourceVersion, before);
+  /** See {@link VersionHistory#listed}. */
+  void listed(long resourceVersion) {
+    history.listed(resourceVersion);
   }
 
   /** See {@link VersionHistory#era}. */
@@ -179,7 +229,8 @@ final class Records {
               if (!history.isRestored()) {
                 return request.get();
               }
-              return added(deadline)
+              return offsetLease
+                  .annotated(deadline)
                   .thenCompose(
                       added -> {
                         history.accept(added);
@@ -194,25 +245,5 @@ final class Records {
     if (history.isRestored()) {
       throw history.refusal(namespace, api.access(), lease);
     }
-  }
-
-  /* What an administrator has added to the versions of new records. The object is created, so that
-   * he only has to annotate it. */
-  private CompletableFuture<Long> added(long deadline) {
-    return api.send("GET", object(namespace), null, deadline)
-        .thenCompose(
-            answer ->
-                switch (answer.kind(false)) {
-                  case DONE -> completedFuture(LeaseObject.added(answer.body()));
-                  case MISSING ->
-                      api.send("POST", collection(), LeaseObject.history(namespace), deadline)
-                          .thenApply(
-                              created ->
-                                  switch (created.kind(true)) {
-                                    case DONE, CONFLICT -> 0L;
-                                    default -> throw created.failure(api.access());
-                                  });
-                  default -> throw answer.failure(api.access());
-                });
   }
 }

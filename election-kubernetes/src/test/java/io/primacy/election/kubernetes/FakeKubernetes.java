@@ -10,6 +10,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +39,9 @@ final class FakeKubernetes implements AutoCloseable {
   private final Map<String, ObjectNode> objects = new TreeMap<>(); // Guarded by this.
   private final List<String> events = new ArrayList<>(); // One for each version. Guarded by this.
   private long compacted; // The last version that a watch can no longer begin at. Guarded by this.
+  private Instant now =
+      Instant.now().minusSeconds(3600).truncatedTo(ChronoUnit.SECONDS); // Guarded by this.
+  private int listLag; // Guarded by this.
   private boolean closed; // Guarded by this.
   private final Queue<Fault> faults = new ConcurrentLinkedQueue<>();
   final Queue<String> requests = new ConcurrentLinkedQueue<>();
@@ -101,6 +107,28 @@ final class FakeKubernetes implements AutoCloseable {
 
   synchronized int version() {
     return events.size();
+  }
+
+  /** The clock of the server, which began an hour ago and moves only here. */
+  synchronized Instant pass(Duration time) {
+    now = now.plus(time);
+    return now;
+  }
+
+  /** Lists come from a cache that is so many versions behind. */
+  synchronized void lagLists(int versions) {
+    listLag = versions;
+  }
+
+  /** Creates an object as a backup tool does: the server sets its version and its time. */
+  synchronized void create(ObjectNode object) {
+    object.withObject("/metadata").put("creationTimestamp", now.toString());
+    objects.put(LeaseObject.name(object), object);
+    changed("ADDED", object);
+  }
+
+  synchronized void deleteAll() {
+    List.copyOf(objects.keySet()).forEach(this::delete);
   }
 
   /** Deletes an object as {@code kubectl delete lease} does. */
@@ -186,15 +214,15 @@ final class FakeKubernetes implements AutoCloseable {
             : path.substring(LEASES.length()).replace("/", "");
     if (name.isEmpty()) {
       return new Answered(
-          200, "{\"metadata\":{\"resourceVersion\":\"" + Math.max(1, events.size()) + "\"}}");
+          200,
+          "{\"metadata\":{\"resourceVersion\":\"" + Math.max(1, events.size() - listLag) + "\"}}");
     }
     ObjectNode object = objects.get(name);
     if (method.equals("POST")) {
       if (object != null) {
         return new Answered(409, status(409, "AlreadyExists", name + " already exists"));
       }
-      objects.put(name, (ObjectNode) sent);
-      changed("ADDED", (ObjectNode) sent);
+      create((ObjectNode) sent);
       return new Answered(201, sent.toString());
     }
     if (object == null) {

@@ -84,7 +84,7 @@ final class KubernetesBackendTest {
     assertFalse(cause.isRefusal(), cause.getMessage());
     assertTrue(cause.getMessage().contains("504"), cause.getMessage());
     assertEquals("two", text(read(store)));
-    assertEquals(1, kubernetes.requests.stream().filter(r -> r.startsWith("PATCH")).count());
+    assertEquals(1, kubernetes.requests.stream().filter(r -> r.equals("PATCH /" + NAME)).count());
   }
 
   @Test

@@ -5,11 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.kubernetes.VersionHistory.Seen;
+import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 final class VersionHistoryTest {
 
-  private final VersionHistory history = new VersionHistory();
+  private final VersionHistory history = new VersionHistory(Instant::now);
 
   @Test
   void aReadThatAWriteOvertakesIsNoRestoredBackup() {
@@ -21,6 +22,41 @@ final class VersionHistoryTest {
 
     assertFalse(history.isRestored());
     assertEquals(8, history.least("ledger"));
+  }
+
+  @Test
+  void aListThatLagsIsNoRestoredBackup() {
+    history.committed("ledger", new Seen(8, 0), 0);
+
+    history.listed(7);
+
+    assertFalse(history.isRestored());
+    assertEquals(8, history.latest());
+  }
+
+  @Test
+  void aWriteWithALowerVersionThanAnEarlierOneIsARestoredBackup() {
+    history.committed("ledger", new Seen(8, 0), 0);
+
+    history.committed("orders", new Seen(7, 0), history.latest());
+
+    assertTrue(history.isRestored());
+  }
+
+  @Test
+  void aRecordKeepsItsOldVersionsBetweenTheAcceptanceAndItsDeletion() {
+    history.committed("ledger", new Seen(8, 100), 0);
+    history.read("ledger", new Seen(7, 100), 8);
+
+    history.accept(1_000);
+
+    assertEquals(107, history.read("ledger", new Seen(7, 100), 0));
+    assertEquals(1_009, history.committed("ledger", new Seen(9, 1_000), 7));
+  }
+
+  @Test
+  void offsetsLeaveRoomForVersionsBelowTheLimitOfJsonReaders() {
+    assertTrue(VersionHistory.offsetAt(Instant.parse("9999-01-01T00:00:00Z")) < (1L << 53) / 2);
   }
 
   @Test

@@ -1,0 +1,114 @@
+package io.primacy.election.kubernetes;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.primacy.election.spi.BackendException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * The Lease with the offset that is added to the versions of a namespace of Primacy.
+ *
+ * <p>The offset is at least the time at which the API server created this Lease. No client can set
+ * that time, so deleting the Lease, or creating it again from a backup, cannot lower the offset.
+ * Nodes write it into the annotation, because earlier releases read nothing else.
+ */
+final class OffsetLease {
+
+  /* Enough to create the Lease, to raise it, and to lose both races against other nodes. */
+  private static final int MAX_ATTEMPTS = 4;
+
+  private final ApiServer api;
+  private final Supplier<String> collection;
+  private final String namespace;
+
+  OffsetLease(ApiServer api, Supplier<String> collection, String namespace) {
+    this.api = api;
+    this.collection = collection;
+    this.namespace = namespace;
+  }
+
+  /** The offset, or 0 without a Lease. Needs no permission to write. */
+  CompletableFuture<Long> read(long deadline) {
+    return get(deadline).thenApply(found -> found.map(OffsetLease::offset).orElse(0L));
+  }
+
+  /** What the annotation says. A missing Lease is created, so that it can be annotated. */
+  CompletableFuture<Long> annotated(long deadline) {
+    return get(deadline)
+        .thenCompose(found -> found.isPresent() ? completedFuture(found) : create(0, deadline))
+        .thenApply(found -> found.map(LeaseObject::added).orElse(0L));
+  }
+
+  /**
+   * The offset, after making sure that the annotation contains it.
+   *
+   * @param known the highest offset that this process has seen
+   */
+  CompletableFuture<Long> publish(long known, long deadline) {
+    return get(deadline).thenCompose(found -> publish(found, known, MAX_ATTEMPTS, deadline));
+  }
+
+  private CompletableFuture<Long> publish(
+      Optional<JsonNode> found, long known, int attempts, long deadline) {
+    long wanted = Math.max(known, found.map(OffsetLease::offset).orElse(0L));
+    if (found.isPresent() && LeaseObject.added(found.get()) == wanted) {
+      return completedFuture(wanted);
+    }
+    if (attempts == 0) {
+      throw new BackendException(
+          "Something keeps deleting the Lease "
+              + LeaseObject.name(namespace)
+              + " or resetting its annotation "
+              + LeaseObject.ADDED
+              + ". Exclude the Lease objects of Primacy from tools that synchronize the namespace.");
+    }
+    return (found.isEmpty() ? create(wanted, deadline) : raise(found.get(), wanted, deadline))
+        .thenCompose(next -> publish(next, wanted, attempts - 1, deadline));
+  }
+
+  private static long offset(JsonNode lease) {
+    return Math.max(
+        LeaseObject.added(lease), VersionHistory.offsetAt(LeaseObject.createdAt(lease)));
+  }
+
+  private CompletableFuture<Optional<JsonNode>> get(long deadline) {
+    return api.send("GET", url(), null, deadline)
+        .thenApply(
+            answer ->
+                switch (answer.kind(false)) {
+                  case DONE -> Optional.of(answer.body());
+                  case MISSING -> Optional.empty();
+                  default -> throw answer.failure(api.access());
+                });
+  }
+
+  private CompletableFuture<Optional<JsonNode>> create(long offset, long deadline) {
+    return write("POST", collection.get(), LeaseObject.offsetCreated(namespace, offset), deadline);
+  }
+
+  /* On the condition of its version, so that a higher number of an administrator is not lost. */
+  private CompletableFuture<Optional<JsonNode>> raise(JsonNode lease, long offset, long deadline) {
+    byte[] body = LeaseObject.offsetRaised(offset, LeaseObject.resourceVersion(lease));
+    return write("PATCH", url(), body, deadline);
+  }
+
+  /* The result is the Lease afterwards, whoever has written it. */
+  private CompletableFuture<Optional<JsonNode>> write(
+      String method, String url, byte[] body, long deadline) {
+    return api.send(method, url, body, deadline)
+        .thenCompose(
+            answer ->
+                switch (answer.kind(method.equals("POST"))) {
+                  case DONE -> completedFuture(Optional.of(answer.body()));
+                  case MISSING, CONFLICT -> get(deadline);
+                  default -> throw answer.failure(api.access());
+                });
+  }
+
+  private String url() {
+    return collection.get() + "/" + LeaseObject.name(namespace);
+  }
+}
