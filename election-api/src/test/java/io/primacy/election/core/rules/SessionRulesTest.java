@@ -144,7 +144,6 @@ class SessionRulesTest {
       long incarnation = opening.session().incarnation();
       require(record.isPresent(), "has not created the record", state, decision);
       require(incarnation > record.get().incarnation(), "repeats", state, decision);
-      boolean first = record.get().incarnation() == 0;
       require(incarnation > VERSION, "may repeat a session that was lost", state, decision);
       judgeLease(state, decision);
     } else {
