@@ -67,7 +67,7 @@ class SimulationMutantsTest {
               "a token is given out twice", 2, new Mutations.TokenReused(), "S1", "S3", "S4", "L1"),
           mutant(
               "tokens restart with the record",
-              131,
+              1897,
               new Mutations.TokenRestarts(),
               "S3",
               "S4",
