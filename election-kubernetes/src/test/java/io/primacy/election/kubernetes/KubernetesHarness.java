@@ -53,6 +53,12 @@ final class KubernetesHarness extends ServersHarness {
     return program.version();
   }
 
+  /* Versions begin at a time of the API server, and count from there. */
+  @Override
+  public boolean hasHybridClock() {
+    return true;
+  }
+
   @Override
   public Map<String, String> settings(String node) {
     Path file = servers().get(0).directory().resolve(node + ".yaml");

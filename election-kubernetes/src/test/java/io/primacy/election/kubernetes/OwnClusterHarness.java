@@ -125,6 +125,12 @@ final class OwnClusterHarness implements BackendHarness {
     return provider;
   }
 
+  /* Versions begin at a time of the API server, and count from there. */
+  @Override
+  public boolean hasHybridClock() {
+    return true;
+  }
+
   @Override
   public Map<String, String> settings(String node) {
     return settings;
