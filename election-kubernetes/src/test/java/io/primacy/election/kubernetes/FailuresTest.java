@@ -104,6 +104,8 @@ final class FailuresTest {
   void aRestartedServerIsUsedAndWatchedAgainAlsoIfItHasForgottenAllChanges() throws Exception {
     Queue<Long> hints = new ConcurrentLinkedQueue<>();
     long version = commit(store, 0, "one");
+    String lease = server.shell("kubectl get lease -o json " + Stores.NAME);
+    long raw = LeaseObject.resourceVersion(LeaseObject.JSON.readTree(lease));
     Registration watch = store.watch(LEDGER, hints::add);
     try (watch) {
       Stores.await("hint", () -> !hints.isEmpty());
@@ -113,7 +115,7 @@ final class FailuresTest {
       hints.clear();
       processes.start();
 
-      String continued = server.shell("kubectl get --raw '" + WATCH + version + "'");
+      String continued = server.shell("kubectl get --raw '" + WATCH + raw + "'");
       assertTrue(continued.contains("\"code\":410"), continued);
       Stores.await("hint that changes may be missing", () -> hints.contains(0L));
       hints.clear();
