@@ -63,7 +63,7 @@ final class StoredLeasesTest {
   }
 
   @Test
-  void eachRecordIsFoundWithItsContentAndVersion() {
+  void eachRecordIsFoundWithItsContentAndAHigherVersion() {
     Set<String> found = new TreeSet<>();
     try (ElectionBackend store =
         config.provider().open(config.backendContext(Environment.system()))) {
@@ -75,7 +75,8 @@ final class StoredLeasesTest {
         StoredRecord record = await(store.read(new RecordKey(path[1], path[2]))).orElseThrow();
 
         assertArrayEquals(Base64.getDecoder().decode(annotation(lease, "record")), record.value());
-        assertEquals(version(lease), record.version());
+        // The offset follows the time now, which is above what the administrator had added.
+        assertTrue(record.version() > version(lease), "version " + record.version());
         found.add(path[1] + "/" + path[2]);
       }
     }
