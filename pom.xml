@@ -695,7 +695,6 @@
           <showWarnings>true</showWarnings>
           <compilerArgs>
             <arg>-Xlint:all,-classfile,-processing,-missing-explicit-ctor</arg>
-            <arg>-Werror</arg>
           </compilerArgs>
         </configuration>
         <executions>
@@ -796,6 +795,8 @@
                 </path>
               </annotationProcessorPaths>
               <compilerArgs combine.children="append">
+                <!-- Only here: each new JDK has new warnings, which must not stop a user's build. -->
+                <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
               </compilerArgs>

@@ -52,6 +52,7 @@ public abstract class ServersHarness implements BackendHarness {
   /**
    * @param servers how many servers form the store; from three on, the kit also stops single ones
    */
+  @SuppressWarnings("this-escape") // A new Server reads only the provider, which is set before.
   protected ServersHarness(ElectionProvider provider, int servers) {
     this.provider = provider;
     this.servers = IntStream.rangeClosed(1, servers).mapToObj(Server::new).toList();
