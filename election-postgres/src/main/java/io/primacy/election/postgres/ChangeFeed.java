@@ -7,6 +7,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -73,8 +74,10 @@ final class ChangeFeed {
     this.callTimeout = callTimeout;
     this.sessions = sessions;
     this.compareEvery = lease.dividedBy(2);
-    // Seeing the last renewal of a dead leader late delays the failover by the same time.
-    this.compareSessionsEvery = lease.dividedBy(16);
+    // Seeing the last renewal of a dead leader late delays the failover by the same time, and
+    // Timing.worstCaseFailover allows one call for it.
+    this.compareSessionsEvery =
+        Collections.min(List.of(lease.dividedBy(16), callTimeout.dividedBy(2)));
     this.isManaged = isManaged;
     this.isClientOnly = isClientOnly;
     this.thread = threads.apply(this::work);

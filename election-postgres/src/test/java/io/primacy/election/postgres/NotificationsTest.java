@@ -58,6 +58,24 @@ final class NotificationsTest {
     }
   }
 
+  /** The limit of a failover allows one call for seeing the last renewal, whatever the lease is. */
+  @Test
+  void aLongLeaseDoesNotHideRenewals() throws Exception {
+    try (PostgresServer server = PostgresServer.start();
+        ElectionBackend leader = connected("n1", Nodes.url(server));
+        ElectionBackend standby = Nodes.open("n2", Duration.ofHours(1), Nodes.url(server))) {
+      AtomicLong seen = new AtomicLong();
+      Registration watch = standby.watch(SESSION, seen::set);
+      long opened = write(leader, 0);
+      await("the session is seen", () -> seen.get() == opened);
+
+      long renewed = write(leader, write(leader, opened));
+
+      await("the renewal is seen", () -> seen.get() == renewed);
+      watch.close();
+    }
+  }
+
   /** Sixteen comparisons of the sessions and two of all records, whenever the leader renews. */
   @Test
   void aStandbyComparesVersionsAtMostEighteenTimesInALease() throws Exception {
