@@ -102,5 +102,8 @@ mapfile -t reports < <(find "$root" -path '*/target/surefire-reports/*' -name 'T
 if ((${#reports[@]})); then
   "${JAVA_HOME:+$JAVA_HOME/bin/}java" "$root/.mvn/wrapper/TestSummary.java" "${reports[@]}" || true
 fi
-[[ ${#reports[@]} != 0 || $status != 0 || " $* " != *' -Dtest='* || $* == *skip* ]] || die 'no test matches -Dtest'
+if [[ ${#reports[@]} == 0 && $status == 0 && $* != *skip* ]]; then
+  [[ " $* " != *' -Dtest='* ]] || die 'no test matches -Dtest'
+  [[ " $* " != *' -Dservice '* ]] || die 'no test ran: -Dservice needs the goal verify, and a module with such tests'
+fi
 exit "$status"
