@@ -20,6 +20,9 @@ abstract class BackendComparison extends Measurement {
   static final String CLOSE = "close";
   static final String KILLED = "kill -9";
 
+  /** It has no election, so the benchmark decides how often it tries the lock. */
+  static final String SHEDLOCK = "ShedLock";
+
   private final Backend backend;
   private final Duration timeout;
 
@@ -46,7 +49,7 @@ abstract class BackendComparison extends Measurement {
   @Override
   List<Comparison> comparisons(boolean quick) {
     return List.of(
-        comparison("Planned handover", CLOSE, timeout),
+        comparison("Planned handover", CLOSE, timeout).withoutVerdictFor(SHEDLOCK),
         comparison("Failover after a crash", KILLED, timeout));
   }
 
@@ -64,7 +67,11 @@ abstract class BackendComparison extends Measurement {
     }
     return library.name().startsWith("Primacy")
         ? Row.ours(peer(library), lease)
-        : Row.rival(peer(library), lease);
+        : Row.rival(peer(library), lease).named(shown(library));
+  }
+
+  private static String shown(ElectionLibrary library) {
+    return library.name().equals(SHEDLOCK) ? "a loop around " + SHEDLOCK : library.name();
   }
 
   private String peer(ElectionLibrary library) {

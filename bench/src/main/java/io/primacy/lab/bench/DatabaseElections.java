@@ -37,9 +37,11 @@ abstract class DatabaseElections extends BackendComparison {
         Handover, failover and late writes are measured as on ZooKeeper, between two processes, \
         with the election in the database. *With fence*, a new leader also records its token \
         with `fence-jdbc` before it starts. JdbcLockRegistry runs under Spring Integration's \
-        LockRegistryLeaderInitiator with its default intervals. ShedLock is not an election \
-        library: the benchmark tries its lock every %d ms, which determines its handover time, \
-        and extends the lock four times per lease."""
+        LockRegistryLeaderInitiator with its default intervals, so its standby polls every \
+        100 ms; a shorter interval would trade more queries for a faster handover. ShedLock is \
+        not an election library: a loop of the benchmark tries its lock every %d ms, and extends \
+        it four times per lease. That interval determines its handover time and its idle load, \
+        so these rows have no result."""
         .formatted(LockTableLibrary.RETRY.toMillis());
   }
 

@@ -48,6 +48,7 @@ final class MysqlElections extends DatabaseElections {
     List<Comparison> all = new ArrayList<>(super.comparisons(quick));
     all.add(
         comparison("Statements of two idle nodes", STATEMENTS, LEASE)
+            .withoutVerdictFor(SHEDLOCK)
             .countedFor(quick ? QUICK_IDLE : IDLE));
     all.add(FencedTransactions.insertsOnMysql());
     return all;

@@ -43,7 +43,8 @@ final class Stability extends Measurement {
         ZooKeeper servers also get %d rolling restarts, and all processors are busy for a sixth \
         of the time. LeaderLatch has Curator's default error policy, so it gives up the \
         leadership whenever its connection is suspended; `SessionConnectionStateErrorPolicy` \
-        would keep it until the session is lost, and is not measured. *auto* starts with the \
+        would keep it until the session is lost. That policy is not measured, so the row has no \
+        result. *auto* starts with the \
         prepared history of a week with stalls of up to 2 s, which gives the lease in the table; \
         a longer interruption would lengthen it."""
         .formatted(PARTS * STALLS, Disturbance.LONGEST_STALL.toSeconds(), PARTS);
@@ -72,6 +73,7 @@ final class Stability extends Measurement {
             CHANGES + backend.title(),
             backend,
             Lease.auto(first))
+        .withoutVerdictFor(TimedLibrary.SHORT_LATCH)
         .counted();
   }
 

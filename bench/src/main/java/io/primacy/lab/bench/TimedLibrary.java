@@ -23,7 +23,7 @@ record TimedLibrary(String name, ElectionLibrary library, Duration timeout) {
   static final String ADAPTIVE = "Primacy auto";
   private static final String SHORT = "Primacy 4 s";
   private static final String LONG = "Primacy 10 s";
-  private static final String SHORT_LATCH = "LeaderLatch 4 s";
+  static final String SHORT_LATCH = "LeaderLatch 4 s";
   private static final String REGISTRY = "JdbcLockRegistry";
 
   /** The default of Primacy, and of Spring Integration's locks in databases. */

@@ -63,8 +63,11 @@ final class TwoLeaders extends Measurement {
         leads. The table shows how long both hear yes, not counting pauses of the process, until \
         one lease after the fault. *Frozen*: SIGSTOP suspends the leader until another process \
         leads, and for at least two leases. *Cut off*: its connection transmits nothing, and the \
-        callback that should stop its work never returns. LeaderLatch answers from a field that a callback updates; Primacy checks the \
-        lease on every call.""";
+        callback that should stop its work never returns. LeaderLatch answers from a field that \
+        a callback updates; Primacy checks the lease on every call. The blocked listener runs on \
+        Curator's own thread, which is the default, and the end of the observation limits the \
+        time. A listener with an executor of its own would not block that thread. This is not \
+        measured, so the row has no result.""";
   }
 
   @Override
@@ -74,7 +77,11 @@ final class TwoLeaders extends Measurement {
     return List.of(
         Comparison.of("A frozen leader resumes", Fault.FROZEN.label, primacy, latch),
         Comparison.of(
-            "The leader is cut off, and its listener blocks", Fault.BLOCKED.label, primacy, latch));
+                "The leader is cut off, and its listener blocks",
+                Fault.BLOCKED.label,
+                primacy,
+                latch)
+            .withoutVerdictFor(latch.peer()));
   }
 
   @Override

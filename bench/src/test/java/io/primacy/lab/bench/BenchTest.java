@@ -39,7 +39,8 @@ class BenchTest {
 
   @Test
   void aMissingServerIsNamed() {
-    assumeFalse(KubernetesServer.isInstalled(), "the server is there");
+    assumeFalse(
+        KubernetesServer.isInstalled(), "needs a machine without the API server of Kubernetes");
     StringWriter errors = new StringWriter();
     int code = run(new StringWriter(), errors, "--only", "kubernetes");
     assertEquals(2, code);

@@ -30,7 +30,7 @@ record Claim(String title, String measurement, String quantity) {
           new Claim("Its late writes without fencing, ZooKeeper", "frozen", LATE_WRITES),
           new Claim("The same, PostgreSQL", "postgres", "frozen, " + LATE_WRITES),
           new Claim(
-              "Acquiring 1,000 elections, per election", "elections", "acquire each of 1,000"),
+              "Acquiring 1,000 new elections, per election", "elections", "acquire each of 1,000"),
           new Claim("Heap per election", "elections", "heap of each of 1,000"),
           new Claim("Asking \"am I the leader?\"", "calls", "time of a call"),
           new Claim("Start of a Spring Boot application", "start", "start"));

@@ -32,6 +32,19 @@ public record Comparison(String title, String quantity, long eventsPerUnit, List
     return new Comparison(title, quantity, eventsPerUnit, all);
   }
 
+  /** A setting that the benchmark has chosen for this peer decides its result. */
+  public Comparison withoutVerdictFor(String peer) {
+    List<Row> all =
+        rows.stream()
+            .map(
+                row ->
+                    row.peer.equals(peer)
+                        ? new Row(peer, row.name, row.lease, Role.UNCOMPARED)
+                        : row)
+            .toList();
+    return new Comparison(title, quantity, eventsPerUnit, all);
+  }
+
   /** The values are numbers of events, each counted once. */
   public Comparison counted() {
     return new Comparison(title, quantity, 1, rows);
