@@ -3,6 +3,7 @@ package io.primacy.election.node;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +11,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.library.Architectures;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
+import io.primacy.election.spi.jdbc.MysqlDurability;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -148,13 +150,17 @@ class ModuleBoundariesTest {
         .check(CLASSES);
   }
 
+  /* The fence and the MySQL store must judge a server alike, so they share that one rule. */
   @Test
-  void theFenceKnowsOnlyTheApi() {
+  void theFenceKnowsOnlyTheApiAndTheRuleForDurability() {
     noClasses()
         .that()
         .resideInAPackage(FENCE)
         .should()
-        .dependOnClassesThat(resideInAPackage(OURS).and(not(resideInAnyPackage(API, FENCE))))
+        .dependOnClassesThat(
+            resideInAPackage(OURS)
+                .and(not(resideInAnyPackage(API, FENCE)))
+                .and(not(type(MysqlDurability.class))))
         .check(CLASSES);
   }
 

@@ -52,7 +52,8 @@ class DifficultValuesTest {
   /** What a setting says that takes a number, a time, or one of a few words. */
   private static final Pattern NO_TEXT =
       Pattern.compile(
-          ": write (a whole number|a number followed by|a fraction|codes|postgresql|\\w+ or \\w+\\.)");
+          ": write (a whole number|a number followed by|a fraction|codes|postgresql|"
+              + "(\\w+, )*\\w+ or \\w+\\.)");
 
   private static final Pattern PLACE = Pattern.compile("([\\w.]+):(\\d+): (?s:.*)");
   private static final Pattern NUMBER = Pattern.compile(" is the number (\\S+), and the name ");
