@@ -108,6 +108,16 @@
               <groups>smoke</groups>
               <forkCount>1</forkCount>
               <failIfNoTests>true</failIfNoTests>
+              <!-- Each store mostly waits for a lease to end. -->
+              <properties>
+                <configurationParameters>
+                  junit.jupiter.execution.parallel.enabled = true
+                  junit.jupiter.execution.parallel.mode.default = concurrent
+                  junit.jupiter.execution.parallel.config.strategy = fixed
+                  junit.jupiter.execution.parallel.config.fixed.parallelism = 2
+                  junit.jupiter.execution.parallel.config.fixed.max-pool-size = 2
+                </configurationParameters>
+              </properties>
             </configuration>
           </execution>
         </executions>
