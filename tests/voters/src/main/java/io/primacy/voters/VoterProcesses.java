@@ -209,7 +209,10 @@ public abstract class VoterProcesses implements AutoCloseable {
   public final String awaitLeader(String... but) {
     List<String> found = new ArrayList<>();
     LocalVoters.await(
-        () -> "one leads and the others follow; found: " + states,
+        () ->
+            "one leads and the others follow; found: "
+                + states
+                + ids().stream().map(id -> "\n" + id + said(id)).collect(Collectors.joining()),
         START,
         () -> {
           List<String> running = new ArrayList<>(processes.keySet());
