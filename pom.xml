@@ -981,7 +981,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- Builds a release: docs/releases.md describes the command. -->
+    <!-- Builds a release: docs/internals/releases.md describes the command. -->
     <profile>
       <id>release</id>
       <properties>

@@ -45,7 +45,7 @@
         <directory>src/main/resources</directory>
       </resource>
       <resource>
-        <directory>${project.basedir}/../docs</directory>
+        <directory>${project.basedir}/../docs/internals</directory>
         <includes>
           <include>spec.md</include>
         </includes>

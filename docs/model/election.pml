@@ -1,5 +1,5 @@
 /*
- * The election protocol of docs/architecture.md, for an exhaustive search with Spin. README.md lists the
+ * The election protocol of docs/internals/architecture.md, for an exhaustive search with Spin. README.md lists the
  * simplifications. ./check runs the search, and repeats it without each safety check (-DNO_...).
  * The comment beside each NO_... describes the behaviour without the check.
  *

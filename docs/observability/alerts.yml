@@ -1,4 +1,4 @@
-# Prometheus alerts for Primacy. ../observability.md explains each of them.
+# Prometheus alerts for Primacy. docs/reference/alerts.md explains each of them.
 # Each "for" must be at least two scrape intervals, because nodes are not scraped at the same moment.
 groups:
   - name: primacy
@@ -9,7 +9,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.election }} in {{ $labels.namespace }} has no leader."
-          runbook: docs/observability.md#primacynoleader
+          runbook: docs/operate/monitoring.md#primacynoleader
 
       - alert: PrimacyTwoLeaders
         expr: sum by (namespace, election) (primacy_leader) > 1
@@ -17,7 +17,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.election }} in {{ $labels.namespace }} has more than one leader."
-          runbook: docs/observability.md#primacytwoleaders
+          runbook: docs/operate/monitoring.md#primacytwoleaders
 
       - alert: PrimacyNotActive
         expr: primacy_leader == 1 unless primacy_active == 1
@@ -25,7 +25,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.node }} leads {{ $labels.election }}, but its components do not run."
-          runbook: docs/observability.md#primacynotactive
+          runbook: docs/operate/monitoring.md#primacynotactive
 
       - alert: PrimacyWorkFailed
         expr: primacy_state{state="failed"} == 1
@@ -33,7 +33,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "A component of {{ $labels.election }} failed on {{ $labels.node }}."
-          runbook: docs/observability.md#primacyworkfailed
+          runbook: docs/operate/monitoring.md#primacyworkfailed
 
       - alert: PrimacyNotWell
         expr: primacy_health_check_healthy == 0
@@ -41,7 +41,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The health check {{ $labels.check }} of {{ $labels.node }} in {{ $labels.namespace }} fails."
-          runbook: docs/observability.md#primacynotwell
+          runbook: docs/operate/monitoring.md#primacynotwell
 
       - alert: PrimacyNoStandby
         expr: count by (namespace, election) (primacy_state{state=~"standby|activating|active"} == 1) < 2
@@ -49,7 +49,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.election }} in {{ $labels.namespace }} has no standby."
-          runbook: docs/observability.md#primacynostandby
+          runbook: docs/operate/monitoring.md#primacynostandby
 
       - alert: PrimacyStoreRefuses
         expr: primacy_store_refused == 1
@@ -57,7 +57,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The store refuses {{ $labels.node }} in {{ $labels.namespace }}, so it cannot lead. Its log names the remedy."
-          runbook: docs/observability.md#primacystorerefuses
+          runbook: docs/operate/monitoring.md#primacystorerefuses
 
       - alert: PrimacySessionClosed
         expr: primacy_session_open == 0
@@ -65,7 +65,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.node }} has no session, so it cannot lead."
-          runbook: docs/observability.md#primacysessionclosed
+          runbook: docs/operate/monitoring.md#primacysessionclosed
 
       - alert: PrimacyHeadroomLow
         expr: primacy_session_least_headroom_seconds < 0.4 * primacy_session_lease_seconds and primacy_session_open == 1
@@ -73,7 +73,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Renewals of {{ $labels.node }} are late: only {{ $value | humanizeDuration }} of the lease were left."
-          runbook: docs/observability.md#primacyheadroomlow
+          runbook: docs/operate/monitoring.md#primacyheadroomlow
 
       - alert: PrimacyRenewalSlow
         expr: >-
@@ -83,7 +83,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Renewals of {{ $labels.node }} take {{ $value | humanizeDuration }} on average."
-          runbook: docs/observability.md#primacyrenewalslow
+          runbook: docs/operate/monitoring.md#primacyrenewalslow
 
       - alert: PrimacyStoreFull
         expr: max by (namespace) (primacy_store_used_ratio) >= 0.8
@@ -91,7 +91,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The store of {{ $labels.namespace }} is {{ $value | humanizePercentage }} full."
-          runbook: docs/observability.md#primacystorefull
+          runbook: docs/operate/monitoring.md#primacystorefull
 
       - alert: PrimacyCertificateExpires
         expr: primacy_store_certificate_remaining_seconds < 2592000
@@ -99,7 +99,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The certificate of {{ $labels.node }} expires in {{ $value | humanizeDuration }}."
-          runbook: docs/observability.md#primacycertificateexpires
+          runbook: docs/operate/monitoring.md#primacycertificateexpires
 
       - alert: PrimacyLeadershipLost
         expr: >-
@@ -108,28 +108,28 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.node }} lost the leadership of {{ $labels.election }}: {{ $labels.reason }}."
-          runbook: docs/observability.md#primacyleadershiplost
+          runbook: docs/operate/monitoring.md#primacyleadershiplost
 
       - alert: PrimacyFlapping
         expr: max by (namespace, election) (sum by (namespace, election, node) (increase(primacy_transitions_total{cause!="release"}[1h]))) > 6
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.election }} in {{ $labels.namespace }} changed its leader {{ $value | humanize }} times in an hour."
-          runbook: docs/observability.md#primacyflapping
+          runbook: docs/operate/monitoring.md#primacyflapping
 
       - alert: PrimacyActionsRefused
         expr: sum by (namespace, node, election, ran) (increase(primacy_refused_actions_total[10m])) > 0
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.node }} worked for {{ $labels.election }} after the end of its leadership."
-          runbook: docs/observability.md#primacyactionsrefused
+          runbook: docs/operate/monitoring.md#primacyactionsrefused
 
       - alert: PrimacyFormerLeaderWrites
         expr: sum by (namespace, node, election) (increase(primacy_fence_refused_total[10m])) > 0
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.node }} tried to write for {{ $labels.election }} after another node had followed it, and was stopped."
-          runbook: docs/observability.md#primacyformerleaderwrites
+          runbook: docs/operate/monitoring.md#primacyformerleaderwrites
 
       - alert: PrimacyShardsWithoutOwner
         expr: max by (namespace, group) (primacy_shards_configured) > sum by (namespace, group) (primacy_shards_owned)
@@ -137,7 +137,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Shards of {{ $labels.group }} in {{ $labels.namespace }} have no owner."
-          runbook: docs/observability.md#primacyshardswithoutowner
+          runbook: docs/operate/monitoring.md#primacyshardswithoutowner
 
       - alert: PrimacyShardsNotPlanned
         expr: max by (namespace, group) (primacy_shards_configured) > sum by (namespace, group) (primacy_shards_planned)
@@ -145,7 +145,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The plan of {{ $labels.group }} in {{ $labels.namespace }} does not assign all shards to running nodes."
-          runbook: docs/observability.md#primacyshardsnotplanned
+          runbook: docs/operate/monitoring.md#primacyshardsnotplanned
 
       - alert: PrimacyJobFailed
         expr: max by (namespace, election, job, result) (primacy_job_result{result=~"failed|unfinished"}) == 1
@@ -153,7 +153,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The last run of {{ $labels.job }} in {{ $labels.namespace }}: {{ $labels.result }}."
-          runbook: docs/observability.md#primacyjobfailed
+          runbook: docs/operate/monitoring.md#primacyjobfailed
 
       - alert: PrimacyJobLate
         expr: max by (namespace, election, job) (primacy_job_next_run_remaining_seconds) < -300
@@ -161,7 +161,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }} in {{ $labels.namespace }} is overdue."
-          runbook: docs/observability.md#primacyjoblate
+          runbook: docs/operate/monitoring.md#primacyjoblate
 
       # All instances show the number in the store, so it continues after their restart.
       - alert: PrimacyJobMissed
@@ -171,4 +171,4 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }} in {{ $labels.namespace }} has missed runs, because no instance led."
-          runbook: docs/observability.md#primacyjobmissed
+          runbook: docs/operate/monitoring.md#primacyjobmissed

@@ -1,4 +1,4 @@
-# A Service that reaches only the leader (docs/kubernetes.md). All pods stay ready, so rollouts do not hang.
+# A Service that reaches only the leader (docs/stores/kubernetes.md). All pods stay ready, so rollouts do not hang.
 #
 #   kubectl apply -f rights.yaml -f leader-service.yaml
 #

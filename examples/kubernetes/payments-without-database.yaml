@@ -1,5 +1,5 @@
 # Two instances of an application without a database, with the actuator. One of them leads, and the other one stands by.
-# The elections are in Lease objects (docs/kubernetes.md): the application has no data source, and also depends on
+# The elections are in Lease objects (docs/stores/kubernetes.md): the application has no data source, and also depends on
 # io.primacy:primacy-election-kubernetes.
 #
 #   kubectl apply -f rights.yaml -f payments-without-database.yaml

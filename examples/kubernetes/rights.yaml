@@ -1,4 +1,4 @@
-# The rights for elections in Lease objects (docs/kubernetes.md), in the namespace of the application:
+# The rights for elections in Lease objects (docs/stores/kubernetes.md), in the namespace of the application:
 #
 #   kubectl apply -f rights.yaml
 #

@@ -1,4 +1,4 @@
-# Primacy as a sidecar, for a program in any language (docs/kubernetes.md). Needs Kubernetes 1.29 or later.
+# Primacy as a sidecar, for a program in any language (docs/stores/kubernetes.md). Needs Kubernetes 1.29 or later.
 # Before each piece of work, the program asks http://127.0.0.1:8440/leader: 200 means that its pod leads.
 #
 #   kubectl apply -f rights.yaml -f leader-service.yaml -f sidecar.yaml

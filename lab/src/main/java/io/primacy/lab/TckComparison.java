@@ -101,14 +101,14 @@ final class TckComparison {
     return lines;
   }
 
-  /** The page docs/compatibility.md. */
+  /** The page docs/reference/compatibility.md. */
   String markdown() {
     StringBuilder text = new StringBuilder();
     text.append(
         """
         # Which store passes which rule
 
-        The compatibility kit tests each store with the %d rules of [spec.md](spec.md). A store does not
+        The compatibility kit tests each store with the %d rules of [spec.md](../internals/spec.md). A store does not
         claim a rule if it does not declare the necessary capability, or if its tests cannot inject
         the fault; its page names these rules. `./primacy tck-report` writes this page (`--markdown`) and
         those of the stores (`--pages`), and the build fails if they differ from the reports of the kit.
@@ -121,7 +121,7 @@ final class TckComparison {
     return text.toString();
   }
 
-  /** The line of a store on the page docs/compatibility.md. */
+  /** The line of a store on the page docs/reference/compatibility.md. */
   static String row(KitReport report) {
     return "| [%1$s](compatibility/%1$s.md) | %2$s | %3$d | %4$d | %5$d | %6$s |\n"
         .formatted(
@@ -133,7 +133,7 @@ final class TckComparison {
             words(report.capabilities()));
   }
 
-  /** The pages of the stores, {@code docs/compatibility/<provider>.md}, by provider. */
+  /** The pages of the stores, {@code docs/reference/compatibility/<provider>.md}, by provider. */
   Map<String, String> pages() {
     Map<String, String> pages = new TreeMap<>();
     for (KitReport report : reports) {

@@ -39,13 +39,13 @@ final class TckReportCommand implements Callable<Integer> {
       description = "Reports (JSON) or folders with reports. Default: */target/tck.")
   private List<Path> paths = new ArrayList<>();
 
-  @Option(names = "--markdown", description = "Print the page docs/compatibility.md.")
+  @Option(names = "--markdown", description = "Print the page docs/reference/compatibility.md.")
   private boolean markdown;
 
   @Option(
       names = "--pages",
       paramLabel = "DIR",
-      description = "Write a page for each backend into this folder, as in docs/compatibility.")
+      description = "Write a page for each backend into this folder, as in docs/reference/compatibility.")
   private @Nullable Path pages;
 
   @Mixin private final Output output = new Output();

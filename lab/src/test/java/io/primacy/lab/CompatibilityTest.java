@@ -19,11 +19,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Checks docs/compatibility.md against the specification and the reports of this build. */
+/** Checks docs/reference/compatibility.md against the specification and the reports of this build. */
 class CompatibilityTest {
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
-  private static final Path PAGE = ROOT.resolve("docs/compatibility.md");
+  private static final Path PAGE = ROOT.resolve("docs/reference/compatibility.md");
   private static final String SERVICE =
       "src/main/resources/META-INF/services/io.primacy.election.spi.ElectionProvider";
 
@@ -39,7 +39,7 @@ class CompatibilityTest {
 
   @Test
   void thePagesListTheExistingRules() throws IOException {
-    Set<String> rules = found(RULE_OF_SPEC, Files.readString(ROOT.resolve("docs/spec.md")));
+    Set<String> rules = found(RULE_OF_SPEC, Files.readString(ROOT.resolve("docs/internals/spec.md")));
     assertFalse(rules.isEmpty());
     for (MatchResult row : ROW.matcher(Files.readString(PAGE)).results().toList()) {
       int all = 0;
@@ -47,7 +47,7 @@ class CompatibilityTest {
         all += Integer.parseInt(row.group(column));
       }
       assertEquals(rules.size(), all, row.group());
-      Path page = ROOT.resolve("docs/compatibility/" + row.group(1) + ".md");
+      Path page = ROOT.resolve("docs/reference/compatibility/" + row.group(1) + ".md");
       Set<String> named = found(RULE, Files.readString(page));
       assertEquals(Integer.parseInt(row.group(4)), named.size(), page::toString);
       assertTrue(rules.containsAll(named), () -> page + " names a rule that does not exist");
@@ -88,8 +88,8 @@ class CompatibilityTest {
     for (Map.Entry<String, String> ofStore : comparison.pages().entrySet()) {
       assertEquals(
           ofStore.getValue(),
-          Files.readString(ROOT.resolve("docs/compatibility/" + ofStore.getKey() + ".md")),
-          "If the reports are right, run ./primacy tck-report --pages=docs/compatibility");
+          Files.readString(ROOT.resolve("docs/reference/compatibility/" + ofStore.getKey() + ".md")),
+          "If the reports are right, run ./primacy tck-report --pages=docs/reference/compatibility");
     }
     String page = Files.readString(PAGE);
     for (TckComparison.KitReport report : reports) {
@@ -99,7 +99,7 @@ class CompatibilityTest {
       assertTrue(
           page.contains(TckComparison.row(report)),
           () ->
-              "docs/compatibility.md differs from the report of "
+              "docs/reference/compatibility.md differs from the report of "
                   + report.provider()
                   + ". If it is right, write this line: "
                   + TckComparison.row(report));

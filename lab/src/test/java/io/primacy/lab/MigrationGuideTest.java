@@ -12,7 +12,7 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles the examples of docs/migration.md that use Curator and Spring Integration. */
+/** Compiles the examples of docs/develop/migration.md that use Curator and Spring Integration. */
 class MigrationGuideTest {
 
   private static final Pattern EXAMPLE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
@@ -51,7 +51,7 @@ class MigrationGuideTest {
 
   @Test
   void theExamplesCompile() throws IOException {
-    String guide = Files.readString(Path.of("..", "docs", "migration.md"));
+    String guide = Files.readString(Path.of("..", "docs", "develop", "migration.md"));
     List<String> latch = examples(guide, "## From Curator LeaderLatch");
     List<String> integration = examples(guide, "## From Spring Integration");
     assertEquals(List.of(3, 3), List.of(latch.size(), integration.size()));

@@ -31,7 +31,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 
 /**
- * Replaces the JDBC lock of Spring Integration in MariaDB as docs/migration.md shows it, and goes
+ * Replaces the JDBC lock of Spring Integration in MariaDB as docs/develop/migration.md shows it, and goes
  * back.
  */
 @Timeout(300)

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the example of the README and the commands of docs/spring-boot.md. */
+/** Runs the example of the README and the commands of docs/develop/spring-boot.md. */
 @Tag("service")
 final class DocumentationTest {
 
@@ -67,7 +67,7 @@ final class DocumentationTest {
   @Test
   void oneInstancePaysAndCommandsMoveThisToTheOther() throws Exception {
     String readme = Files.readString(Path.of("..", "README.md"));
-    String document = Files.readString(Path.of("..", "docs", "spring-boot.md"));
+    String document = Files.readString(Path.of("..", "docs", "develop", "spring-boot.md"));
     Path source = directory.resolve("Payments.java");
     Files.writeString(source, HEADER + block(readme, "java"));
     int failed =

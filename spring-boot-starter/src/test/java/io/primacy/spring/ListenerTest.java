@@ -27,7 +27,7 @@ import org.springframework.kafka.config.ConcurrentKafkaListenerContainerFactory;
 import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
 import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
 
-/** The listener of docs/spring-boot.md. */
+/** The listener of docs/develop/spring-boot.md. */
 final class ListenerTest {
 
   private final SimulatedStore store = SimulatedStore.in(Environment.system());

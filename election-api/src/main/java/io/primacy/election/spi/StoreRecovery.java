@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
  * <p>The backend notices the loss, and from then on refuses its ordinary calls. It decides nothing
  * else: the core {@linkplain #inspect inspects} the store, takes one step, and inspects it again.
  * Any number of processes do that at once, and each can die at any point. {@code
- * docs/architecture.md} has the safety argument.
+ * docs/internals/architecture.md} has the safety argument.
  *
  * <p>No method blocks. Every stage completes within a few call timeouts, on any thread.
  */

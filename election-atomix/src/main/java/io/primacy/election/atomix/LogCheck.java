@@ -188,6 +188,6 @@ final class LogCheck {
             + " is damaged: "
             + how
             + ". Nothing was changed. While all other voters run, move this directory away and"
-            + " start this voter with an empty one; see docs/atomix.md.");
+            + " start this voter with an empty one; see docs/stores/atomix.md.");
   }
 }

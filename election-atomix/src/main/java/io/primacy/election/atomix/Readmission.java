@@ -299,7 +299,7 @@ final class Readmission {
                   + file
                   + " has a wrong checksum, so this voter does not know in which terms it has voted and"
                   + " must not vote. Nothing was changed. While all other voters run, move the"
-                  + " directory away and start this voter with an empty one; see docs/atomix.md.");
+                  + " directory away and start this voter with an empty one; see docs/stores/atomix.md.");
         }
         return Optional.of(content);
       } catch (IOException e) {

@@ -38,7 +38,7 @@ final class SnapshotCheck {
                   + "). Nothing was changed. If a newer version of Primacy has written it, install"
                   + " that version again. Otherwise it is damaged: while all other voters run, move"
                   + " this directory away and start this voter with an empty one; see"
-                  + " docs/atomix.md.",
+                  + " docs/stores/atomix.md.",
               e);
         }
       }

@@ -85,7 +85,7 @@ final class BadInputTest extends RefusedVoters<TestVoters> {
       Path log = voters.directory("n1").resolve("log/election-1.log");
       byte[] before = damage(log, 100);
 
-      requireRefusal("n1", voters.settings("n1"), "is damaged", "entry ", "docs/atomix.md");
+      requireRefusal("n1", voters.settings("n1"), "is damaged", "entry ", "docs/stores/atomix.md");
       assertArrayEquals(before, Files.readAllBytes(log), "overwritten");
     }
   }

@@ -34,7 +34,7 @@ final class StoredTermTest {
           assertThrows(BackendException.class, terms::read, "bit " + bit + " is flipped");
 
       assertTrue(refused.getMessage().contains("must not vote"), refused.getMessage());
-      assertTrue(refused.getMessage().contains("docs/atomix.md"), refused.getMessage());
+      assertTrue(refused.getMessage().contains("docs/stores/atomix.md"), refused.getMessage());
     }
   }
 

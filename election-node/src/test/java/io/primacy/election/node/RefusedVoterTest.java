@@ -71,7 +71,7 @@ class RefusedVoterTest {
     Files.createDirectories(logs().resolve("log"));
     Files.writeString(logs().resolve("identity"), IDENTITY);
     Files.write(logs().resolve("log").resolve("entries.raft"), new byte[] {1, 2, 3});
-    refused("n1", THREE, logs(), "is damaged", "Nothing was changed", "docs/raft.md");
+    refused("n1", THREE, logs(), "is damaged", "Nothing was changed", "docs/stores/raft.md");
   }
 
   @Test

@@ -60,7 +60,7 @@ class TidyTest {
   void theListOfSupportedVersionsNamesThoseOfTheTests() {
     String versions =
         text(ROOT.resolve("pom.xml")) + text(ROOT.resolve("spring-boot-starter/pom.xml"));
-    String list = text(ROOT.resolve("docs/supported-versions.md"));
+    String list = text(ROOT.resolve("docs/reference/versions.md"));
     Map.of(
             "JDK", "maven.compiler.release>(\\d+)",
             "ZooKeeper", "zookeeper.version>(\\d+\\.\\d+)",

@@ -10,7 +10,7 @@ import io.primacy.election.Leadership;
 import java.util.concurrent.CountDownLatch;
 import javax.sql.DataSource;
 
-/** The examples of README.md and docs/embedding.md. {@link EmbeddingExampleTest} runs them. */
+/** The examples of README.md and docs/start/plain-java.md. {@link EmbeddingExampleTest} runs them. */
 final class EmbeddingExample {
 
   private EmbeddingExample() {}
@@ -35,7 +35,7 @@ final class EmbeddingExample {
     // README.md: end
   }
 
-  // docs/embedding.md: begin
+  // docs/start/plain-java.md: begin
   record Worker(Ledger ledger) implements Contender {
 
     @Override
@@ -52,5 +52,5 @@ final class EmbeddingExample {
       System.out.println("stopped: " + reason);
     }
   }
-  // docs/embedding.md: end
+  // docs/start/plain-java.md: end
 }

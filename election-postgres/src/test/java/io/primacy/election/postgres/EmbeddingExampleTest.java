@@ -122,7 +122,7 @@ class EmbeddingExampleTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"README.md", "docs/embedding.md"})
+  @ValueSource(strings = {"README.md", "docs/start/plain-java.md"})
   void theDocumentationContainsTheExampleUnchanged(String page) throws Exception {
     String source = Files.readString(SOURCE);
     String begin = "// " + page + ": begin\n";

@@ -203,6 +203,6 @@ final class LogFile {
             + " is damaged: "
             + how
             + ". Nothing was changed. While the other voters run, start this one with an empty directory;"
-            + " it then gets everything from them. See docs/raft.md.");
+            + " it then gets everything from them. See docs/stores/raft.md.");
   }
 }

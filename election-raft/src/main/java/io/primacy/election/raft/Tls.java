@@ -98,7 +98,7 @@ final class Tls {
                 .filter(each -> each.compareTo(required) >= 0)
                 .map(each -> "OU=" + each.unit())
                 .collect(Collectors.joining(" or "))
-            + "; docs/hardening.md shows how to create it.");
+            + "; docs/operate/security.md shows how to create it.");
   }
 
   private static SSLContext context(KeyManagerFactory keys, TrustManagerFactory trusted)

@@ -127,7 +127,7 @@ final class Voter implements RecordStore, LogApplier.Listener {
               + " must not listen at "
               + listening.getHostAddress()
               + " without TLS: every program that reaches its ports can decide who leads. Set"
-              + " election.raft.tls-keystore and tls-truststore (see docs/hardening.md), or"
+              + " election.raft.tls-keystore and tls-truststore (see docs/operate/security.md), or"
               + " election.raft.insecure = true if only nodes reach this network.");
     }
   }

@@ -77,7 +77,7 @@ final class BadInputTest extends RefusedVoters<TestVoters> {
       Path log = voters.directory("n1").resolve("log/entries.raft");
       byte[] before = damage(log, 60);
 
-      requireRefusal("n1", voters.settings("n1"), "is damaged", "docs/raft.md");
+      requireRefusal("n1", voters.settings("n1"), "is damaged", "docs/stores/raft.md");
       assertArrayEquals(before, Files.readAllBytes(log), "overwritten");
     }
   }

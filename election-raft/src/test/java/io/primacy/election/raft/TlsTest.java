@@ -279,7 +279,7 @@ final class TlsTest {
   @Test
   @Tag("soak")
   void theCommandsInTheDocumentationMakeCertificates() throws Exception {
-    String page = Files.readString(Path.of("..", "docs", "hardening.md"));
+    String page = Files.readString(Path.of("..", "docs", "operate", "security.md"));
     String commands =
         page.substring(page.indexOf("keytool"), page.indexOf("certificate dashboard"));
     Path log = directory.resolve("log");
@@ -311,7 +311,7 @@ final class TlsTest {
         "The certificate in "
             + file("writer")
             + " (CN=backup,OU=primacy-writer) has the role writer, but a voter needs the role"
-            + " voter. Use one with OU=primacy-voter; docs/hardening.md shows how to create it.",
+            + " voter. Use one with OU=primacy-voter; docs/operate/security.md shows how to create it.",
         "n1",
         settings);
     assertFalse(Files.exists(directory.resolve("log")));
@@ -328,7 +328,7 @@ final class TlsTest {
         "The certificate in "
             + file("unknown")
             + " (CN=x,OU=primacy-king) has no role, so voters refuse it. Use one with"
-            + " OU=primacy-reader or OU=primacy-writer or OU=primacy-voter; docs/hardening.md shows"
+            + " OU=primacy-reader or OU=primacy-writer or OU=primacy-voter; docs/operate/security.md shows"
             + " how to create it.",
         "client",
         settings);
@@ -359,7 +359,7 @@ final class TlsTest {
             "The certificate in "
                 + file("writer")
                 + " (CN=alice,OU=primacy-writer) has the role writer, but a voter needs the role"
-                + " voter. Use one with OU=primacy-voter; docs/hardening.md shows how to create it."
+                + " voter. Use one with OU=primacy-voter; docs/operate/security.md shows how to create it."
                 + " The node n1 cannot start with this configuration. If only commands use it, set"
                 + " election.raft.role = client."),
         warningsForCommands(raw));

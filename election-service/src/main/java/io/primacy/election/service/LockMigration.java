@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * could hold the old lock while another one leads, and neither would work.
  *
  * <p>To stop a node, close this object before the old lock is released. The guide is
- * docs/migration.md.
+ * docs/develop/migration.md.
  */
 public final class LockMigration implements AutoCloseable {
 

@@ -71,7 +71,7 @@ public final class TortureCommand implements Callable<Integer> {
       description =
           "Run each process in a container, so that it can be disconnected from the network."
               + " Requires Linux, a container engine that 'docker' can use, and an image: see"
-              + " docs/containers.md.")
+              + " docs/internals/container-tests.md.")
   private boolean containers;
 
   @Option(

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs all commands of docs/operations.md with two nodes and compares their output. */
+/** Runs all commands of docs/operate/maintenance.md with two nodes and compares their output. */
 class OperationsWalkTest {
 
   /* Long enough that no node loses its lease on a busy machine. */
@@ -167,7 +167,7 @@ class OperationsWalkTest {
   private static List<Step> steps() throws IOException {
     List<Step> steps = new ArrayList<>();
     boolean inside = false;
-    for (String line : Files.readAllLines(Path.of("../docs/operations.md"))) {
+    for (String line : Files.readAllLines(Path.of("../docs/operate/maintenance.md"))) {
       if (line.startsWith("```")) {
         inside = line.equals("```console");
       } else if (inside && line.startsWith("$ ./primacy ")) {

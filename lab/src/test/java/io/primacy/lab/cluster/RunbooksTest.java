@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Executes the commands of docs/runbooks.md with two nodes on this machine. Needs psql. A script
+ * Executes the commands of docs/operate/runbooks.md with two nodes on this machine. Needs psql. A script
  * named systemctl starts and stops the nodes as the unit does.
  */
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -212,7 +212,7 @@ class RunbooksTest {
 
   /** The commands of a runbook, one text for each step. */
   private static List<String> commands(String runbook) throws IOException {
-    String page = Files.readString(Path.of("..", "docs", "runbooks.md"));
+    String page = Files.readString(Path.of("..", "docs", "operate", "runbooks.md"));
     String[] parts = page.split("\n## " + runbook + "\n", 2);
     assertEquals(2, parts.length, runbook);
     List<String> commands = new ArrayList<>();

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /**
  * Creates a Maven project for a new store: {@code java -jar primacy-tck.jar [--blocking] NAME
  * [PACKAGE]}. The project compiles, runs one rule, and builds the folder that a node loads. It also
- * contains the source code of the examples in {@code docs/write-a-backend.md}.
+ * contains the source code of the examples in {@code docs/internals/write-a-store.md}.
  *
  * <p>Uses only classes of the JDK, because it runs from the jar alone. The templates are a project
  * for a store named {@code shelf} in the package {@code org.shelf}.

@@ -2,7 +2,7 @@
  * The compatibility kit. It tests whether elections are safe and reliable on a store.
  *
  * <p>A vendor extends {@link io.primacy.election.tck.ElectionTck} and implements {@link
- * io.primacy.election.tck.BackendHarness}. {@code docs/spec.md} lists the rules and the classes
+ * io.primacy.election.tck.BackendHarness}. {@code docs/internals/spec.md} lists the rules and the classes
  * that contain their tests.
  */
 @NullMarked

@@ -51,9 +51,9 @@ class SystemdTest {
 
   @Test
   void theDocumentedChangesAreValid() throws Exception {
-    String witness = fragment("docs/installation.md", "```ini\n");
+    String witness = fragment("docs/operate/install.md", "```ini\n");
     assertEquals("", problems(unit, witness));
-    String exec = fragment("docs/exec.md", "## With systemd\n\n```\n");
+    String exec = fragment("docs/start/exec.md", "## With systemd\n\n```\n");
     assertTrue(exec.contains("Delegate=yes"), exec);
     assertEquals("", problems("[Unit]\nDescription=A program\n" + exec));
     assertEquals("", problems(unit, exec.replace("ExecStart=", "ExecStart=\nExecStart=")));

@@ -276,7 +276,7 @@ public final class DataDirectory implements AutoCloseable {
                 + owner.option("cluster")
                 + ", id, members or "
                 + owner.setting()
-                + "; docs/"
+                + "; docs/stores/"
                 + owner.provider()
                 + ".md describes how to replace members.");
       }

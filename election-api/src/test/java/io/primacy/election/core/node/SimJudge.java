@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Checks the safety properties of docs/histories.md while the simulation runs. */
+/** Checks the safety properties of docs/internals/histories.md while the simulation runs. */
 final class SimJudge {
 
   private static final int KEPT_NOTES = 100;

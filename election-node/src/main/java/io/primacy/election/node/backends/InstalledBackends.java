@@ -99,7 +99,7 @@ public final class InstalledBackends {
   /** The Java options with which another process finds and can use the same backends. */
   public static List<String> asOption() {
     List<String> options = new ArrayList<>();
-    // Atomix reads private fields of classes in these packages, see docs/atomix.md.
+    // Atomix reads private fields of classes in these packages, see docs/stores/atomix.md.
     for (String read : List.of("java.util", "java.util.concurrent.atomic")) {
       options.addAll(List.of("--add-opens", "java.base/" + read + "=ALL-UNNAMED"));
     }

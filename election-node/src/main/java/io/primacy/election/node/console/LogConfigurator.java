@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 
 /**
  * Sends the log to standard error, because standard output belongs to the command. System
- * properties set the levels, see docs/cli.md.
+ * properties set the levels, see docs/reference/commands.md.
  */
 /* Logback finds this class as a service. A configuration file would delay each command. */
 public final class LogConfigurator extends ContextAwareBase implements Configurator {
@@ -44,11 +44,11 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
       return ExecutionStatus.INVOKE_NEXT_IF_ANY;
     }
     setLevel(context, "io.primacy", "primacy.log", "WARN");
-    // One line for each transition of an election's work: docs/lifecycle.md.
+    // One line for each transition of an election's work: docs/develop/components.md.
     setLevel(context, "primacy.transitions", "primacy.log.transitions", "INFO");
-    // One line for each change of an election through a voter of JGroups-raft: docs/hardening.md.
+    // One line for each change of an election through a voter of JGroups-raft: docs/operate/security.md.
     setLevel(context, "primacy.audit", "primacy.log.audit", "INFO");
-    // One line for each considerable change of a lease that adapts: docs/operations.md.
+    // One line for each considerable change of a lease that adapts: docs/operate/maintenance.md.
     setLevel(context, "primacy.lease", "primacy.log.lease", "INFO");
     // Doubts about the configuration, also of commands, which print only errors otherwise.
     setLevel(context, "primacy.config", "primacy.log.config", "WARN");

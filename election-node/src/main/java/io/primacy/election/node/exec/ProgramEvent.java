@@ -134,7 +134,7 @@ public sealed interface ProgramEvent extends NodeEvent {
       return "runs its program without a control group ("
           + reason
           + "): a process of the program that changes its user can outlive the leadership. See"
-          + " docs/exec.md";
+          + " docs/start/exec.md";
     }
   }
 }

@@ -21,10 +21,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** A health check of the application, registered as docs/health.md shows it. */
+/** A health check of the application, registered as docs/develop/health-checks.md shows it. */
 class OwnCheckTest {
 
-  private static final Path PAGE = Path.of("..", "docs", "health.md");
+  private static final Path PAGE = Path.of("..", "docs", "develop", "health-checks.md");
   private static final Path THIS =
       Path.of("src", "test", "java", OwnCheckTest.class.getName().replace('.', '/') + ".java");
   private static final Pattern JAVA = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
@@ -83,7 +83,7 @@ class OwnCheckTest {
   @Test
   void thePageShowsWhatIsRunHere() throws IOException {
     Matcher block = JAVA.matcher(Files.readString(PAGE));
-    assertTrue(block.find(), "health.md shows no code");
+    assertTrue(block.find(), "health-checks.md shows no code");
     String shown = block.group(1).indent(4);
     assertTrue(Files.readString(THIS).contains(shown.strip()), shown);
   }

@@ -29,10 +29,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A database that only the application can query, registered as docs/health.md shows it. */
+/** A database that only the application can query, registered as docs/develop/health-checks.md shows it. */
 class OwnDatabaseTest {
 
-  private static final Path PAGE = Path.of("..", "docs", "health.md");
+  private static final Path PAGE = Path.of("..", "docs", "develop", "health-checks.md");
   private static final Path THIS =
       Path.of("src", "test", "java", OwnDatabaseTest.class.getName().replace('.', '/') + ".java");
   private static final Pattern JAVA =
@@ -143,7 +143,7 @@ class OwnDatabaseTest {
   @Test
   void thePageShowsWhatIsRunHere() throws IOException {
     Matcher block = JAVA.matcher(Files.readString(PAGE));
-    assertTrue(block.find(), "health.md shows no database of an application's own");
+    assertTrue(block.find(), "health-checks.md shows no database of an application's own");
     String shown = block.group(1).indent(4);
     assertTrue(Files.readString(THIS).contains(shown.strip()), shown);
   }

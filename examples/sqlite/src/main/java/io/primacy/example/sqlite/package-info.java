@@ -1,4 +1,4 @@
-/** Keeps election records in an SQLite file: the example of {@code docs/write-a-backend.md}. */
+/** Keeps election records in an SQLite file: the example of {@code docs/internals/write-a-store.md}. */
 @NullMarked
 package io.primacy.example.sqlite;
 

@@ -17,10 +17,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks the code and the line counts of both examples in docs/write-a-backend.md. */
+/** Checks the code and the line counts of both examples in docs/internals/write-a-store.md. */
 class GuideTest {
 
-  private static final Path GUIDE = Path.of("..", "..", "docs", "write-a-backend.md");
+  private static final Path GUIDE = Path.of("..", "..", "docs", "internals", "write-a-store.md");
   private static final Pattern ROW = Pattern.compile("\\| `(\\w+)` \\|[^|]*\\| (\\d+) \\|");
   private static final Pattern QUOTED = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
