@@ -9,7 +9,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.election }} in {{ $labels.namespace }} has no leader."
-          runbook: docs/operate/monitoring.md#primacynoleader
+          runbook: docs/reference/alerts.md#primacynoleader
 
       - alert: PrimacyTwoLeaders
         expr: sum by (namespace, election) (primacy_leader) > 1
@@ -17,7 +17,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.election }} in {{ $labels.namespace }} has more than one leader."
-          runbook: docs/operate/monitoring.md#primacytwoleaders
+          runbook: docs/reference/alerts.md#primacytwoleaders
 
       - alert: PrimacyNotActive
         expr: primacy_leader == 1 unless primacy_active == 1
@@ -25,7 +25,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.node }} leads {{ $labels.election }}, but its components do not run."
-          runbook: docs/operate/monitoring.md#primacynotactive
+          runbook: docs/reference/alerts.md#primacynotactive
 
       - alert: PrimacyWorkFailed
         expr: primacy_state{state="failed"} == 1
@@ -33,7 +33,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "A component of {{ $labels.election }} failed on {{ $labels.node }}."
-          runbook: docs/operate/monitoring.md#primacyworkfailed
+          runbook: docs/reference/alerts.md#primacyworkfailed
 
       - alert: PrimacyNotWell
         expr: primacy_health_check_healthy == 0
@@ -41,7 +41,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The health check {{ $labels.check }} of {{ $labels.node }} in {{ $labels.namespace }} fails."
-          runbook: docs/operate/monitoring.md#primacynotwell
+          runbook: docs/reference/alerts.md#primacynotwell
 
       - alert: PrimacyNoStandby
         expr: count by (namespace, election) (primacy_state{state=~"standby|activating|active"} == 1) < 2
@@ -49,7 +49,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.election }} in {{ $labels.namespace }} has no standby."
-          runbook: docs/operate/monitoring.md#primacynostandby
+          runbook: docs/reference/alerts.md#primacynostandby
 
       - alert: PrimacyStoreRefuses
         expr: primacy_store_refused == 1
@@ -57,7 +57,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The store refuses {{ $labels.node }} in {{ $labels.namespace }}, so it cannot lead. Its log names the remedy."
-          runbook: docs/operate/monitoring.md#primacystorerefuses
+          runbook: docs/reference/alerts.md#primacystorerefuses
 
       - alert: PrimacySessionClosed
         expr: primacy_session_open == 0
@@ -65,7 +65,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.node }} has no session, so it cannot lead."
-          runbook: docs/operate/monitoring.md#primacysessionclosed
+          runbook: docs/reference/alerts.md#primacysessionclosed
 
       - alert: PrimacyHeadroomLow
         expr: primacy_session_least_headroom_seconds < 0.4 * primacy_session_lease_seconds and primacy_session_open == 1
@@ -73,7 +73,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Renewals of {{ $labels.node }} are late: only {{ $value | humanizeDuration }} of the lease were left."
-          runbook: docs/operate/monitoring.md#primacyheadroomlow
+          runbook: docs/reference/alerts.md#primacyheadroomlow
 
       - alert: PrimacyRenewalSlow
         expr: >-
@@ -83,7 +83,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Renewals of {{ $labels.node }} take {{ $value | humanizeDuration }} on average."
-          runbook: docs/operate/monitoring.md#primacyrenewalslow
+          runbook: docs/reference/alerts.md#primacyrenewalslow
 
       - alert: PrimacyStoreFull
         expr: max by (namespace) (primacy_store_used_ratio) >= 0.8
@@ -91,7 +91,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The store of {{ $labels.namespace }} is {{ $value | humanizePercentage }} full."
-          runbook: docs/operate/monitoring.md#primacystorefull
+          runbook: docs/reference/alerts.md#primacystorefull
 
       - alert: PrimacyCertificateExpires
         expr: primacy_store_certificate_remaining_seconds < 2592000
@@ -99,7 +99,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The certificate of {{ $labels.node }} expires in {{ $value | humanizeDuration }}."
-          runbook: docs/operate/monitoring.md#primacycertificateexpires
+          runbook: docs/reference/alerts.md#primacycertificateexpires
 
       - alert: PrimacyLeadershipLost
         expr: >-
@@ -108,28 +108,28 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.node }} lost the leadership of {{ $labels.election }}: {{ $labels.reason }}."
-          runbook: docs/operate/monitoring.md#primacyleadershiplost
+          runbook: docs/reference/alerts.md#primacyleadershiplost
 
       - alert: PrimacyFlapping
         expr: max by (namespace, election) (sum by (namespace, election, node) (increase(primacy_transitions_total{cause!="release"}[1h]))) > 6
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.election }} in {{ $labels.namespace }} changed its leader {{ $value | humanize }} times in an hour."
-          runbook: docs/operate/monitoring.md#primacyflapping
+          runbook: docs/reference/alerts.md#primacyflapping
 
       - alert: PrimacyActionsRefused
         expr: sum by (namespace, node, election, ran) (increase(primacy_refused_actions_total[10m])) > 0
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.node }} worked for {{ $labels.election }} after the end of its leadership."
-          runbook: docs/operate/monitoring.md#primacyactionsrefused
+          runbook: docs/reference/alerts.md#primacyactionsrefused
 
       - alert: PrimacyFormerLeaderWrites
         expr: sum by (namespace, node, election) (increase(primacy_fence_refused_total[10m])) > 0
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.node }} tried to write for {{ $labels.election }} after another node had followed it, and was stopped."
-          runbook: docs/operate/monitoring.md#primacyformerleaderwrites
+          runbook: docs/reference/alerts.md#primacyformerleaderwrites
 
       - alert: PrimacyShardsWithoutOwner
         expr: max by (namespace, group) (primacy_shards_configured) > sum by (namespace, group) (primacy_shards_owned)
@@ -137,7 +137,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Shards of {{ $labels.group }} in {{ $labels.namespace }} have no owner."
-          runbook: docs/operate/monitoring.md#primacyshardswithoutowner
+          runbook: docs/reference/alerts.md#primacyshardswithoutowner
 
       - alert: PrimacyShardsNotPlanned
         expr: max by (namespace, group) (primacy_shards_configured) > sum by (namespace, group) (primacy_shards_planned)
@@ -145,7 +145,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The plan of {{ $labels.group }} in {{ $labels.namespace }} does not assign all shards to running nodes."
-          runbook: docs/operate/monitoring.md#primacyshardsnotplanned
+          runbook: docs/reference/alerts.md#primacyshardsnotplanned
 
       - alert: PrimacyJobFailed
         expr: max by (namespace, election, job, result) (primacy_job_result{result=~"failed|unfinished"}) == 1
@@ -153,7 +153,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The last run of {{ $labels.job }} in {{ $labels.namespace }}: {{ $labels.result }}."
-          runbook: docs/operate/monitoring.md#primacyjobfailed
+          runbook: docs/reference/alerts.md#primacyjobfailed
 
       - alert: PrimacyJobLate
         expr: max by (namespace, election, job) (primacy_job_next_run_remaining_seconds) < -300
@@ -161,7 +161,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }} in {{ $labels.namespace }} is overdue."
-          runbook: docs/operate/monitoring.md#primacyjoblate
+          runbook: docs/reference/alerts.md#primacyjoblate
 
       # All instances show the number in the store, so it continues after their restart.
       - alert: PrimacyJobMissed
@@ -171,4 +171,4 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }} in {{ $labels.namespace }} has missed runs, because no instance led."
-          runbook: docs/operate/monitoring.md#primacyjobmissed
+          runbook: docs/reference/alerts.md#primacyjobmissed

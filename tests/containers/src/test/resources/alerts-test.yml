@@ -43,21 +43,21 @@ tests:
           - exp_labels: { severity: critical, namespace: d, election: ledger }
             exp_annotations:
               summary: ledger in d has no leader.
-              runbook: docs/operate/monitoring.md#primacynoleader
+              runbook: docs/reference/alerts.md#primacynoleader
       - alertname: PrimacyWorkFailed
         eval_time: 2m
         exp_alerts:
           - exp_labels: { severity: critical, namespace: d, node: n1, election: ledger, state: failed }
             exp_annotations:
               summary: A component of ledger failed on n1.
-              runbook: docs/operate/monitoring.md#primacyworkfailed
+              runbook: docs/reference/alerts.md#primacyworkfailed
       - alertname: PrimacyNoStandby
         eval_time: 6m
         exp_alerts:
           - exp_labels: { severity: warning, namespace: d, election: ledger }
             exp_annotations:
               summary: ledger in d has no standby.
-              runbook: docs/operate/monitoring.md#primacynostandby
+              runbook: docs/reference/alerts.md#primacynostandby
 
   - name: a node is not well for long
     interval: 15s
@@ -71,7 +71,7 @@ tests:
           - exp_labels: { severity: warning, namespace: d, node: n1, check: data }
             exp_annotations:
               summary: The health check data of n1 in d fails.
-              runbook: docs/operate/monitoring.md#primacynotwell
+              runbook: docs/reference/alerts.md#primacynotwell
 
   - name: two say that they lead, one of them without working
     interval: 15s
@@ -87,14 +87,14 @@ tests:
           - exp_labels: { severity: critical, namespace: d, election: ledger }
             exp_annotations:
               summary: ledger in d has more than one leader.
-              runbook: docs/operate/monitoring.md#primacytwoleaders
+              runbook: docs/reference/alerts.md#primacytwoleaders
       - alertname: PrimacyNotActive
         eval_time: 3m
         exp_alerts:
           - exp_labels: { severity: critical, namespace: d, node: n2, election: ledger }
             exp_annotations:
               summary: n2 leads ledger, but its components do not run.
-              runbook: docs/operate/monitoring.md#primacynotactive
+              runbook: docs/reference/alerts.md#primacynotactive
 
   - name: renewals come late, and then none
     interval: 15s
@@ -115,7 +115,7 @@ tests:
           - exp_labels: { severity: warning, namespace: d, node: n1 }
             exp_annotations:
               summary: "Renewals of n1 are late: only 3s of the lease were left."
-              runbook: docs/operate/monitoring.md#primacyheadroomlow
+              runbook: docs/reference/alerts.md#primacyheadroomlow
       - { alertname: PrimacySessionClosed, eval_time: 9m, exp_alerts: [] }
       - alertname: PrimacySessionClosed
         eval_time: 12m
@@ -123,14 +123,14 @@ tests:
           - exp_labels: { severity: warning, namespace: d, node: n1 }
             exp_annotations:
               summary: n1 has no session, so it cannot lead.
-              runbook: docs/operate/monitoring.md#primacysessionclosed
+              runbook: docs/reference/alerts.md#primacysessionclosed
       - alertname: PrimacyRenewalSlow
         eval_time: 9m
         exp_alerts:
           - exp_labels: { severity: warning, namespace: d, node: n1 }
             exp_annotations:
               summary: Renewals of n1 take 1.5s on average.
-              runbook: docs/operate/monitoring.md#primacyrenewalslow
+              runbook: docs/reference/alerts.md#primacyrenewalslow
     promql_expr_test:
       - expr: 'count by (alertname) (ALERTS{alertname=~"PrimacyLeadershipLost|PrimacyActionsRefused|PrimacyFlapping"})'
         eval_time: 13m
@@ -156,7 +156,7 @@ tests:
           - exp_labels: { severity: critical, namespace: d, group: flows }
             exp_annotations:
               summary: Shards of flows in d have no owner.
-              runbook: docs/operate/monitoring.md#primacyshardswithoutowner
+              runbook: docs/reference/alerts.md#primacyshardswithoutowner
       - { alertname: PrimacyShardsWithoutOwner, eval_time: 8m, exp_alerts: [] }
       - { alertname: PrimacyShardsNotPlanned, eval_time: 9m, exp_alerts: [] }
       - alertname: PrimacyShardsNotPlanned
@@ -165,7 +165,7 @@ tests:
           - exp_labels: { severity: warning, namespace: d, group: flows }
             exp_annotations:
               summary: The plan of flows in d does not assign all shards to running nodes.
-              runbook: docs/operate/monitoring.md#primacyshardsnotplanned
+              runbook: docs/reference/alerts.md#primacyshardsnotplanned
 
   - name: a job fails, another one misses a run during a restart of all instances, and a third one is overdue
     interval: 15s
@@ -183,7 +183,7 @@ tests:
           - exp_labels: { severity: warning, namespace: d, election: ledger, job: pay, result: failed }
             exp_annotations:
               summary: "The last run of pay in d: failed."
-              runbook: docs/operate/monitoring.md#primacyjobfailed
+              runbook: docs/reference/alerts.md#primacyjobfailed
       - { alertname: PrimacyJobFailed, eval_time: 12m, exp_alerts: [] }
       - { alertname: PrimacyJobLate, eval_time: 9m, exp_alerts: [] }
       - alertname: PrimacyJobLate
@@ -192,7 +192,7 @@ tests:
           - exp_labels: { severity: warning, namespace: d, election: ledger, job: sweep }
             exp_annotations:
               summary: sweep in d is overdue.
-              runbook: docs/operate/monitoring.md#primacyjoblate
+              runbook: docs/reference/alerts.md#primacyjoblate
       - { alertname: PrimacyJobMissed, eval_time: 64m, exp_alerts: [] }
       - alertname: PrimacyJobMissed
         eval_time: 66m
@@ -200,4 +200,4 @@ tests:
           - exp_labels: { severity: warning, namespace: d, election: ledger, job: report }
             exp_annotations:
               summary: report in d has missed runs, because no instance led.
-              runbook: docs/operate/monitoring.md#primacyjobmissed
+              runbook: docs/reference/alerts.md#primacyjobmissed

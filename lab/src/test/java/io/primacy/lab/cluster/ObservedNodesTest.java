@@ -125,17 +125,17 @@ class ObservedNodesTest {
   @Test
   @Order(2)
   void everyAlertIsDocumented() throws Exception {
-    String page = Files.readString(FILES.resolveSibling("observability.md"));
+    String page = Files.readString(FILES.resolveSibling("reference/alerts.md"));
     List<String> alerts = ObservabilityFiles.alerts(FILES);
     assertTrue(alerts.size() >= 10, alerts::toString);
     assertEquals(
-        List.of(), alerts.stream().filter(name -> !page.contains("\n### " + name + "\n")).toList());
+        List.of(), alerts.stream().filter(name -> !page.contains("\n## " + name + "\n")).toList());
   }
 
   @Test
   @Order(2)
   void everyMetricIsDocumented() throws Exception {
-    String page = Files.readString(FILES.resolveSibling("observability.md"));
+    String page = Files.readString(FILES.resolveSibling("reference/metrics.md"));
     Exposition real = Exposition.of(get("n1", "/metrics").body() + shardMetrics());
     assertEquals(
         List.of(),

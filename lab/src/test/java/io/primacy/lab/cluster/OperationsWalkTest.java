@@ -167,7 +167,11 @@ class OperationsWalkTest {
   private static List<Step> steps() throws IOException {
     List<Step> steps = new ArrayList<>();
     boolean inside = false;
-    for (String line : Files.readAllLines(Path.of("../docs/operate/maintenance.md"))) {
+    List<String> lines = new ArrayList<>();
+    for (String page : List.of("maintenance.md", "runbooks.md")) {
+      lines.addAll(Files.readAllLines(Path.of("..", "docs", "operate", page)));
+    }
+    for (String line : lines) {
       if (line.startsWith("```")) {
         inside = line.equals("```console");
       } else if (inside && line.startsWith("$ ./primacy ")) {

@@ -39,7 +39,7 @@ class PrometheusTest {
   /* Without honor_labels, the alerts mix elections of different namespaces. */
   @Test
   void theDocumentedScrapeIsValidAndKeepsTheNamespace() throws Exception {
-    String page = Files.readString(Path.of("..", "..", "docs", "operate", "monitoring.md"));
+    String page = Files.readString(Path.of("..", "..", "docs", "reference", "metrics.md"));
     String scrape = page.substring(page.indexOf("scrape_configs:"));
     scrape = scrape.substring(0, scrape.indexOf("```"));
     assertTrue(scrape.contains("honor_labels: true"), scrape);

@@ -48,7 +48,7 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
     setLevel(context, "primacy.transitions", "primacy.log.transitions", "INFO");
     // One line for each change of an election through a voter of JGroups-raft: docs/operate/security.md.
     setLevel(context, "primacy.audit", "primacy.log.audit", "INFO");
-    // One line for each considerable change of a lease that adapts: docs/operate/maintenance.md.
+    // One line for each considerable change of a lease that adapts: docs/operate/tuning.md.
     setLevel(context, "primacy.lease", "primacy.log.lease", "INFO");
     // Doubts about the configuration, also of commands, which print only errors otherwise.
     setLevel(context, "primacy.config", "primacy.log.config", "WARN");

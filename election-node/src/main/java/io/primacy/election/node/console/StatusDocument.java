@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The status document: the JSON that {@code primacy status --json} and the HTTP endpoint {@code
- * /status} return. docs/reference/commands.md lists its fields. Other commands use the same encoding for the parts
+ * /status} return. docs/reference/json-and-http.md lists its fields. Other commands use the same encoding for the parts
  * that they print.
  *
  * <p>The command reads the store and knows the sessions of all nodes. The endpoint answers from the

@@ -15,7 +15,7 @@ import io.primacy.election.service.metrics.ElectionMetrics;
 
 /**
  * The metrics of a node and its JVM, in the text format of Prometheus. Reading them runs no code of
- * the application. docs/operate/monitoring.md lists the names.
+ * the application. docs/reference/metrics.md lists the names.
  */
 public final class NodeMetrics implements NodeExtension {
 
