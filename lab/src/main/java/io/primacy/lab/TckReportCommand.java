@@ -45,7 +45,8 @@ final class TckReportCommand implements Callable<Integer> {
   @Option(
       names = "--pages",
       paramLabel = "DIR",
-      description = "Write a page for each backend into this folder, as in docs/reference/compatibility.")
+      description =
+          "Write a page for each backend into this folder, as in docs/reference/compatibility.")
   private @Nullable Path pages;
 
   @Mixin private final Output output = new Output();

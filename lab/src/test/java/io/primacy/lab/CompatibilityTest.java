@@ -19,7 +19,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Checks docs/reference/compatibility.md against the specification and the reports of this build. */
+/**
+ * Checks docs/reference/compatibility.md against the specification and the reports of this build.
+ */
 class CompatibilityTest {
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
@@ -39,7 +41,8 @@ class CompatibilityTest {
 
   @Test
   void thePagesListTheExistingRules() throws IOException {
-    Set<String> rules = found(RULE_OF_SPEC, Files.readString(ROOT.resolve("docs/internals/spec.md")));
+    Set<String> rules =
+        found(RULE_OF_SPEC, Files.readString(ROOT.resolve("docs/internals/spec.md")));
     assertFalse(rules.isEmpty());
     for (MatchResult row : ROW.matcher(Files.readString(PAGE)).results().toList()) {
       int all = 0;
@@ -88,7 +91,8 @@ class CompatibilityTest {
     for (Map.Entry<String, String> ofStore : comparison.pages().entrySet()) {
       assertEquals(
           ofStore.getValue(),
-          Files.readString(ROOT.resolve("docs/reference/compatibility/" + ofStore.getKey() + ".md")),
+          Files.readString(
+              ROOT.resolve("docs/reference/compatibility/" + ofStore.getKey() + ".md")),
           "If the reports are right, run ./primacy tck-report --pages=docs/reference/compatibility");
     }
     String page = Files.readString(PAGE);

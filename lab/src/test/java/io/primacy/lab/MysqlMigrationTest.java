@@ -31,8 +31,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 
 /**
- * Replaces the JDBC lock of Spring Integration in MariaDB as docs/develop/migration.md shows it, and goes
- * back.
+ * Replaces the JDBC lock of Spring Integration in MariaDB as docs/develop/migration.md shows it,
+ * and goes back.
  */
 @Timeout(300)
 @Tag("service")

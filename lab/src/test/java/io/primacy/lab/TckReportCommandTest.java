@@ -139,7 +139,9 @@ class TckReportCommandTest {
 
     Answer answer = run("tck-report", "--markdown", folder.toString());
 
-    assertTrue(answer.out().contains(" with the 2 rules of [spec.md](../internals/spec.md)"), answer.out());
+    assertTrue(
+        answer.out().contains(" with the 2 rules of [spec.md](../internals/spec.md)"),
+        answer.out());
     assertTrue(
         answer
             .out()

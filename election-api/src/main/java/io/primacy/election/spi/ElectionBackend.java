@@ -22,8 +22,8 @@ import java.util.concurrent.CompletionStage;
  * timeout} even if the store never answers. Stages can complete on any thread; the caller does not
  * block it.
  *
- * <p>A backend must guarantee the following. {@code docs/internals/spec.md} contains the complete rules, and
- * the compatibility kit tests them.
+ * <p>A backend must guarantee the following. {@code docs/internals/spec.md} contains the complete
+ * rules, and the compatibility kit tests them.
  *
  * <ul>
  *   <li>writes to one key are linearizable and conditional on the version;

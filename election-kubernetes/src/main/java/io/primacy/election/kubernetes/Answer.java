@@ -145,7 +145,8 @@ record Answer(int status, JsonNode body, Duration retryAfter, String dateHeader)
       case 404 ->
           "Check that the namespace " + namespace + " exists, and the address of the server.";
       case 409 -> "Check the quotas of the namespace " + namespace + ".";
-      case 429 -> "The server has too much work: see docs/stores/kubernetes.md for its priority levels.";
+      case 429 ->
+          "The server has too much work: see docs/stores/kubernetes.md for its priority levels.";
       case 504 -> "etcd did not answer the server in time. Check its disks.";
       default ->
           status >= 500

@@ -10,7 +10,9 @@ import io.primacy.election.Leadership;
 import java.util.concurrent.CountDownLatch;
 import javax.sql.DataSource;
 
-/** The examples of README.md and docs/start/plain-java.md. {@link EmbeddingExampleTest} runs them. */
+/**
+ * The examples of README.md and docs/start/plain-java.md. {@link EmbeddingExampleTest} runs them.
+ */
 final class EmbeddingExample {
 
   private EmbeddingExample() {}

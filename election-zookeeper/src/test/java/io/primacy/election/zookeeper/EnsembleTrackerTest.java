@@ -12,7 +12,10 @@ import org.apache.zookeeper.server.quorum.flexible.QuorumMaj;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Which configuration of the servers {@code ensemble-tracker} needs, as docs/stores/zookeeper.md says. */
+/**
+ * Which configuration of the servers {@code ensemble-tracker} needs, as docs/stores/zookeeper.md
+ * says.
+ */
 @Tag("service")
 final class EnsembleTrackerTest {
 

@@ -115,7 +115,9 @@ public record Check(String claim, boolean held, String found) {
     return ofSafety(events, HistoryChecker.check(events));
   }
 
-  /** Checks the safety and liveness properties of docs/internals/histories.md on a recorded history. */
+  /**
+   * Checks the safety and liveness properties of docs/internals/histories.md on a recorded history.
+   */
   public static List<Check> ofHistory(Path history, Bounds bounds) throws IOException {
     return ofHistory(HistoryFile.read(List.of(history)), bounds);
   }

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Executes the commands of docs/operate/runbooks.md with two nodes on this machine. Needs psql. A script
- * named systemctl starts and stops the nodes as the unit does.
+ * Executes the commands of docs/operate/runbooks.md with two nodes on this machine. Needs psql. A
+ * script named systemctl starts and stops the nodes as the unit does.
  */
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class RunbooksTest {

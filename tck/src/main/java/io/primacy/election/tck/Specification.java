@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The rules in {@code docs/internals/spec.md}, and the known mutants in the resource {@code mutants.txt}. */
+/**
+ * The rules in {@code docs/internals/spec.md}, and the known mutants in the resource {@code
+ * mutants.txt}.
+ */
 final class Specification {
 
   private static final Pattern RULE = Pattern.compile("\\*\\*([A-Z]+-\\d+): (.+)\\*\\*.*");

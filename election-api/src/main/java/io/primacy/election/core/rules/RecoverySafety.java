@@ -10,8 +10,8 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * The premises of the safety argument for a recovery, in docs/internals/architecture.md. As with {@link
- * Safety}, the simulation replaces each with a wrong one and must detect that.
+ * The premises of the safety argument for a recovery, in docs/internals/architecture.md. As with
+ * {@link Safety}, the simulation replaces each with a wrong one and must detect that.
  */
 public class RecoverySafety {
 

@@ -10,10 +10,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The checks that the safety proof in docs/internals/architecture.md relies on, and those that enforce what
- * operators decide. With a wrong result, two nodes can lead, or a node can ignore what an operator
- * has decided. The simulation replaces each check with a wrong one and must detect that. Some
- * parameters are used only by the wrong ones.
+ * The checks that the safety proof in docs/internals/architecture.md relies on, and those that
+ * enforce what operators decide. With a wrong result, two nodes can lead, or a node can ignore what
+ * an operator has decided. The simulation replaces each check with a wrong one and must detect
+ * that. Some parameters are used only by the wrong ones.
  *
  * <p>The proof also relies on the {@link Lease}.
  */

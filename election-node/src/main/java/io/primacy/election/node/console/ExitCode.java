@@ -1,6 +1,9 @@
 package io.primacy.election.node.console;
 
-/** The exit codes, see docs/reference/commands.md. Codes from 64 to 78 have the meaning of sysexits.h, if any. */
+/**
+ * The exit codes, see docs/reference/commands.md. Codes from 64 to 78 have the meaning of
+ * sysexits.h, if any.
+ */
 public final class ExitCode {
 
   /** Success. For a check: yes. */

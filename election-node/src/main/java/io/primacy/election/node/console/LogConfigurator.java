@@ -46,7 +46,8 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
     setLevel(context, "io.primacy", "primacy.log", "WARN");
     // One line for each transition of an election's work: docs/develop/components.md.
     setLevel(context, "primacy.transitions", "primacy.log.transitions", "INFO");
-    // One line for each change of an election through a voter of JGroups-raft: docs/operate/security.md.
+    // One line for each change of an election through a voter of JGroups-raft:
+    // docs/operate/security.md.
     setLevel(context, "primacy.audit", "primacy.log.audit", "INFO");
     // One line for each considerable change of a lease that adapts: docs/operate/tuning.md.
     setLevel(context, "primacy.lease", "primacy.log.lease", "INFO");

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The status document: the JSON that {@code primacy status --json} and the HTTP endpoint {@code
- * /status} return. docs/reference/json-and-http.md lists its fields. Other commands use the same encoding for the parts
- * that they print.
+ * /status} return. docs/reference/json-and-http.md lists its fields. Other commands use the same
+ * encoding for the parts that they print.
  *
  * <p>The command reads the store and knows the sessions of all nodes. The endpoint answers from the
  * memory of one node and adds what only that node knows: its own session, its health checks, and

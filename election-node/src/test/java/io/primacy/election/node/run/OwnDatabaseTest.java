@@ -29,7 +29,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A database that only the application can query, registered as docs/develop/health-checks.md shows it. */
+/**
+ * A database that only the application can query, registered as docs/develop/health-checks.md shows
+ * it.
+ */
 class OwnDatabaseTest {
 
   private static final Path PAGE = Path.of("..", "docs", "develop", "health-checks.md");

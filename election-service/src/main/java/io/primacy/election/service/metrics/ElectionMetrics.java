@@ -51,8 +51,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Registers the meters of a node and its elections in the registry of the application.
- * docs/reference/metrics.md lists their names. Each has the labels {@code namespace} and {@code node}:
- * without them, the alerts would take the leaders of two applications for two leaders.
+ * docs/reference/metrics.md lists their names. Each has the labels {@code namespace} and {@code
+ * node}: without them, the alerts would take the leaders of two applications for two leaders.
  *
  * <p>A node without a configured name can take another one; then all meters begin again with the
  * new name.

@@ -11,7 +11,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Checks the safety properties of one election. The numbers are those of {@code docs/internals/histories.md}.
+ * Checks the safety properties of one election. The numbers are those of {@code
+ * docs/internals/histories.md}.
  */
 final class SafetyProperties {
 
