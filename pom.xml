@@ -34,6 +34,7 @@
     <module>bom</module>
     <module>election-api</module>
     <module>tck</module>
+    <module>tests/simulation</module>
     <module>election-zookeeper</module>
     <module>tests/voters</module>
     <module>election-raft</module>

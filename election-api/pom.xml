@@ -15,9 +15,6 @@
   <properties>
     <japicmp.skip>false</japicmp.skip>
     <javadoc.on.class.path>false</javadoc.on.class.path>
-    <!-- The simulation computes for long enough to be compiled well. -->
-    <tests.jvm />
-    <tests.processes>2</tests.processes>
   </properties>
 
   <build>
@@ -26,7 +23,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <!-- The simulation's warnings are its purpose, and would bury what it prints. -->
+            <!-- Many tests cause warnings on purpose, which would bury the results. -->
             <java.util.logging.config.file>src/test/resources/logging.properties</java.util.logging.config.file>
           </systemPropertyVariables>
         </configuration>

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.primacy.election.core.store.HandStore;
-import io.primacy.election.core.store.TestProvider;
 import io.primacy.election.spi.ElectionProvider;
 import java.io.IOException;
 import java.net.URL;
@@ -94,7 +92,10 @@ class ProvidersTest {
   @Test
   void aGivenProviderNeedsNoSearch() {
     ElectionsConfig.Builder config =
-        ElectionsConfig.builder().node("n1").provider(new TestProvider(new HandStore()));
+        ElectionsConfig.builder()
+            .node("n1")
+            .provider(new LakeProvider())
+            .set("election.lake.connect", "here");
     List<String> searched = new ArrayList<>();
     Thread thread = Thread.currentThread();
     ClassLoader before = thread.getContextClassLoader();

@@ -94,7 +94,8 @@ class SimulationTest {
     Optional<String> violation = simulation.run();
     StringBuilder text =
         new StringBuilder("seed " + seed + ": " + violation.orElse("no violation"));
-    text.append("\nreplay: ./mvnw -pl election-api test -Dtest=SimulationTest -Dsimulation.seeds=1")
+    text.append("\nreplay: ./mvnw test -am -pl tests/simulation -Dtest=SimulationTest")
+        .append(" -Dsimulation.seeds=1")
         .append(" -Dsimulation.first=")
         .append(seed)
         .append('\n');

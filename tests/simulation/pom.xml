@@ -1,0 +1,58 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.primacy</groupId>
+    <artifactId>primacy</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>primacy-simulation-tests</artifactId>
+  <name>Simulation of the core</name>
+  <description>Runs the election core on simulated clocks and stores. Its tests are in the packages of the core, so they
+    can use package-private classes.</description>
+
+  <properties>
+    <not.published>true</not.published>
+    <!-- It has only tests, so there is no jar to install. -->
+    <maven.install.skip>true</maven.install.skip>
+    <!-- The simulations run long enough for the optimizing compiler to pay off. -->
+    <tests.jvm />
+    <tests.processes>2</tests.processes>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.primacy</groupId>
+      <artifactId>primacy-election-api</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.primacy</groupId>
+      <artifactId>primacy-tck</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <skipIfEmpty>true</skipIfEmpty>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <!-- The injected faults cause thousands of warnings, which would bury the results. -->
+            <java.util.logging.config.file>src/test/resources/logging.properties</java.util.logging.config.file>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+</project>
