@@ -53,6 +53,9 @@ final class TckCluster {
   /* Part of the time for which a rule waited. A store that answers faster is not slow. */
   private static final int FAST = 10;
 
+  /* The longest suspension or pause after which a rule expects an event. */
+  private static final int MOST_LEASES_AWAITED = 3;
+
   /** Reverts something after the rule. */
   interface Undo {
     void run() throws Exception;
@@ -163,9 +166,14 @@ final class TckCluster {
     return new Limit(usual, stretch(usual, Leniency::ofLimit));
   }
 
-  /** The limit for an expected event. */
+  /**
+   * The limit for an expected event. Nodes wait for leases, so the time that the kit has added to
+   * the lease is not held against the store. Rules that only use clients get no such allowance.
+   */
   Limit inTime() {
-    return limit(harness.eventually());
+    Limit limit = limit(harness.eventually());
+    Duration addedToLease = lease.minus(harness.lease());
+    return nodes.isEmpty() ? limit : limit.plus(addedToLease.multipliedBy(MOST_LEASES_AWAITED));
   }
 
   /** The lease as a limit. It is also the call timeout of {@link #client(String)}. */
@@ -674,13 +682,14 @@ final class TckCluster {
   private void closeNodes(List<String> problems) {
     List<CompletionStage<Void>> closing =
         nodes.stream().map(node -> node.elections().closeAsync()).toList();
+    Limit limit = inTime();
     boolean closed =
         happensWithin(
-            inTime(),
+            limit,
             () -> "the nodes close",
             () -> closing.stream().allMatch(stage -> stage.toCompletableFuture().isDone()));
     if (!closed) {
-      problems.add("The nodes did not close within " + eventually().toMillis() + " ms");
+      problems.add("The nodes did not close within " + limit.granted().toMillis() + " ms");
     }
     nodes.forEach(TestNode::recordClosed);
     history.sample();

@@ -45,6 +45,23 @@ class StretchedLimitTest {
     assertReport("json", "\"passed\": 1,", "\"leaseFactor\": 5.0, \"limitFactor\": 5.0");
   }
 
+  /* These rules wait for two or three leases, which are now longer than the usual limit. */
+  @ParameterizedTest
+  @ValueSource(strings = {"LEAD-6", "ORDER-6"})
+  void theTimeThatTheKitAddsToTheLeaseIsNotHeldAgainstTheStore(String rule) throws IOException {
+    run(
+        rule,
+        time ->
+            new SimulatedHarness(time) {
+              @Override
+              public Duration eventually() {
+                return lease().multipliedBy(6);
+              }
+            });
+
+    assertReport("json", "\"passed\": 1,", "\"inconclusive\": 0,");
+  }
+
   /* The failover limit of the harness is about 1.2 s. */
   @Test
   void aRuleThatNeedsTheStretchedLimitWithholdsTheCertificateWithoutFailing() throws IOException {
