@@ -32,6 +32,7 @@
 
   <modules>
     <module>bom</module>
+    <module>tests/support</module>
     <module>election-api</module>
     <module>tck</module>
     <module>tests/simulation</module>
@@ -41,13 +42,10 @@
     <module>election-atomix</module>
     <module>examples/sqlite</module>
     <module>examples/etcd</module>
-    <module>tests/postgres-server</module>
-    <module>tests/mysql-server</module>
     <module>election-jdbc</module>
     <module>election-postgres</module>
     <module>election-mysql</module>
     <module>tests/sql-recovery</module>
-    <module>tests/kubernetes-server</module>
     <module>election-kubernetes</module>
     <module>fence-jdbc</module>
     <module>election-service</module>
@@ -96,7 +94,9 @@
     <agroal.version>2.6</agroal.version>
     <archunit.version>1.4.1</archunit.version>
     <asm.version>9.11.1</asm.version>
+    <assertj.version>3.27.7</assertj.version>
     <atomix.version>3.1.12</atomix.version>
+    <awaitility.version>4.3.0</awaitility.version>
     <c3p0.version>0.11.2</c3p0.version>
     <checker-qual.version>3.55.1</checker-qual.version>
     <classgraph.version>4.8.200</classgraph.version>
@@ -233,17 +233,7 @@
       </dependency>
       <dependency>
         <groupId>io.primacy</groupId>
-        <artifactId>primacy-postgres-server</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.primacy</groupId>
-        <artifactId>primacy-mysql-server</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.primacy</groupId>
-        <artifactId>primacy-kubernetes-server</artifactId>
+        <artifactId>primacy-test-support</artifactId>
         <version>${project.version}</version>
       </dependency>
 
@@ -615,6 +605,16 @@
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
       </dependency>
+      <dependency>
+        <groupId>org.assertj</groupId>
+        <artifactId>assertj-core</artifactId>
+        <version>${assertj.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.awaitility</groupId>
+        <artifactId>awaitility</artifactId>
+        <version>${awaitility.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -805,6 +805,22 @@
   </build>
 
   <profiles>
+    <!-- The launcher builds without tests, and need not download their libraries. -->
+    <profile>
+      <id>with-tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>org.assertj</groupId>
+          <artifactId>assertj-core</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
     <!-- The formatter, Error Prone and NullAway, which take four times as long as the compiler itself. Maven does not
          compile a class again because options changed, so .ci/lint applies it to a clean copy. -->
     <profile>

@@ -21,6 +21,11 @@
       <groupId>io.primacy</groupId>
       <artifactId>primacy-election-api</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.primacy</groupId>
+      <artifactId>primacy-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

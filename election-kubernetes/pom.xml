@@ -45,7 +45,7 @@
     </dependency>
     <dependency>
       <groupId>io.primacy</groupId>
-      <artifactId>primacy-kubernetes-server</artifactId>
+      <artifactId>primacy-test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -40,7 +40,12 @@
     </dependency>
     <dependency>
       <groupId>io.primacy</groupId>
-      <artifactId>primacy-mysql-server</artifactId>
+      <artifactId>primacy-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.mysql</groupId>
+      <artifactId>mysql-connector-j</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -81,10 +81,9 @@
       <artifactId>primacy-tck</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- A PostgreSQL server. -->
     <dependency>
       <groupId>io.primacy</groupId>
-      <artifactId>primacy-postgres-server</artifactId>
+      <artifactId>primacy-test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -43,7 +43,7 @@
     </dependency>
     <dependency>
       <groupId>io.primacy</groupId>
-      <artifactId>primacy-postgres-server</artifactId>
+      <artifactId>primacy-test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -36,6 +36,11 @@
       <artifactId>primacy-tck</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.primacy</groupId>
+      <artifactId>primacy-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

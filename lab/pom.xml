@@ -63,15 +63,19 @@
     </dependency>
     <dependency>
       <groupId>io.primacy</groupId>
-      <artifactId>primacy-postgres-server</artifactId>
+      <artifactId>primacy-test-support</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.primacy</groupId>
-      <artifactId>primacy-mysql-server</artifactId>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.primacy</groupId>
-      <artifactId>primacy-kubernetes-server</artifactId>
+      <groupId>org.mariadb.jdbc</groupId>
+      <artifactId>mariadb-java-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.mysql</groupId>
+      <artifactId>mysql-connector-j</artifactId>
     </dependency>
     <!-- Its proxy, its list of faults and its history checker. -->
     <dependency>
@@ -132,9 +136,7 @@
                 <bannedDependencies>
                   <includes combine.children="append">
                     <include>io.primacy:primacy-fence-jdbc</include>
-                    <include>io.primacy:primacy-postgres-server</include>
-                    <include>io.primacy:primacy-mysql-server</include>
-                    <include>io.primacy:primacy-kubernetes-server</include>
+                    <include>io.primacy:primacy-test-support</include>
                     <include>io.primacy:primacy-election-service</include>
                     <include>io.primacy:primacy-election-node</include>
                     <include>io.primacy:primacy-tck</include>

@@ -101,6 +101,7 @@
                   </excludes>
                   <includes>
                     <include>io.primacy:primacy-election-api</include>
+                    <include>io.primacy:primacy-test-support</include>
                   </includes>
                 </bannedDependencies>
               </rules>
@@ -110,4 +111,23 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Without tests, this module builds without the test support. -->
+    <profile>
+      <id>test-support</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.primacy</groupId>
+          <artifactId>primacy-test-support</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -55,22 +55,22 @@
     </dependency>
     <dependency>
       <groupId>io.primacy</groupId>
-      <artifactId>primacy-postgres-server</artifactId>
+      <artifactId>primacy-test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>io.primacy</groupId>
-      <artifactId>primacy-mysql-server</artifactId>
+      <groupId>org.mariadb.jdbc</groupId>
+      <artifactId>mariadb-java-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.mysql</groupId>
+      <artifactId>mysql-connector-j</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.primacy</groupId>
       <artifactId>primacy-election-kubernetes</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.primacy</groupId>
-      <artifactId>primacy-kubernetes-server</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -30,6 +30,10 @@
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.primacy</groupId>
+      <artifactId>primacy-test-support</artifactId>
+    </dependency>
   </dependencies>
 
   <build>
@@ -44,6 +48,7 @@
                 <bannedDependencies>
                   <includes combine.children="append">
                     <include>io.primacy:primacy-tck</include>
+                    <include>io.primacy:primacy-test-support</include>
                   </includes>
                 </bannedDependencies>
               </rules>
