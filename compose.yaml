@@ -8,7 +8,7 @@ x-server: &server
   image: ${PRIMACY_ZOOKEEPER_IMAGE:-zookeeper:3.9.7}
   networks: [primacy]
   restart: unless-stopped
-  volumes: ["./tests/containers/zoo.cfg:/conf/zoo.cfg:ro"]
+  volumes: ["./tests/system/containers/zoo.cfg:/conf/zoo.cfg:ro"]
 
 x-node: &node
   image: ${PRIMACY_JAVA_IMAGE:-eclipse-temurin:17-jre}
@@ -46,7 +46,7 @@ services:
     environment: { NODE: n1 }
     volumes: &files
       - ./election-node/target/dist:/primacy:ro
-      - ./tests/containers/node.conf:/conf/node.conf:ro
+      - ./tests/system/containers/node.conf:/conf/node.conf:ro
   n2:
     <<: *node
     hostname: n2

@@ -54,6 +54,7 @@
     <module>tests/spring-boot-4</module>
     <module>tests/spring-application</module>
     <module>lab</module>
+    <module>tests/system</module>
     <module>bench</module>
   </modules>
 
@@ -81,7 +82,7 @@
     <tests.processes>1</tests.processes>
     <!-- Which tests run in which phase, see CONTRIBUTING.md. The profiles 'service', 'soak' and 'one-test' change it. -->
     <tests.unit.phase>test</tests.unit.phase>
-    <tests.not.in.unit.phase>smoke | service | soak</tests.not.in.unit.phase>
+    <tests.not.in.unit.phase>smoke | service | soak | containers</tests.not.in.unit.phase>
     <tests.smoke.phase>integration-test</tests.smoke.phase>
     <tests.service.phase>none</tests.service.phase>
     <tests.in.service.phase>service &amp; !soak</tests.in.service.phase>
@@ -1187,13 +1188,6 @@
       <properties>
         <gpg.skip>false</gpg.skip>
       </properties>
-    </profile>
-    <!-- Needs a container engine, and images by tests/containers/build-images or from a registry. -->
-    <profile>
-      <id>containers</id>
-      <modules>
-        <module>tests/containers</module>
-      </modules>
     </profile>
   </profiles>
 </project>

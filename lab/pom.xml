@@ -16,18 +16,12 @@
     <not.published>true</not.published>
     <tests.opens>--add-opens java.base/java.util=ALL-UNNAMED --add-opens java.base/java.util.concurrent.atomic=ALL-UNNAMED</tests.opens>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- No other module is left to run beside this one, and its tests wait for processes. -->
+    <!-- The slower tests wait for the processes that they start. -->
     <tests.processes>2</tests.processes>
   </properties>
 
   <dependencyManagement>
     <dependencies>
-      <!-- Where the libraries of the tests and the node ask for different ones. -->
-      <dependency>
-        <groupId>commons-io</groupId>
-        <artifactId>commons-io</artifactId>
-        <version>${commons-io.version}</version>
-      </dependency>
       <dependency>
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-bom</artifactId>
@@ -95,36 +89,10 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Most tests wait for the processes that they start. -->
-          <forkCount>3</forkCount>
           <systemPropertyVariables>
             <primacy.backends>${project.basedir}/../election-node/target/dist/backends${path.separator}${project.basedir}/../election-node/target/dist-atomix</primacy.backends>
           </systemPropertyVariables>
         </configuration>
-        <executions>
-          <execution>
-            <id>smoke-tests</id>
-            <phase>${tests.smoke.phase}</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <groups>smoke</groups>
-              <forkCount>1</forkCount>
-              <failIfNoTests>true</failIfNoTests>
-              <!-- Each store mostly waits for a lease to end. -->
-              <properties>
-                <configurationParameters>
-                  junit.jupiter.execution.parallel.enabled = true
-                  junit.jupiter.execution.parallel.mode.default = concurrent
-                  junit.jupiter.execution.parallel.config.strategy = fixed
-                  junit.jupiter.execution.parallel.config.fixed.parallelism = 2
-                  junit.jupiter.execution.parallel.config.fixed.max-pool-size = 2
-                </configurationParameters>
-              </properties>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
@@ -187,62 +155,6 @@
           <artifactId>primacy-election-node</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <!-- A test reads its classes. Named here so that it is built before; nothing of it is on the class path. -->
-        <dependency>
-          <groupId>io.primacy</groupId>
-          <artifactId>primacy-spring-boot-starter</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-        <!-- The libraries that the migration guide starts from. -->
-        <dependency>
-          <groupId>org.apache.curator</groupId>
-          <artifactId>curator-recipes</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.apache.zookeeper</groupId>
-          <artifactId>zookeeper</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.springframework.integration</groupId>
-          <artifactId>spring-integration-jdbc</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.hawkular.agent</groupId>
-          <artifactId>prometheus-scraper</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.yaml</groupId>
-          <artifactId>snakeyaml</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <!-- Knows the fields of examples/kubernetes. -->
-        <dependency>
-          <groupId>io.fabric8</groupId>
-          <artifactId>kubernetes-model-apps</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>io.fabric8</groupId>
-          <artifactId>kubernetes-model-policy</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>io.fabric8</groupId>
-          <artifactId>kubernetes-model-rbac</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -50,7 +50,8 @@ import org.yaml.snakeyaml.Yaml;
  */
 final class DifficultValuesTest {
 
-  private static final Path RESOURCES = Path.of("..", "lab", "src", "test", "resources");
+  private static final Path RESOURCES =
+      Path.of("..", "tests", "system", "src", "test", "resources");
 
   /** In the file of all properties, which another test compares with the build. */
   private static final Pattern PROPERTY =

@@ -41,7 +41,7 @@ import org.springframework.stereotype.Component;
 final class StoredJobRecordsTest {
 
   private static final Path RECORDS =
-      Path.of("../lab/src/test/resources/stored/6e0bcf04/jobs/records");
+      Path.of("../tests/system/src/test/resources/stored/6e0bcf04/jobs/records");
 
   private static final Pattern JOB =
       Pattern.compile(

@@ -62,7 +62,7 @@ final class ContainerLauncher implements ProcessLauncher {
           ExitCode.UNAVAILABLE,
           "Image "
               + image
-              + " does not exist here. Build it with tests/containers/build-images, or pull an image with"
+              + " does not exist here. Build it with tests/system/containers/build-images, or pull an image with"
               + " Java 17 on its PATH and set "
               + IMAGE_VARIABLE
               + " to its name.");

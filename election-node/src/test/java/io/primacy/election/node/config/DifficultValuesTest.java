@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class DifficultValuesTest {
 
   private static final Path VALUES =
-      Path.of("..", "lab", "src", "test", "resources", "difficult-values.json");
+      Path.of("..", "tests", "system", "src", "test", "resources", "difficult-values.json");
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Providers STORES = InstalledBackends.providers();
 

@@ -51,7 +51,7 @@ class MigrationGuideTest {
 
   @Test
   void theExamplesCompile() throws IOException {
-    String guide = Files.readString(Path.of("..", "docs", "develop", "migration.md"));
+    String guide = Files.readString(Path.of("..", "..", "docs", "develop", "migration.md"));
     List<String> latch = examples(guide, "## From Curator LeaderLatch");
     List<String> integration = examples(guide, "## From Spring Integration");
     assertEquals(List.of(3, 3), List.of(latch.size(), integration.size()));

@@ -13,11 +13,11 @@ import java.util.Set;
 final class InventoryCheck {
 
   /** The repository. */
-  static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+  static final Path ROOT = Path.of("..", "..").toAbsolutePath().normalize();
 
-  private static final Path FILES = Path.of("lab/src/test/resources/inventory");
+  private static final Path FILES = Path.of("tests/system/src/test/resources/inventory");
   private static final String COMMAND =
-      "./mvnw test -am -pl lab -Dtest='*InventoryTest' -Dinventory=update";
+      "./mvnw test -am -pl tests/system -Dtest='*InventoryTest' -Dinventory=update";
 
   private InventoryCheck() {}
 

@@ -212,7 +212,7 @@ class RunbooksTest {
 
   /** The commands of a runbook, one text for each step. */
   private static List<String> commands(String runbook) throws IOException {
-    String page = Files.readString(Path.of("..", "docs", "operate", "runbooks.md"));
+    String page = Files.readString(Path.of("..", "..", "docs", "operate", "runbooks.md"));
     String[] parts = page.split("\n## " + runbook + "\n", 2);
     assertEquals(2, parts.length, runbook);
     List<String> commands = new ArrayList<>();

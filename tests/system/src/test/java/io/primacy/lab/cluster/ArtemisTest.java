@@ -146,7 +146,7 @@ class ArtemisTest {
 
   /** The configuration in docs/start/exec.md, with another directory of the broker. */
   private static String documentedExample(Path broker) throws IOException {
-    String page = Files.readString(Path.of("..", "docs", "start", "exec.md"));
+    String page = Files.readString(Path.of("..", "..", "docs", "start", "exec.md"));
     String example = page.substring(page.indexOf("## Example"));
     example = example.substring(example.indexOf("```hocon") + "```hocon".length());
     return example.substring(0, example.indexOf("```")).replace("/mnt/shared/broker", "" + broker);
@@ -167,7 +167,7 @@ class ArtemisTest {
     Path distribution = target.resolve("apache-artemis-" + VERSION);
     if (!Files.exists(distribution.resolve("bin"))) {
       run(
-          "../mvnw -B -ntp -q -f ../pom.xml -N dependency:copy -DoutputDirectory="
+          "../../mvnw -B -ntp -q -f ../../pom.xml -N dependency:copy -DoutputDirectory="
               + target
               + " -Dartifact=org.apache.activemq:apache-artemis:"
               + VERSION

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("service")
 class ObservedNodesTest {
 
-  private static final Path FILES = Path.of("..", "docs", "observability");
+  private static final Path FILES = Path.of("..", "..", "docs", "observability");
   private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
   /** Those of the starter for Spring Boot, whose tests compare them with the alerts too. */

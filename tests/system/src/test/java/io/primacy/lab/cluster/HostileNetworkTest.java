@@ -308,7 +308,7 @@ class HostileNetworkTest {
   }
 
   private void makeCertificates() throws Exception {
-    String page = Files.readString(Path.of("..", "docs", "operate", "security.md"));
+    String page = Files.readString(Path.of("..", "..", "docs", "operate", "security.md"));
     String commands = page.substring(page.indexOf("keytool"), page.indexOf("certificate n1"));
     for (String role : List.of("voter", "writer", "reader")) {
       commands += "certificate " + role + " " + role + "\n";

@@ -59,7 +59,7 @@ class KubernetesExampleTest {
 
   @Test
   void kubernetesKnowsTheFieldsOfAnApplicationWithoutADatabase() throws Exception {
-    Path examples = Path.of("../examples/kubernetes");
+    Path examples = Path.of("../../examples/kubernetes");
     List<KubernetesResource> resources =
         read(Files.readString(examples.resolve("payments-without-database.yaml")));
     resources.addAll(read(Files.readString(examples.resolve("rights.yaml"))));
@@ -77,7 +77,7 @@ class KubernetesExampleTest {
 
   @Test
   void kubernetesKnowsEachField() throws Exception {
-    String text = Files.readString(Path.of("../examples/kubernetes/payments.yaml"));
+    String text = Files.readString(Path.of("../../examples/kubernetes/payments.yaml"));
     List<KubernetesResource> resources = read(text);
     assertEquals(2, resources.size());
     Deployment deployment = (Deployment) resources.get(0);

@@ -169,7 +169,7 @@ class OperationsWalkTest {
     boolean inside = false;
     List<String> lines = new ArrayList<>();
     for (String page : List.of("maintenance.md", "runbooks.md")) {
-      lines.addAll(Files.readAllLines(Path.of("..", "docs", "operate", page)));
+      lines.addAll(Files.readAllLines(Path.of("..", "..", "docs", "operate", page)));
     }
     for (String line : lines) {
       if (line.startsWith("```")) {

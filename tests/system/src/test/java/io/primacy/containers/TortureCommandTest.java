@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The command {@code torture --containers} as a process, for a short time. */
+@Tag("containers")
 class TortureCommandTest {
 
   private static final String SEED = "20"; // The first fault disconnects the leader.

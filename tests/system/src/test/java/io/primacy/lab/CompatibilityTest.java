@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  */
 class CompatibilityTest {
 
-  private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+  private static final Path ROOT = Path.of("..", "..").toAbsolutePath().normalize();
   private static final Path PAGE = ROOT.resolve("docs/reference/compatibility.md");
   private static final String SERVICE =
       "src/main/resources/META-INF/services/io.primacy.election.spi.ElectionProvider";
