@@ -1,9 +1,9 @@
 package io.primacy.election;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -209,8 +209,7 @@ class ElectionsConfigTest extends LakeConfigurations {
                 ConfigurationException.class,
                 () -> ElectionsConfig.builder().node("n1").provider(provider).build())
             .getMessage();
-    assertTrue(
-        message.contains("Add primacy-election-" + provider + " to the class path."), message);
+    assertThat(message).contains("Add primacy-election-" + provider + " to the class path.");
   }
 
   @Test

@@ -1,7 +1,7 @@
 package io.primacy.election;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ abstract class LakeConfigurations {
     problems.forEach(
         problem -> {
           assertEquals(".", problem.substring(problem.length() - 1), problem);
-          assertFalse(problem.contains(".."), problem);
+          assertThat(problem).doesNotContain("..");
         });
     return problems;
   }

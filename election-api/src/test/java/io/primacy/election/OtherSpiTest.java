@@ -1,9 +1,9 @@
 package io.primacy.election;
 
 import static io.primacy.election.ServicePath.source;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.BackendException;
 import java.io.IOException;
@@ -97,7 +97,7 @@ class OtherSpiTest {
                   .build();
           String refusal =
               assertThrows(BackendException.class, () -> Elections.open(config)).getMessage();
-          assertTrue(refusal.endsWith(REMEDY + "."), refusal);
+          assertThat(refusal).endsWith(REMEDY + ".");
           return null;
         });
   }

@@ -1,8 +1,8 @@
 package io.primacy.election;
 
 import static io.primacy.election.ServicePath.source;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.primacy.election.spi.ElectionProvider;
@@ -112,7 +112,7 @@ class ProvidersTest {
     } finally {
       thread.setContextClassLoader(before);
     }
-    assertFalse(searched.contains("META-INF/services/" + ElectionProvider.class.getName()));
+    assertThat(searched).doesNotContain("META-INF/services/" + ElectionProvider.class.getName());
   }
 
   @Test

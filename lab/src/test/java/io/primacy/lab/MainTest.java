@@ -1,8 +1,7 @@
 package io.primacy.lab;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.node.Commands;
 import io.primacy.election.node.Commands.Answer;
@@ -24,9 +23,9 @@ class MainTest {
     String help = run("--help").out();
     for (String command :
         new String[] {"run", "demo", "flows", "torture", "upgrade-test", "tck-report"}) {
-      assertTrue(help.contains("\n  " + command + " "), help);
+      assertThat(help).contains("\n  " + command + " ");
     }
-    assertFalse(help.contains("ledger-node"), help);
+    assertThat(help).doesNotContain("ledger-node");
   }
 
   @Test
@@ -53,9 +52,8 @@ class MainTest {
   void helpListsTheBackends() {
     for (String command : List.of("demo", "torture")) {
       String help = run(command, "--help").out().replaceAll("\\s+", " ");
-      assertTrue(
-          help.contains("service: zookeeper, postgres, mysql, kubernetes, raft, atomix. Default"),
-          help);
+      assertThat(help)
+          .contains("service: zookeeper, postgres, mysql, kubernetes, raft, atomix. Default");
     }
   }
 
@@ -76,7 +74,7 @@ class MainTest {
   void postgresIsNotTorturedInContainers() {
     Answer answer = run("torture", "--backend", "postgres", "--containers");
     assertEquals(2, answer.code());
-    assertTrue(answer.err().startsWith("--containers does not support postgres"), answer.err());
+    assertThat(answer.err()).startsWith("--containers does not support postgres");
   }
 
   @Test

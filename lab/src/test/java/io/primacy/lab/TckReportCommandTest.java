@@ -1,7 +1,7 @@
 package io.primacy.lab;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.node.Commands;
 import io.primacy.election.node.Commands.Answer;
@@ -56,19 +56,15 @@ class TckReportCommandTest {
     Answer json = run("tck-report", "--json", folder.toString());
 
     assertEquals(0, text.code());
-    assertTrue(
-        text.out()
-            .replaceAll("\\s+", " ")
-            .endsWith(
-                "Stretched or repeated: lake: 1 of 1 rules stretched, the lease by a factor of up to"
-                    + " 2.5, time limits up to 5.0 lake: WRITE-1 repeated because it was late "),
-        text.out());
-    assertTrue(
-        json.out()
-            .contains(
-                "\"stretched\":{\"WRITE-1\":{\"lease_factor\":2.5,\"limit_factor\":5.0}},"
-                    + "\"repeated\":{\"WRITE-1\":[\"it was late\"]}"),
-        json.out());
+    assertThat(text.out().replaceAll("\\s+", " "))
+        .as(text.out())
+        .endsWith(
+            "Stretched or repeated: lake: 1 of 1 rules stretched, the lease by a factor of up to"
+                + " 2.5, time limits up to 5.0 lake: WRITE-1 repeated because it was late ");
+    assertThat(json.out())
+        .contains(
+            "\"stretched\":{\"WRITE-1\":{\"lease_factor\":2.5,\"limit_factor\":5.0}},"
+                + "\"repeated\":{\"WRITE-1\":[\"it was late\"]}");
     assertEquals(page, run("tck-report", "--markdown", folder.toString()).out());
   }
 
@@ -96,7 +92,7 @@ class TckReportCommandTest {
     Answer answer = run("tck-report", folder.toString());
 
     assertEquals(1, answer.code());
-    assertTrue(answer.out().contains("WRITE-1  inconclusive"), answer.out());
+    assertThat(answer.out()).contains("WRITE-1  inconclusive");
   }
 
   @Test
@@ -130,7 +126,7 @@ class TckReportCommandTest {
     Answer answer = run("tck-report", folder.resolve("nothing").toString());
 
     assertEquals(78, answer.code());
-    assertTrue(answer.err().startsWith("No report at "), answer.err());
+    assertThat(answer.err()).startsWith("No report at ");
   }
 
   @Test
@@ -139,14 +135,9 @@ class TckReportCommandTest {
 
     Answer answer = run("tck-report", "--markdown", folder.toString());
 
-    assertTrue(
-        answer.out().contains(" with the 2 rules of [spec.md](../internals/spec.md)"),
-        answer.out());
-    assertTrue(
-        answer
-            .out()
-            .endsWith("| [lake](compatibility/lake.md) | passed | 1 | 0 | 1 | remote clients |\n"),
-        answer.out());
+    assertThat(answer.out()).contains(" with the 2 rules of [spec.md](../internals/spec.md)");
+    assertThat(answer.out())
+        .endsWith("| [lake](compatibility/lake.md) | passed | 1 | 0 | 1 | remote clients |\n");
   }
 
   @Test
@@ -157,10 +148,8 @@ class TckReportCommandTest {
     run("tck-report", "--pages", pages.toString(), folder.toString());
 
     String page = Files.readString(pages.resolve("lake.md"));
-    assertTrue(
-        page.endsWith(
-            "* not claimed, because the harness cannot inject: stop one server (CALL-8)\n"),
-        page);
+    assertThat(page)
+        .endsWith("* not claimed, because the harness cannot inject: stop one server (CALL-8)\n");
   }
 
   private static String notClaimed() {

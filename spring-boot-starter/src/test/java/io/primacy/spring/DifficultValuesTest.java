@@ -1,5 +1,6 @@
 package io.primacy.spring;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -235,7 +236,7 @@ final class DifficultValuesTest {
   private void assertAllNamed(Map<String, String> values, Store store, Way way) {
     String message =
         assertThrows(StartupException.class, () -> read(store, way.source(values))).getMessage();
-    values.keySet().forEach(key -> assertTrue(message.contains(key + " = "), message));
+    values.keySet().forEach(key -> assertThat(message).contains(key + " = "));
   }
 
   private ElectionsConfig read(Store store, PropertySource<?> source) {

@@ -1,6 +1,7 @@
 package io.primacy.spring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -119,9 +120,11 @@ final class DocumentationTest {
       processes.get(1).destroy(); // SIGTERM
       awaitPayments(first, before + 1);
       long millis = (System.nanoTime() - stopped) / 1_000_000;
-      assertTrue(millis < 8_000, () -> "after " + millis + " ms, which is like the lease of 10 s");
+      assertThat(millis)
+          .as(() -> "after " + millis + " ms, which is like the lease of 10 s")
+          .isLessThan(8_000);
       assertTrue(processes.get(1).waitFor(START_SECONDS, TimeUnit.SECONDS));
-      assertTrue(text(second).contains("payments-2 no longer leads payments"), () -> text(second));
+      assertThat(text(second)).contains("payments-2 no longer leads payments");
     }
   }
 

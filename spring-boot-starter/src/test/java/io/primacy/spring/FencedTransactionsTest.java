@@ -1,5 +1,6 @@
 package io.primacy.spring;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -310,7 +311,7 @@ final class FencedTransactionsTest {
 
       List<String> lines = output.toString().substring(before).lines().toList();
       assertEquals(1, lines.size(), lines::toString);
-      assertTrue(lines.get(0).contains("The fence stopped a transaction"), lines::toString);
+      assertThat(lines.get(0)).as(lines::toString).contains("The fence stopped a transaction");
       assertEquals(0, ended.getStackTrace().length + refused.getStackTrace().length);
       assertFalse(TransactionSynchronizationManager.isActualTransactionActive());
     }
@@ -335,8 +336,8 @@ final class FencedTransactionsTest {
           () -> instance.bean(Payments.class).pay("late", () -> replaceLeader("jpa/jpa")));
 
       assertEquals(List.of(), instance.bean(Bookings.class).list());
-      assertTrue(output.toString().contains("The fence stopped a transaction"));
-      assertFalse(output.toString().contains("overridden by rollback exception"));
+      assertThat(output.toString()).contains("The fence stopped a transaction");
+      assertThat(output.toString()).doesNotContain("overridden by rollback exception");
     }
   }
 

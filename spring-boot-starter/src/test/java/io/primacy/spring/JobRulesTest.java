@@ -96,8 +96,8 @@ final class JobRulesTest {
     Decision late = decide(rules, leads(3, START + 3 * DAY + HOUR), Optional.of(ended));
     assertTrue(late.runs());
     assertEquals(2, late.last().orElseThrow().missed());
-    assertTrue(notices(late).contains("due at 2026-03-02T12:00:00Z"), notices(late));
-    assertTrue(notices(late).contains("missed 2 more"), notices(late));
+    assertThat(notices(late)).contains("due at 2026-03-02T12:00:00Z");
+    assertThat(notices(late)).contains("missed 2 more");
   }
 
   @Test
@@ -136,7 +136,7 @@ final class JobRulesTest {
       Decision found = decide(rules, updated, Optional.empty());
       assertFalse(found.runs());
       assertEquals(START + DAY, found.nextAt());
-      assertTrue(notices(found).contains("at 2026-03-02T12:00:00Z, and not now"), notices(found));
+      assertThat(notices(found)).contains("at 2026-03-02T12:00:00Z, and not now");
       assertFalse(decide(rules, leads(6, START + HOUR), found.last()).runs());
       Moment next = moment("n7", 7, START + DAY, HOUR, DAY, false);
       Decision first = decide(every(Duration.ofDays(1), Duration.ZERO), next, found.last());
@@ -153,7 +153,7 @@ final class JobRulesTest {
     assertFalse(reported.runs());
     assertEquals(Result.UNFINISHED, reported.last().orElseThrow().result());
     assertEquals(START + DAY, reported.nextAt());
-    assertTrue(notices(reported).contains("n1 did not end"), notices(reported));
+    assertThat(notices(reported)).contains("n1 did not end");
 
     JobRules repeats =
         new JobRules(Every.of(Duration.ofDays(1), false, Duration.ZERO), false, true);
@@ -177,7 +177,7 @@ final class JobRulesTest {
     assertFalse(missed.runs());
     assertEquals(3, missed.last().orElseThrow().missed());
     assertEquals(now + 15 * HOUR, missed.nextAt());
-    assertTrue(notices(missed).contains("3 times since 2026-03-02T03:00:00Z"), notices(missed));
+    assertThat(notices(missed)).contains("3 times since 2026-03-02T03:00:00Z");
     assertEquals("", notices(decide(keeps, leads(3, now + HOUR), missed.last())));
 
     Decision madeUp = decide(cron("0 0 3 * * *", true), leads(2, now), found.last());
@@ -192,7 +192,7 @@ final class JobRulesTest {
     Decision corrected = decide(rules, leads(2, START), future);
     assertFalse(corrected.runs());
     assertEquals(START + DAY, corrected.nextAt());
-    assertTrue(notices(corrected).contains("clock"), notices(corrected));
+    assertThat(notices(corrected)).contains("clock");
     // Also if another instance leads each hour.
     assertEquals(START + DAY, decide(rules, leads(3, START + HOUR), corrected.last()).nextAt());
     Decision daily = decide(cron("0 0 3 * * *", false), leads(2, START), future);
@@ -220,7 +220,7 @@ final class JobRulesTest {
     }
     assertFalse(cron("0 0 0 31 2 *", false).schedule().isLong(), "never runs");
     Every longest = Every.of(Duration.ofSeconds(Long.MAX_VALUE), false, Duration.ZERO);
-    assertTrue(longest.next(START) > START);
+    assertThat(longest.next(START)).isGreaterThan(START);
   }
 
   /** The record of a job that an instance found at the start, before its first run. */
@@ -393,7 +393,9 @@ final class JobRulesTest {
         Decision decision = decide(rules, moment, last);
         last = decision.last();
         if (!decision.runs()) {
-          assertTrue(decision.nextAt() > moment.now(), "it would be asked again at once");
+          assertThat(decision.nextAt())
+              .as("it would be asked again at once")
+              .isGreaterThan(moment.now());
           now = Math.min(until, decision.nextAt() - clock);
           continue;
         }
@@ -425,7 +427,9 @@ final class JobRulesTest {
       for (int i = 1; i < starts.size(); i++) {
         long between = starts.get(i) - starts.get(i - 1);
         // The rhythm of a fixed rate goes on if a run begins up to a second late.
-        assertTrue(between >= period.toMillis() - 41 * SECOND, "seed " + seed + ": " + between);
+        assertThat(between)
+            .as("seed " + seed + ": " + between)
+            .isGreaterThanOrEqualTo(period.toMillis() - 41 * SECOND);
         long last = starts.get(i - 1);
         long at = starts.get(i);
         long due = last + period.toMillis() * 5 / 4 + 41 * SECOND;

@@ -1,7 +1,7 @@
 package io.primacy.spring;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.Contender;
@@ -295,7 +295,7 @@ final class JobRunnerTest {
       assertEquals(List.of(), runs);
       assertEquals(1, logged.size(), logged::toString);
       String report = "Job daily of ledger is due and does not begin, because ";
-      assertTrue(logged.element().startsWith(report), logged::element);
+      assertThat(logged.element()).startsWith(report);
       store.deleteRecord("default", JOBS);
       leader.passUntil(START.plus(HOUR.multipliedBy(5)));
       assertEquals(1, runs.size());

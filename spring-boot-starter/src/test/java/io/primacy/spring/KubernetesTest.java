@@ -1,8 +1,8 @@
 package io.primacy.spring;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.primacy.election.Elections;
@@ -81,7 +81,7 @@ class KubernetesTest {
             context -> {
               assertNull(context.getStartupFailure());
               String path = String.valueOf(requests.poll(1, TimeUnit.MINUTES));
-              assertTrue(path.contains("/namespaces/shop/leases"), path);
+              assertThat(path).contains("/namespaces/shop/leases");
             });
   }
 

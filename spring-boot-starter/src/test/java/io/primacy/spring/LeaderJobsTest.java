@@ -2,7 +2,6 @@ package io.primacy.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -122,7 +121,9 @@ final class LeaderJobsTest {
     try (Instance first = Instance.start(store, "n1", Application.class)) {
       Reports reports = first.bean(Reports.class);
       Instance.await("the first run", () -> reports.count() == 1);
-      assertTrue(reports.threads().get(0).startsWith("scheduling-"), reports.threads()::toString);
+      assertThat(reports.threads().get(0))
+          .as(reports.threads()::toString)
+          .startsWith("scheduling-");
       Instance.await(
           "its end is recorded",
           () ->
@@ -431,9 +432,7 @@ final class LeaderJobsTest {
   void aWrongNameOfAJobPreventsTheStart() {
     Exception refused =
         assertThrows(Exception.class, () -> Instance.start(store, "n1", WithUnnamed.class).close());
-    assertTrue(
-        refused.getMessage().startsWith("@LeaderOnly(job = \"a job\") on void "),
-        refused::getMessage);
+    assertThat(refused.getMessage()).startsWith("@LeaderOnly(job = \"a job\") on void ");
   }
 
   @Test
@@ -442,7 +441,7 @@ final class LeaderJobsTest {
         Instance.start(store, "n1", Application.class, "reports.period=PT0.1S")) {
       Reports reports = instance.bean(Reports.class);
       Instance.await("runs", () -> reports.count() > 5);
-      assertFalse(recorded(instance).containsKey("reports.daily"));
+      assertThat(recorded(instance)).doesNotContainKey("reports.daily");
       assertEquals(List.of(), instance.bean(PrimacyLifecycle.class).jobs("payments").status());
     }
   }

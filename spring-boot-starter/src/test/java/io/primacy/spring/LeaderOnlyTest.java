@@ -1,5 +1,6 @@
 package io.primacy.spring;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -161,7 +162,7 @@ final class LeaderOnlyTest {
         second.awaitLeadership();
         Instance.await("the job continues", () -> traceOfSecond.ticks.get() > 2);
         assertEquals(List.of("granted", "revoked CLOSED"), trace.log);
-        assertTrue(traceOfSecond.log.contains("granted"), traceOfSecond.log::toString);
+        assertThat(traceOfSecond.log).contains("granted");
       }
     }
   }
@@ -232,7 +233,7 @@ final class LeaderOnlyTest {
       assertFalse(job.get(120, TimeUnit.SECONDS), "the thread stays interrupted");
       assertEquals(EndReason.LEASE_EXPIRED, leadership.ended().toCompletableFuture().get());
       Instance.await("events", () -> trace.log.contains("revoked LEASE_EXPIRED"));
-      assertTrue(trace.log.contains("interrupted"), trace.log::toString);
+      assertThat(trace.log).contains("interrupted");
     }
   }
 
@@ -243,7 +244,7 @@ final class LeaderOnlyTest {
       Jobs jobs = instance.bean(Jobs.class);
       Trace trace = instance.bean(Trace.class);
       Instance.await("methods run", () -> trace.ticks.get() > 0);
-      assertTrue(jobs.thread().get().startsWith("task-"));
+      assertThat(jobs.thread().get()).startsWith("task-");
     }
   }
 
@@ -362,12 +363,12 @@ final class LeaderOnlyTest {
       instance.awaitLeadership();
       Instance.await("a report", () -> output.getAll().contains("$AtStart.granted("));
       for (String method : List.of("run", "ready", "granted")) {
-        assertTrue(
-            output.getAll().matches("(?s).*AtStart[.]" + method + "[(][^)]*[)] did not run, .*"),
-            method);
+        assertThat(output.getAll())
+            .as(method)
+            .matches("(?s).*AtStart[.]" + method + "[(][^)]*[)] did not run, .*");
       }
-      assertTrue(output.getAll().contains("@EventListener(LeadershipEvent.Granted.class)"));
-      assertFalse(output.getAll().contains("atAnyTime"), "a standby is left out silently");
+      assertThat(output.getAll()).contains("@EventListener(LeadershipEvent.Granted.class)");
+      assertThat(output.getAll()).as("a standby is left out silently").doesNotContain("atAnyTime");
     }
   }
 

@@ -1,7 +1,7 @@
 package io.primacy.spring;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -132,7 +132,7 @@ final class MonitoringTest {
             .results()
             .map(MatchResult::group)
             .collect(Collectors.toCollection(TreeSet::new));
-    assertTrue(used.size() > 10, used::toString);
+    assertThat(used.size()).as(used::toString).isGreaterThan(10);
     // Prometheus appends the unit and the kind, for example _seconds_total.
     used.removeIf(metric -> names.stream().anyMatch(metric::startsWith));
     assertEquals(Set.of(), used);
@@ -183,14 +183,14 @@ final class MonitoringTest {
             .collect(Collectors.toCollection(TreeSet::new));
     ElectionProvider postgres = new PostgresProvider();
     for (Setting<?> setting : postgres.settings()) {
-      assertTrue(suggested.contains("election.postgres." + setting.name()), setting::name);
+      assertThat(suggested).as(setting::name).contains("election.postgres." + setting.name());
     }
     Map<String, String> settings =
         suggested.stream().collect(Collectors.toMap(name -> name, name -> "?"));
     settings.put("election.provider", "postgres");
     ConfigurationException problems =
         assertThrows(ConfigurationException.class, () -> ElectionsConfig.parse(settings));
-    assertFalse(problems.getMessage().contains("is not a setting"), problems::getMessage);
+    assertThat(problems.getMessage()).doesNotContain("is not a setting");
   }
 
   @Test
@@ -203,7 +203,7 @@ final class MonitoringTest {
     assertEquals("leads", election.get("leader_state"));
     String process = ProcessHandle.current().pid() + "@";
     String found = String.valueOf(((Map<?, ?>) election.get("processes")).get("n1"));
-    assertTrue(found.startsWith(process), found);
+    assertThat(found).startsWith(process);
     assertEquals("primacy", PrimacyEndpoint.class.getAnnotation(Endpoint.class).id());
   }
 
@@ -262,11 +262,11 @@ final class MonitoringTest {
 
   @Test
   void aSecondProcessWithTheSameNameIsUnhealthy() throws Exception {
-    assertTrue(health(instance).startsWith("UP"), health(instance));
+    assertThat(health(instance)).startsWith("UP");
     try (Instance second = Instance.start(store, "n1", Application.class)) {
       Instance.await("unhealthy", () -> health(second).startsWith("DOWN"));
-      assertTrue(health(second).contains("problem="), health(second));
-      assertTrue(health(instance).startsWith("UP"), health(instance));
+      assertThat(health(second)).contains("problem=");
+      assertThat(health(instance)).startsWith("UP");
     }
   }
 
@@ -279,13 +279,12 @@ final class MonitoringTest {
       Instance.await("node 2", () -> same.bean(Elections.class).node().equals("order-flow-2"));
       try (Instance other = Instance.start(store, "", Application.class, name + "order-flow")) {
         Instance.await("a warning", () -> health(other).contains("warning="));
-        assertTrue(
-            health(other).contains("belongs to \"order flow\", this node to \"order-flow\""),
-            health(other));
-        assertTrue(health(other).contains("primacy.election.namespace"), health(other));
-        assertTrue(health(other).startsWith("UP"), health(other));
+        assertThat(health(other))
+            .contains("belongs to \"order flow\", this node to \"order-flow\"");
+        assertThat(health(other)).contains("primacy.election.namespace");
+        assertThat(health(other)).startsWith("UP");
         Instance.await("a warning of the leader", () -> health(one).contains("warning="));
-        assertFalse(health(same).contains("warning="), health(same));
+        assertThat(health(same)).doesNotContain("warning=");
       }
     }
   }

@@ -3,7 +3,6 @@ package io.primacy.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.NotLeadingException;
 import io.primacy.election.service.NodeStatus;
@@ -110,7 +109,7 @@ class OtherDatabaseTest {
       NodeStatus status = instance.bean(PrimacyLifecycle.class).status();
       Instance.await("methods run", () -> status.election("payments").isActive());
       assertEquals("paid", instance.bean(Payments.class).pay());
-      assertTrue(output.getAll().contains(MemoryStore.WARNING));
+      assertThat(output.getAll()).contains(MemoryStore.WARNING);
     }
   }
 

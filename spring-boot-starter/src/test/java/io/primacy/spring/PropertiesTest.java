@@ -1,9 +1,8 @@
 package io.primacy.spring;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
@@ -166,7 +165,7 @@ final class PropertiesTest {
             context ->
                 assertEquals(
                     "0123", context.getBean(Elections.class).config().settings().get(USER)));
-    assertTrue(reads.get() > 1);
+    assertThat(reads.get()).isGreaterThan(1);
   }
 
   /** Many more lines than are needed. */
@@ -177,7 +176,7 @@ final class PropertiesTest {
 
     @Override
     public int read() {
-      assertTrue(read++ < MOST, "It reads on and on");
+      assertThat(read++).as("It reads on and on").isLessThan(MOST);
       return '\n';
     }
 
@@ -230,8 +229,8 @@ final class PropertiesTest {
     log.removeHandler(handler);
     assertEquals(1, warnings.size(), warnings::toString);
     String warning = warnings.get(0);
-    assertTrue(warning.startsWith(key) && warning.contains(doubt), warning);
-    assertFalse(warning.contains("secret"), warning);
+    assertThat(warning).startsWith(key).contains(doubt);
+    assertThat(warning).doesNotContain("secret");
   }
 
   @ParameterizedTest
@@ -259,7 +258,7 @@ final class PropertiesTest {
         .run(
             context -> {
               String report = analysis(context.getStartupFailure()).getDescription();
-              assertTrue(report.contains(message), report);
+              assertThat(report).contains(message);
             });
   }
 
@@ -282,8 +281,8 @@ final class PropertiesTest {
         .run(
             context -> {
               String message = String.valueOf(context.getStartupFailure());
-              assertTrue(message.contains("set primacy.election.postgres.url"), message);
-              assertTrue(message.contains("add io.primacy:primacy-tck in test scope"), message);
+              assertThat(message).contains("set primacy.election.postgres.url");
+              assertThat(message).contains("add io.primacy:primacy-tck in test scope");
             });
   }
 

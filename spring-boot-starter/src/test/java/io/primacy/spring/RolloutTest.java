@@ -1,7 +1,7 @@
 package io.primacy.spring;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.kubernetes.KubernetesProcesses;
@@ -106,13 +106,13 @@ final class RolloutTest {
       }
 
       System.out.println("Milliseconds without a leader during a rollout: " + gaps);
-      assertTrue(gaps.stream().allMatch(gap -> gap < LEASE_MILLIS * 8 / 10), gaps::toString);
+      assertThat(gaps).allMatch(gap -> gap < LEASE_MILLIS * 8 / 10);
       // At most three pods ran at once, so the fourth one leaves no record of its own.
       Instance.await("a name", () -> pods.get(3).text().contains("This process is node"));
       String paths =
           server.shell("kubectl get leases -o 'jsonpath={..annotations.primacy\\.io/path}'");
-      assertTrue(paths.contains("/sessions/payments-2"), paths);
-      assertFalse(paths.contains("/sessions/payments-4"), paths);
+      assertThat(paths).contains("/sessions/payments-2");
+      assertThat(paths).doesNotContain("/sessions/payments-4");
     }
   }
 

@@ -1,8 +1,8 @@
 package io.primacy.spring;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Leadership;
 import io.primacy.election.jdbc.SqlProvider;
@@ -128,7 +128,7 @@ class StartOrderTest {
     reactive.run(
         context -> {
           String message = context.getStartupFailure().getMessage();
-          assertTrue(message.contains("Set primacy.election.postgres.url=jdbc:"), message);
+          assertThat(message).contains("Set primacy.election.postgres.url=jdbc:");
         });
     reactive
         .withPropertyValues(

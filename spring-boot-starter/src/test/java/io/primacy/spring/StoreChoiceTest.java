@@ -1,8 +1,8 @@
 package io.primacy.spring;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.primacy.election.kubernetes.KubernetesProvider;
@@ -59,7 +59,7 @@ class StoreChoiceTest {
     String message =
         assertThrows(StartupException.class, () -> choice(MYSQL, Map.of("provider", "postgres")))
             .getMessage();
-    assertTrue(message.contains("PostgreSQL"), message);
+    assertThat(message).contains("PostgreSQL");
   }
 
   @ParameterizedTest
@@ -93,8 +93,8 @@ class StoreChoiceTest {
       found = choice(sources, settings, inPod, installed);
     } catch (StartupException e) {
       found = String.valueOf(e.getMessage());
-      assertTrue(found.contains("Add spring-boot-starter-jdbc"), found);
-      assertTrue(found.contains(expected), found);
+      assertThat(found).contains("Add spring-boot-starter-jdbc");
+      assertThat(found).contains(expected);
       return;
     }
     assertEquals(expected, found);
@@ -130,7 +130,7 @@ class StoreChoiceTest {
                 StartupException.class,
                 () -> choice(sources, Map.of(), true, List.of(new KubernetesProvider())))
             .getMessage();
-    assertTrue(message.contains("@Primary"), message);
+    assertThat(message).contains("@Primary");
   }
 
   @ParameterizedTest

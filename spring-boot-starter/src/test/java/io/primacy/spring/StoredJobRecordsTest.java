@@ -1,9 +1,9 @@
 package io.primacy.spring;
 
 import static io.primacy.spring.LeaderJobsTest.recorded;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.JobRun;
@@ -162,7 +162,7 @@ final class StoredJobRecordsTest {
 
         JobRun run = recorded(next).get(job);
         assertEquals(1, run.missed(), job);
-        assertTrue(run.token() > before.getValue().token(), run::toString);
+        assertThat(run.token()).as(run::toString).isGreaterThan(before.getValue().token());
       }
       assertEquals(List.of("clean", "export", "pay", "report"), next.bean(Payments.class).runs());
     }

@@ -1,7 +1,7 @@
 package io.primacy.spring;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.postgres.PostgresServer;
 import java.sql.Connection;
@@ -57,8 +57,8 @@ final class TenantsTest {
         ConfigurableApplicationContext south = start(name + settings, "south")) {
       Instance.await("a warning", 60, () -> warning(south).isPresent());
       String warning = warning(south).orElseThrow();
-      assertTrue(warning.contains("(schema \"north\"), this node to"), warning);
-      assertTrue(warning.contains("(schema \"south\")"), warning);
+      assertThat(warning).contains("(schema \"north\"), this node to");
+      assertThat(warning).contains("(schema \"south\")");
       Instance.await("a warning of the leader", 60, () -> warning(north).isPresent());
       assertEquals(Optional.empty(), warning(same).filter(text -> !text.contains("south")));
     }

@@ -1,7 +1,6 @@
 package io.primacy.lab.bench;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -14,8 +13,8 @@ class BenchMainTest {
     String help = BenchMain.commandLine().getUsageMessage();
     for (String command :
         List.of("run", "demo", "flows", "torture", "upgrade-test", "bench", "tck-report")) {
-      assertTrue(help.contains("\n  " + command + " "), help);
+      assertThat(help).contains("\n  " + command + " ");
     }
-    assertFalse(help.contains("ledger-node"), help);
+    assertThat(help).doesNotContain("ledger-node");
   }
 }

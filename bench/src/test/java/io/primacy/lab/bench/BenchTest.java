@@ -1,5 +1,6 @@
 package io.primacy.lab.bench;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
@@ -32,8 +33,7 @@ class BenchTest {
     int code = run(new StringWriter(), errors, "--only", "handover,handovers");
     assertEquals(2, code);
     String text = errors.toString();
-    assertTrue(
-        text.startsWith("Unknown measurement handovers. Known measurements: handover, "), text);
+    assertThat(text).startsWith("Unknown measurement handovers. Known measurements: handover, ");
     assertEquals(1, text.lines().count(), text);
   }
 
@@ -44,13 +44,13 @@ class BenchTest {
     StringWriter errors = new StringWriter();
     int code = run(new StringWriter(), errors, "--only", "kubernetes");
     assertEquals(2, code);
-    assertTrue(errors.toString().contains("Run .ci/kubernetes-server"), errors.toString());
+    assertThat(errors.toString()).contains("Run .ci/kubernetes-server");
   }
 
   /** A user asks for the measurement of two hours by its name. */
   @Test
   void theCompleteRunTakesLessThanAnHour() {
-    assertTrue(Measurement.names().contains("stability"));
+    assertThat(Measurement.names()).contains("stability");
     assertEquals(
         List.of("stability"),
         Measurement.all().stream().filter(one -> !one.isUsual()).map(Measurement::name).toList());
@@ -96,8 +96,8 @@ class BenchTest {
     int code = run(output, new StringWriter(), "--compare", before.toString(), after.toString());
     assertEquals(0, code);
     String text = output.toString();
-    assertTrue(text.matches("(?s).*kill -9, ms +Primacy +30 +45 +1\\.50 +worse.*"), text);
-    assertTrue(text.contains("spread:%n  Crash, kill -9, Primacy: 1.50".formatted()), text);
+    assertThat(text).matches("(?s).*kill -9, ms +Primacy +30 +45 +1\\.50 +worse.*");
+    assertThat(text).contains("spread:%n  Crash, kill -9, Primacy: 1.50".formatted());
   }
 
   @Test
@@ -106,7 +106,7 @@ class BenchTest {
     Path after = Files.writeString(folder.resolve("after.json"), result("[39, 44, 46]"));
     StringWriter output = new StringWriter();
     run(output, new StringWriter(), "--compare", before.toString(), after.toString());
-    assertTrue(output.toString().contains("No figure is worse"), output.toString());
+    assertThat(output.toString()).contains("No figure is worse");
   }
 
   @Test

@@ -1,8 +1,8 @@
 package io.primacy.lab.bench;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.lab.bench.Disturbance.Kind;
 import java.time.Duration;
@@ -33,10 +33,14 @@ class DisturbanceTest {
       assertEquals(36, stalls.size());
       for (int i = 0; i < stalls.size(); i++) {
         Disturbance stall = stalls.get(i);
-        assertTrue(stall.length().compareTo(Disturbance.LONGEST_STALL) <= 0, stall.toString());
+        assertThat(stall.length())
+            .as(stall.toString())
+            .isLessThanOrEqualTo(Disturbance.LONGEST_STALL);
         Duration next = i + 1 < stalls.size() ? stalls.get(i + 1).at() : HOUR;
         Duration pause = next.minus(stall.at()).minus(stall.length());
-        assertTrue(pause.toSeconds() >= 8, stall + " is followed after " + pause);
+        assertThat(pause.toSeconds())
+            .as(stall + " is followed after " + pause)
+            .isGreaterThanOrEqualTo(8);
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.primacy.lab.bench;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -44,16 +45,15 @@ class MeasurementProcessTest {
     assertTrue(bench.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS));
     String output = Files.readString(folder.resolve("output"));
     assertEquals(70, bench.exitValue(), output);
-    assertTrue(output.contains("The measurement postgres failed: "), output);
-    assertTrue(output.contains("Many elections"), output);
+    assertThat(output).contains("The measurement postgres failed: ");
+    assertThat(output).contains("Many elections");
     assertTrue(Files.exists(folder.resolve("figures/elections.json")), output);
     assertFalse(Files.exists(folder.resolve("figures/postgres.json")), output);
 
     List<Path> kept = scratch();
     assertEquals(1, kept.size(), "only the folder of the failed measurement is kept");
-    assertTrue(
-        output.contains("1 of 2 measurements failed: postgres (logs in " + kept.get(0) + ")"),
-        output);
+    assertThat(output)
+        .contains("1 of 2 measurements failed: postgres (logs in " + kept.get(0) + ")");
   }
 
   /** After SIGKILL of the command the measurement and its server end too. */

@@ -1,5 +1,6 @@
 package io.primacy.election.shards;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -37,7 +38,7 @@ final class AssignmentTest {
     Map<String, Place> before = assign(nodes(10), Map.of(), Set.of(), true);
     Map<String, Place> after = assign(nodes(11), before, Set.of(), true);
     assertEquals(90, moves(before, after));
-    assertTrue(highestLoad(after) <= 91);
+    assertThat(highestLoad(after)).isLessThanOrEqualTo(91);
   }
 
   @Test
@@ -75,7 +76,7 @@ final class AssignmentTest {
             assertEquals(
                 place.owner().equals("n3") ? place.standby().orElseThrow() : place.owner(),
                 after.get(shard).owner()));
-    assertTrue(highestLoad(after) <= 125, "standbys are spread");
+    assertThat(highestLoad(after)).as("standbys are spread").isLessThanOrEqualTo(125);
   }
 
   @Test
@@ -93,7 +94,7 @@ final class AssignmentTest {
     }
     Map<String, Place> balanced = assign(nodes(10), present, Set.of(), true);
     moves += moves(present, balanced);
-    assertTrue(moves <= 1_250, moves + " moves");
+    assertThat(moves).as(moves + " moves").isLessThanOrEqualTo(1_250);
     assertEquals(100, highestLoad(balanced));
   }
 
@@ -130,7 +131,7 @@ final class AssignmentTest {
       assertEquals(weights.keySet(), result.keySet(), context);
       result.forEach(
           (shard, place) -> {
-            assertTrue(members.containsKey(place.owner()), context);
+            assertThat(members).as(context).containsKey(place.owner());
             assertEquals(members.size() > 1, place.standby().isPresent(), context);
             String zone = members.get(place.owner()).zone();
             boolean otherZone = members.values().stream().anyMatch(m -> !m.zone().equals(zone));
@@ -199,7 +200,7 @@ final class AssignmentTest {
           paragraph);
       cases++;
     }
-    assertTrue(cases >= 30, cases + " cases");
+    assertThat(cases).as(cases + " cases").isGreaterThanOrEqualTo(30);
   }
 
   /** {@code -Dassignments=FILE} compares other results. */

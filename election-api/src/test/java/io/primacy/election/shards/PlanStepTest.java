@@ -1,8 +1,8 @@
 package io.primacy.election.shards;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.shards.Assignment.Place;
 import io.primacy.election.shards.ShardRules.PlanChange;
@@ -120,7 +120,7 @@ class PlanStepTest {
         }
       }
     }
-    assertTrue(walked > 400, "only a few situations");
+    assertThat(walked).as("only a few situations").isGreaterThan(400);
     return wrong;
   }
 }

@@ -1,8 +1,8 @@
 package io.primacy.election.shards;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.shards.Assignment.Member;
 import io.primacy.election.shards.Assignment.Place;
@@ -74,6 +74,6 @@ final class PlanTest {
         IntStream.range(0, 10_000).boxed().collect(Collectors.toMap(String::valueOf, shard -> 1));
     Map<String, Place> places = Assignment.assign(members, weights, Map.of(), Set.of(), true);
     int size = new Plan(1, 10_000, places, List.of()).encode().length;
-    assertTrue(size < StoredRecord.MAX_BYTES, size + " bytes");
+    assertThat(size).as(size + " bytes").isLessThan(StoredRecord.MAX_BYTES);
   }
 }

@@ -1,8 +1,8 @@
 package io.primacy.election.spi;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -142,7 +142,7 @@ class BlockingBackendTest {
     CompletionStage<WriteOutcome> waiting = write(new RecordKey("elections", "b"), 0, "late");
     WriteOutcome.Unknown outcome = assertInstanceOf(WriteOutcome.Unknown.class, result(waiting));
     assertInstanceOf(WriteOutcome.Unknown.class, result(slow));
-    assertTrue(outcome.cause().getMessage().contains("the test store"), outcome.toString());
+    assertThat(outcome.cause().getMessage()).as(outcome.toString()).contains("the test store");
 
     permits.release(10);
 
@@ -173,7 +173,7 @@ class BlockingBackendTest {
     assertEquals(new WriteOutcome.Committed(2), result(write(KEY, 1, "last")));
     awaitThreads("store-worker-n1", 1);
     awaitHint(hints, 2);
-    assertFalse(hints.contains(LATE_VERSION), "A late answer caused a hint");
+    assertThat(hints).as("A late answer caused a hint").doesNotContain(LATE_VERSION);
     assertEquals(List.of(List.of("next"), List.of("last")), List.copyOf(batches));
   }
 
@@ -194,9 +194,9 @@ class BlockingBackendTest {
             () -> "it waits for a standby")) {
       for (int timeouts = 0; timeouts < 10; timeouts++) {
         String outcome = result(patient.write(KEY, 0, new byte[0])).toString();
-        assertTrue(outcome.contains("the test store: it waits for a standby"), outcome);
+        assertThat(outcome).contains("the test store: it waits for a standby");
       }
-      assertTrue(attempts.get() <= 1, attempts + " connections");
+      assertThat(attempts.get()).as(attempts + " connections").isLessThanOrEqualTo(1);
     } finally {
       answers.release(1_000);
     }
@@ -234,7 +234,7 @@ class BlockingBackendTest {
     CompletionException failure =
         assertThrows(CompletionException.class, () -> result(silent.read(KEY)));
     String message = failure.getCause().getMessage();
-    assertTrue(message.contains("did not return within twice the call timeout"), message);
+    assertThat(message).contains("did not return within twice the call timeout");
     TimeUnit.MILLISECONDS.sleep(200);
     awaitThreads("store-worker-n2", 21);
 
@@ -297,7 +297,7 @@ class BlockingBackendTest {
       while (System.nanoTime() - end < 0) {
         assertThrows(CompletionException.class, () -> result(refused.read(KEY)));
       }
-      assertTrue(attempts.get() <= 8, attempts + " attempts");
+      assertThat(attempts.get()).as(attempts + " attempts").isLessThanOrEqualTo(8);
     } finally {
       refused.close();
     }
@@ -344,7 +344,7 @@ class BlockingBackendTest {
     permits.release(10);
     isBroken = true;
     WriteOutcome outcome = result(write(KEY, 0, "first"));
-    assertTrue(outcome.toString().contains("connection reset"), outcome.toString());
+    assertThat(outcome.toString()).contains("connection reset");
     closed.acquire();
     isBroken = false;
 

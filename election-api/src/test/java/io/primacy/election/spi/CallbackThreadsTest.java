@@ -1,5 +1,6 @@
 package io.primacy.election.spi;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -92,7 +93,7 @@ class CallbackThreadsTest {
       }
     }
     eventually("all tasks run", () -> ran.get() == 10_000);
-    assertTrue(most.get() <= 8, most + " threads");
+    assertThat(most.get()).as(most + " threads").isLessThanOrEqualTo(8);
   }
 
   @Test
@@ -111,7 +112,7 @@ class CallbackThreadsTest {
     }
 
     long wakeUps = ThreadLoopTest.sleeps(watcher) - before;
-    assertTrue(wakeUps < 5, wakeUps + " times");
+    assertThat(wakeUps).as(wakeUps + " times").isLessThan(5);
   }
 
   @Test
@@ -122,7 +123,7 @@ class CallbackThreadsTest {
     threads.execute(ran::countDown);
     await(ran);
     assertTrue(System.nanoTime() - begun < TimeUnit.SECONDS.toNanos(2));
-    assertTrue(alive() <= 23, alive() + " threads");
+    assertThat(alive()).as(alive() + " threads").isLessThanOrEqualTo(23);
   }
 
   @Test
@@ -140,7 +141,7 @@ class CallbackThreadsTest {
         IntStream.range(1, 50)
             .filter(i -> order.subList(0, i).stream().anyMatch(other -> other > order.get(i)))
             .count();
-    assertTrue(overtaken <= 10, order.toString());
+    assertThat(overtaken).as(order.toString()).isLessThanOrEqualTo(10);
   }
 
   @Test

@@ -1,7 +1,7 @@
 package io.primacy.election.spi;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -28,7 +28,10 @@ final class ReconnectPauseTest {
     for (long start = now; now - start < Duration.ofMinutes(1).toNanos(); attempts++) {
       fail(false);
     }
-    assertTrue(attempts >= 15 && attempts <= 23, attempts + " attempts");
+    assertThat(attempts)
+        .as(attempts + " attempts")
+        .isGreaterThanOrEqualTo(15)
+        .isLessThanOrEqualTo(23);
   }
 
   @Test
@@ -36,7 +39,7 @@ final class ReconnectPauseTest {
     for (int i = 0; i < 50; i++) {
       assertEquals(FIRST, fail(true));
     }
-    assertTrue(fail(false).toSeconds() >= 3);
+    assertThat(fail(false).toSeconds()).isGreaterThanOrEqualTo(3);
   }
 
   @Test
@@ -45,7 +48,7 @@ final class ReconnectPauseTest {
       fail(false);
     }
     now += Duration.ofSeconds(6).toNanos();
-    assertTrue(fail(false).toMillis() <= 250);
+    assertThat(fail(false).toMillis()).isLessThanOrEqualTo(250);
   }
 
   private Duration fail(boolean mayHaveLease) {

@@ -1,5 +1,6 @@
 package io.primacy.election.spi;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -83,7 +84,7 @@ class ThreadLoopTest {
     loop.schedule(Duration.ofMillis(1), rung::countDown);
 
     await(rung);
-    assertTrue(wakeUps < 5, wakeUps + " times");
+    assertThat(wakeUps).as(wakeUps + " times").isLessThan(5);
   }
 
   @Test
@@ -201,7 +202,7 @@ class ThreadLoopTest {
     Environment system = Environment.system();
     assertSame(system, Environment.system());
     assertTrue(Math.abs(system.time().nanoTime() - System.nanoTime()) < 1_000_000_000L);
-    assertTrue(Math.abs(system.time().wallMillis() - System.currentTimeMillis()) < 1_000);
+    assertThat(Math.abs(system.time().wallMillis() - System.currentTimeMillis())).isLessThan(1_000);
     assertTrue(system.nonce() != system.nonce());
   }
 }

@@ -1,8 +1,8 @@
 package io.primacy.election.atomix;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
@@ -58,7 +58,7 @@ final class BadInputTest extends RefusedVoters<TestVoters> {
       voters.startAll();
       voters.awaitLeader();
 
-      assertTrue(TestVoters.commit(voters.voter("n1"), "x", 0, "first") > 0);
+      assertThat(TestVoters.commit(voters.voter("n1"), "x", 0, "first")).isGreaterThan(0);
     }
   }
 
@@ -139,12 +139,11 @@ final class BadInputTest extends RefusedVoters<TestVoters> {
     long start = System.nanoTime();
     try (ElectionBackend alone = TestVoters.open("n1", settings, Duration.ofMillis(700))) {
       long opened = System.nanoTime() - start;
-      assertTrue(opened < Duration.ofSeconds(2).toNanos(), () -> "waited " + opened);
+      assertThat(opened).as(() -> "waited " + opened).isLessThan(Duration.ofSeconds(2).toNanos());
       BackendException refused =
           (BackendException)
               assertThrows(RuntimeException.class, () -> TestVoters.read(alone, "x")).getCause();
-      assertTrue(
-          refused.getMessage().contains("waits until each of the others"), refused::getMessage);
+      assertThat(refused.getMessage()).contains("waits until each of the others");
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.primacy.election.atomix;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.ElectionBackend;
@@ -47,7 +48,9 @@ final class ClientReconnectTest {
     int before = refusing.connections();
     LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(10));
     int later = refusing.connections() - before;
-    assertTrue(later <= 10, before + " connections, then " + later + " in 10 s");
+    assertThat(later)
+        .as(before + " connections, then " + later + " in 10 s")
+        .isLessThanOrEqualTo(10);
   }
 
   private static String members(ServerSocket n1, ServerSocket n2, ServerSocket w) {

@@ -1,5 +1,6 @@
 package io.primacy.election.atomix;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -150,8 +151,8 @@ final class ConnectionsTest {
       String refused =
           assertThrows(BackendException.class, () -> TestVoters.open("n1", settings)).getMessage();
 
-      assertTrue(refused.contains("cannot listen at " + at), refused);
-      assertTrue(refused.contains("Address already in use"), refused);
+      assertThat(refused).contains("cannot listen at " + at);
+      assertThat(refused).contains("Address already in use");
       TestVoters.await("its threads end", () -> before.containsAll(own()));
     }
   }

@@ -1,5 +1,6 @@
 package io.primacy.election.atomix;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -52,14 +53,14 @@ final class FullDiskTest {
       long version = fill(client, 2 * LIMIT);
       TestVoters.await(
           "it says what happened", () -> voters.state(full).contains("could not be written"));
-      assertTrue(voters.state(full).contains("File too large"), voters.state(full));
+      assertThat(voters.state(full)).contains("File too large");
 
       voters.kill(full);
       voters.start(full);
       voters.awaitServing(full);
       String other = voters.ids().stream().filter(id -> !id.equals(full)).findFirst().orElseThrow();
       voters.kill(other);
-      assertTrue(write(client, version, "after") > version);
+      assertThat(write(client, version, "after")).isGreaterThan(version);
     }
   }
 
@@ -93,7 +94,7 @@ final class FullDiskTest {
           voters.start(full);
           voters.awaitServing(full);
           voters.kill("n2");
-          assertTrue(write(client, version, "after") > version);
+          assertThat(write(client, version, "after")).isGreaterThan(version);
         }
       } finally {
         voters.kill(full);

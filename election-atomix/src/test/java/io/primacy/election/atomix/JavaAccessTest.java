@@ -1,5 +1,6 @@
 package io.primacy.election.atomix;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -31,8 +32,7 @@ final class JavaAccessTest {
 
     assertTrue(process.waitFor(30, TimeUnit.SECONDS));
     assertEquals(0, process.exitValue(), said);
-    assertTrue(
-        said.contains("--add-opens java.base/java.util.concurrent.atomic=ALL-UNNAMED"), said);
+    assertThat(said).contains("--add-opens java.base/java.util.concurrent.atomic=ALL-UNNAMED");
   }
 
   @Test

@@ -1,7 +1,7 @@
 package io.primacy.election.atomix;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.channel.Channel;
 import java.lang.reflect.Field;
@@ -31,8 +31,9 @@ final class LeaderWatchTest {
       end(voters, gone);
 
       String next = voters.awaitLeader();
-      assertTrue(begun(voters) > 0);
-      assertTrue(TestVoters.commit(voters.voter(next), "x", version, "second") > version);
+      assertThat(begun(voters)).isGreaterThan(0);
+      assertThat(TestVoters.commit(voters.voter(next), "x", version, "second"))
+          .isGreaterThan(version);
     }
   }
 
@@ -48,7 +49,7 @@ final class LeaderWatchTest {
       end(voters, gone);
 
       voters.awaitLeader();
-      assertTrue(refused.get() >= 2, refused::toString);
+      assertThat(refused.get()).as(refused::toString).isGreaterThanOrEqualTo(2);
     }
   }
 

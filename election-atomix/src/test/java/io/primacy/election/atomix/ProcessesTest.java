@@ -1,7 +1,7 @@
 package io.primacy.election.atomix;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
@@ -28,7 +28,7 @@ final class ProcessesTest {
 
       voters.awaitServing(killed);
       voters.kill(voters.awaitLeader());
-      assertTrue(commit(client, second, "third") > second);
+      assertThat(commit(client, second, "third")).isGreaterThan(second);
     }
   }
 
@@ -45,7 +45,7 @@ final class ProcessesTest {
 
       voters.awaitServing(frozen);
       voters.kill(voters.awaitLeader(frozen));
-      assertTrue(commit(client, second, "third") > second);
+      assertThat(commit(client, second, "third")).isGreaterThan(second);
     }
   }
 
@@ -64,7 +64,7 @@ final class ProcessesTest {
       voters.ids().forEach(voters::start);
 
       TestVoters.await("the record", () -> version(client) >= first);
-      assertTrue(commit(client, version(client), "second") > first);
+      assertThat(commit(client, version(client), "second")).isGreaterThan(first);
     }
   }
 

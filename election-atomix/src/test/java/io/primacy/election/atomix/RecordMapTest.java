@@ -1,8 +1,8 @@
 package io.primacy.election.atomix;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import org.junit.jupiter.api.Tag;
@@ -21,7 +21,7 @@ final class RecordMapTest {
       assertInstanceOf(WriteOutcome.Conflict.class, refused);
       long second = TestVoters.commit(voters.voter("w"), "x", first, "second");
 
-      assertTrue(second > first);
+      assertThat(second).isGreaterThan(first);
       assertEquals(second, TestVoters.read(voters.voter("n2"), "x").orElseThrow().version());
     }
   }

@@ -1,8 +1,8 @@
 package io.primacy.election.atomix;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.nio.file.Files;
@@ -104,7 +104,9 @@ final class SnapshotTest {
       String name = "x" + i;
       long before = versions.getOrDefault(name, 0L);
       long version = TestVoters.commit(voters.voter(through), name, before, value(name, value));
-      assertTrue(version > before, () -> name + " went from " + before + " to " + version);
+      assertThat(version)
+          .as(() -> name + " went from " + before + " to " + version)
+          .isGreaterThan(before);
       versions.put(name, version);
     }
   }

@@ -1,8 +1,8 @@
 package io.primacy.election.atomix;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.atomix.Readmission.TermFile;
 import io.primacy.election.spi.BackendException;
@@ -33,8 +33,8 @@ final class StoredTermTest {
       BackendException refused =
           assertThrows(BackendException.class, terms::read, "bit " + bit + " is flipped");
 
-      assertTrue(refused.getMessage().contains("must not vote"), refused.getMessage());
-      assertTrue(refused.getMessage().contains("docs/stores/atomix.md"), refused.getMessage());
+      assertThat(refused.getMessage()).contains("must not vote");
+      assertThat(refused.getMessage()).contains("docs/stores/atomix.md");
     }
   }
 
@@ -63,14 +63,14 @@ final class StoredTermTest {
       Files.write(library, bytes);
       voters.start("n1");
       voters.awaitLeader();
-      assertTrue(voters.raft("n1").getTerm() >= term);
-      assertTrue(voters.raft("n1").getTerm() < term + 1000, "the flipped bit counts");
+      assertThat(voters.raft("n1").getTerm()).isGreaterThanOrEqualTo(term);
+      assertThat(voters.raft("n1").getTerm()).as("the flipped bit counts").isLessThan(term + 1000);
 
       voters.stop("n1");
       Files.delete(voters.directory("n1").resolve("arrival")); // As an earlier version does.
       voters.start("n1");
       voters.awaitLeader();
-      assertTrue(voters.raft("n1").getTerm() >= term);
+      assertThat(voters.raft("n1").getTerm()).isGreaterThanOrEqualTo(term);
     }
   }
 }

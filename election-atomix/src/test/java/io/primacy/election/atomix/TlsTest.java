@@ -1,5 +1,6 @@
 package io.primacy.election.atomix;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -43,7 +44,7 @@ final class TlsTest {
       Map<String, String> settings = withKeys(keys);
       settings.put("members", voters.members());
       try (ElectionBackend client = TestVoters.open("client", settings)) {
-        assertTrue(TestVoters.commit(client, "x", first, "second") > first);
+        assertThat(TestVoters.commit(client, "x", first, "second")).isGreaterThan(first);
       }
       try (ElectionBackend plain =
           TestVoters.open("plain", Map.of("members", voters.members()), Duration.ofMillis(700))) {
@@ -66,7 +67,7 @@ final class TlsTest {
       Map<String, String> settings = withKeys(keys);
       settings.put("members", voters.members());
       try (ElectionBackend client = TestVoters.open("client", settings)) {
-        assertTrue(TestVoters.commit(client, "x", first, "second") > first);
+        assertThat(TestVoters.commit(client, "x", first, "second")).isGreaterThan(first);
       }
     }
   }
@@ -89,7 +90,7 @@ final class TlsTest {
 
         Files.copy(
             Path.of(file("n1")), Path.of(file("alice")), StandardCopyOption.REPLACE_EXISTING);
-        assertTrue(TestVoters.commit(client, "x", 0, "renewed") > 0);
+        assertThat(TestVoters.commit(client, "x", 0, "renewed")).isGreaterThan(0);
       }
     }
     try (TestVoters voters = TestVoters.of("n1");
@@ -130,7 +131,7 @@ final class TlsTest {
       settings.put("role", "client");
 
       assertEquals(1, warnings.size());
-      assertTrue(warnings.get(0).contains("without TLS at 0.0.0.0:" + voters.port("n1")));
+      assertThat(warnings.get(0)).contains("without TLS at 0.0.0.0:" + voters.port("n1"));
       try (ElectionBackend command = TestVoters.open("n1", settings)) {
         assertEquals(warnings, warnings(command));
       }
@@ -159,7 +160,7 @@ final class TlsTest {
                 TestVoters.open(
                     "client", Map.of("members", "w=127.0.0.1:9", "tls-keystore", "keys.p12")));
 
-    assertTrue(refused.getMessage().contains("give both"), refused::getMessage);
+    assertThat(refused.getMessage()).contains("give both");
   }
 
   private static List<String> warnings(ElectionBackend backend) {

@@ -1,9 +1,9 @@
 package io.primacy.election.atomix;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.atomix.cluster.MemberId;
 import io.atomix.primitive.operation.OperationId;
@@ -87,16 +87,11 @@ final class UnknownCommandTest {
             return voters.voter(behind).voter().found().contains(LATER);
           });
 
-      assertTrue(
-          voters
-              .voter(behind)
-              .voter()
-              .found()
-              .endsWith(
-                  " has the command renameRecord, which only a newer version of Primacy knows, so it"
-                      + " has left the other voters. Install that version; nothing was changed"),
-          voters.voter(behind).voter().found());
-      assertTrue(TestVoters.commit(voters.voter(leader), "x", version, "2") > version);
+      assertThat(voters.voter(behind).voter().found())
+          .endsWith(
+              " has the command renameRecord, which only a newer version of Primacy knows, so it"
+                  + " has left the other voters. Install that version; nothing was changed");
+      assertThat(TestVoters.commit(voters.voter(leader), "x", version, "2")).isGreaterThan(version);
       voters.stop(behind);
       voters.start(behind); // Its log does not contain the command.
       TestVoters.await("it has returned", () -> voters.voter(behind).voter().mayVote());
@@ -133,7 +128,7 @@ final class UnknownCommandTest {
                   .voter()
                   .found()
                   .contains("the snapshot of entry " + (version + 1000) + " cannot be read"));
-      assertTrue(TestVoters.commit(voters.voter(leader), "x", version, "2") > version);
+      assertThat(TestVoters.commit(voters.voter(leader), "x", version, "2")).isGreaterThan(version);
       voters.stop(behind);
       voters.start(behind); // The snapshot was not stored.
       TestVoters.await("it has returned", () -> voters.voter(behind).voter().mayVote());

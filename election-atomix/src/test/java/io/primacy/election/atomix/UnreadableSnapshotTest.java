@@ -1,9 +1,9 @@
 package io.primacy.election.atomix;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.BackendException;
 import java.nio.ByteBuffer;
@@ -39,12 +39,12 @@ final class UnreadableSnapshotTest {
 
       BackendException refused = assertThrows(BackendException.class, () -> voters.start("n1"));
 
-      assertTrue(refused.getMessage().contains("install that version again"));
+      assertThat(refused.getMessage()).contains("install that version again");
       assertArrayEquals(unknown, Files.readAllBytes(snapshot));
 
       Files.write(snapshot, withWrongLength(whole));
       refused = assertThrows(BackendException.class, () -> voters.start("n1"));
-      assertTrue(refused.getMessage().contains("2147483647 bytes"), refused.getMessage());
+      assertThat(refused.getMessage()).contains("2147483647 bytes");
 
       Files.write(snapshot, whole);
       voters.start("n1");

@@ -1,6 +1,6 @@
 package io.primacy.election.atomix;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.spi.ElectionBackend;
 import java.net.ServerSocket;
@@ -46,9 +46,12 @@ final class VoterReconnectTest {
       int before = refusing.connections();
       LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(10));
       int later = refusing.connections() - before;
-      assertTrue(
-          before > 0 && later <= most,
-          before + " connections to " + n2 + " and " + w + ", then " + later + " in 10 s");
+      assertThat(before)
+          .as(before + " connections to " + n2 + " and " + w + ", then " + later + " in 10 s")
+          .isGreaterThan(0);
+      assertThat(later)
+          .as(before + " connections to " + n2 + " and " + w + ", then " + later + " in 10 s")
+          .isLessThanOrEqualTo(most);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.primacy.election.jdbc;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -103,7 +104,7 @@ final class ServerHistoryTest {
     node.trust(node.knowledge());
     assertTrue(node.check(sound, promoted));
     node.committed(Map.of(), sound);
-    assertTrue(node.knowledge().doubt(state("this", false, 9), SELF, sound).isPresent());
+    assertThat(node.knowledge().doubt(state("this", false, 9), SELF, sound)).isPresent();
 
     node.committed(Map.of("a", 2L), sound);
     assertFalse(node.hasCheckedIn());

@@ -1,9 +1,8 @@
 package io.primacy.election.kubernetes;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.Settings;
@@ -185,8 +184,8 @@ final class AccessTest {
       variables.put("KUBECONFIG", file.toString());
 
       assertEquals("prod", find().namespace());
-      assertTrue(find().warnings().get(0).contains("selects no context"));
-      assertTrue(problem("kubeconfig", file.toString()).contains(file.toString()));
+      assertThat(find().warnings().get(0)).contains("selects no context");
+      assertThat(problem("kubeconfig", file.toString())).contains(file.toString());
     }
   }
 
@@ -207,7 +206,7 @@ final class AccessTest {
     write(".kube/config", FILE.replace("namespace: shop", "<<: {namespace: shop}"));
 
     assertEquals("default", find().namespace());
-    assertTrue(find().warnings().get(0).contains("'shop' only from a merge key"));
+    assertThat(find().warnings().get(0)).contains("'shop' only from a merge key");
     assertEquals(List.of(), find("namespace", "shop").warnings());
   }
 
@@ -216,7 +215,7 @@ final class AccessTest {
     write(".kube/config", "names: [&ns shop]\n" + FILE.replace("shop", "*ns"));
 
     assertEquals("shop", find().namespace());
-    assertTrue(find().warnings().get(0).contains("used a namespace 'ns' instead"));
+    assertThat(find().warnings().get(0)).contains("used a namespace 'ns' instead");
   }
 
   @Test
@@ -283,7 +282,7 @@ final class AccessTest {
 
     IOException failure = assertThrows(IOException.class, credentials::token);
 
-    assertTrue(failure.getMessage().contains(expected), failure.getMessage());
+    assertThat(failure.getMessage()).contains(expected);
   }
 
   @ParameterizedTest
@@ -310,16 +309,16 @@ final class AccessTest {
 
     String problem = problem("kubeconfig", file.toString());
 
-    assertTrue(problem.contains(expected), problem);
-    assertTrue(problem.contains(file.toString()), problem);
-    assertFalse(problem.contains("secret"), problem);
+    assertThat(problem).contains(expected);
+    assertThat(problem).contains(file.toString());
+    assertThat(problem).doesNotContain("secret");
   }
 
   @Test
   void anUnknownContextIsShownBesideTheKnownOnes() throws IOException {
     String problem = problem("kubeconfig", write("config", FILE).toString(), "context", "ofice");
 
-    assertTrue(problem.contains("has no context 'ofice', only [office, other]."), problem);
+    assertThat(problem).contains("has no context 'ofice', only [office, other].");
   }
 
   @Test

@@ -1,8 +1,8 @@
 package io.primacy.election.kubernetes;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.primacy.election.kubernetes.RecordText.Session;
@@ -77,7 +77,7 @@ final class EndpointRulesTest {
                 BackendException.class, () -> change(SLICE.replace(text, other), Optional.empty()))
             .getMessage();
 
-    assertTrue(problem.contains(expected), problem);
+    assertThat(problem).contains(expected);
   }
 
   @Test
@@ -89,6 +89,6 @@ final class EndpointRulesTest {
         assertThrows(BackendException.class, () -> KubernetesSettings.endpoint(settings))
             .getMessage();
 
-    assertTrue(problem.contains("also needs election.kubernetes.endpoint-election."), problem);
+    assertThat(problem).contains("also needs election.kubernetes.endpoint-election.");
   }
 }

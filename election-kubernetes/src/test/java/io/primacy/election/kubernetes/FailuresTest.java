@@ -5,6 +5,7 @@ import static io.primacy.election.kubernetes.Stores.commit;
 import static io.primacy.election.kubernetes.Stores.read;
 import static io.primacy.election.kubernetes.Stores.text;
 import static io.primacy.election.kubernetes.Stores.write;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -116,7 +117,7 @@ final class FailuresTest {
       processes.start();
 
       String continued = server.shell("kubectl get --raw '" + WATCH + raw + "'");
-      assertTrue(continued.contains("\"code\":410"), continued);
+      assertThat(continued).contains("\"code\":410");
       Stores.await("hint that changes may be missing", () -> hints.contains(0L));
       hints.clear();
       Stores.await("answer", () -> text(tryRead()).equals("one"));
@@ -178,7 +179,9 @@ final class FailuresTest {
 
     Stores.await("answer", () -> tryRead().isPresent());
     Duration waited = Duration.ofNanos(System.nanoTime() - begun);
-    assertTrue(waited.toSeconds() >= 1, "Retry-After asks for 1 s, not " + waited);
+    assertThat(waited.toSeconds())
+        .as("Retry-After asks for 1 s, not " + waited)
+        .isGreaterThanOrEqualTo(1);
     commit(store, read(store).orElseThrow().version(), "two");
   }
 
@@ -195,10 +198,9 @@ final class FailuresTest {
     BackendException cause = cause(write(store, version, "two"));
 
     assertTrue(cause.isRefusal());
-    assertTrue(
-        cause.getMessage().contains("Add this rule to the Role of this process in the namespace"),
-        cause.getMessage());
-    assertTrue(cause.getMessage().contains("cannot patch resource \"leases\""), cause.getMessage());
+    assertThat(cause.getMessage())
+        .contains("Add this rule to the Role of this process in the namespace");
+    assertThat(cause.getMessage()).contains("cannot patch resource \"leases\"");
     server.allow(List.of("get", "list", "watch", "create", "patch"));
     commit(store, version, "two");
   }
@@ -248,7 +250,7 @@ final class FailuresTest {
 
     Stores.await("refusal", () -> refusedRead().isRefusal());
     String message = refusedRead().getMessage();
-    assertTrue(message.contains("restored from a backup"), message);
+    assertThat(message).contains("restored from a backup");
     assertTrue(cause(write(store, first, "wrong")).isRefusal());
 
     Stores.join(Stores.inspect(store).save(new byte[] {1}));
@@ -258,11 +260,11 @@ final class FailuresTest {
 
     assertEquals("none", text(read(store)));
     long next = commit(store, 0, "new");
-    assertTrue(next > last, next + " > " + last);
+    assertThat(next).isGreaterThan(last);
     // The server is silent about all versions before the one at which a watch continues.
     Stores.await("hint after the restoration", () -> !hints.isEmpty());
     long newer = commit(store, next, "newer");
-    assertTrue(newer > next);
+    assertThat(newer).isGreaterThan(next);
     Stores.await("hint for a new version", () -> hints.contains(newer));
   }
 

@@ -1,11 +1,10 @@
 package io.primacy.election.kubernetes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.primacy.election.spi.BackendContext;
@@ -239,7 +238,7 @@ final class KubeconfigFormsTest {
           shop    | - name: u         | - {name: a, user: &u {token: $TOKEN}}\\n- {name: u, user: *u}\\n- name: b
           """)
   void file(String namespace, String text, String other) throws Exception {
-    assertTrue(FILE.contains(text), text);
+    assertThat(FILE).contains(text);
     write(FILE.replace(text, other.replace("\\n", "\n")));
 
     assertBothRead(namespace);
@@ -301,8 +300,8 @@ final class KubeconfigFormsTest {
     String problem =
         assertThrows(CompletionException.class, KubeconfigFormsTest::primacy).getMessage();
 
-    assertTrue(problem.contains(expected), problem);
-    assertFalse(problem.contains("wrong"), problem);
+    assertThat(problem).contains(expected);
+    assertThat(problem).doesNotContain("wrong");
   }
 
   @Test
@@ -339,7 +338,7 @@ final class KubeconfigFormsTest {
       try (ElectionBackend store =
           new KubernetesBackend(context, () -> access.with(routes, access.credentials()))) {
         assertEquals("shop", Stores.text(Stores.read(store)));
-        assertFalse(proxy.requests.isEmpty());
+        assertThat(proxy.requests).isNotEmpty();
       }
     }
   }

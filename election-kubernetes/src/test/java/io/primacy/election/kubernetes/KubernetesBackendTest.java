@@ -6,6 +6,7 @@ import static io.primacy.election.kubernetes.Stores.commit;
 import static io.primacy.election.kubernetes.Stores.read;
 import static io.primacy.election.kubernetes.Stores.text;
 import static io.primacy.election.kubernetes.Stores.write;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -82,7 +83,7 @@ final class KubernetesBackendTest {
     BackendException cause = cause(write(store, version, "two"));
 
     assertFalse(cause.isRefusal(), cause.getMessage());
-    assertTrue(cause.getMessage().contains("504"), cause.getMessage());
+    assertThat(cause.getMessage()).contains("504");
     assertEquals("two", text(read(store)));
     assertEquals(1, kubernetes.requests.stream().filter(r -> r.equals("PATCH /" + NAME)).count());
   }
@@ -95,15 +96,12 @@ final class KubernetesBackendTest {
     BackendException cause = cause(write(store, version, "two"));
 
     assertTrue(cause.isRefusal());
-    assertTrue(
-        cause
-            .getMessage()
-            .endsWith(
-                "answered 403 (User \"shop\" cannot patch resource \"leases\"). Add this rule to the"
-                    + " Role of this process in the namespace shop: {apiGroups:"
-                    + " [coordination.k8s.io], resources: [leases], verbs: [get, list, watch,"
-                    + " create, patch]}"),
-        cause.getMessage());
+    assertThat(cause.getMessage())
+        .endsWith(
+            "answered 403 (User \"shop\" cannot patch resource \"leases\"). Add this rule to the"
+                + " Role of this process in the namespace shop: {apiGroups:"
+                + " [coordination.k8s.io], resources: [leases], verbs: [get, list, watch,"
+                + " create, patch]}");
   }
 
   @Test
@@ -113,7 +111,7 @@ final class KubernetesBackendTest {
     BackendException cause = cause(write(store, 0, "one"));
 
     assertTrue(cause.isRefusal());
-    assertTrue(cause.getMessage().contains("the namespace shop exists"), cause.getMessage());
+    assertThat(cause.getMessage()).contains("the namespace shop exists");
   }
 
   @Test
@@ -122,9 +120,8 @@ final class KubernetesBackendTest {
 
     String message = assertThrows(CompletionException.class, () -> read(store)).getMessage();
 
-    assertTrue(
-        message.contains(kubernetes.address() + " cannot be used: it accepts no connection. Check"),
-        message);
+    assertThat(message)
+        .contains(kubernetes.address() + " cannot be used: it accepts no connection. Check");
   }
 
   @Test
@@ -214,22 +211,22 @@ final class KubernetesBackendTest {
             BackendException.class,
             assertThrows(CompletionException.class, () -> read(store)).getCause());
     assertTrue(refusal.isRefusal());
-    assertTrue(refusal.getMessage().contains("restored from a backup"), refusal.getMessage());
-    assertFalse(refusal.getMessage().contains("kubectl"), refusal.getMessage());
+    assertThat(refusal.getMessage()).contains("restored from a backup");
+    assertThat(refusal.getMessage()).doesNotContain("kubectl");
     assertTrue(cause(write(store, first, "wrong")).isRefusal());
 
     String added = Long.toString(second + 10_000_000_000L);
     kubernetes.annotate(LeaseObject.name("default"), LeaseObject.ADDED, added);
-    assertTrue(Stores.inspect(store).findings().cause().isPresent(), "the old leader may lead");
+    assertThat(Stores.inspect(store).findings().cause()).as("the old leader may lead").isPresent();
     Stores.join(Stores.inspect(store).save(new byte[] {1}));
     kubernetes.delete(NAME);
-    assertTrue(Stores.inspect(store).findings().cause().isPresent());
+    assertThat(Stores.inspect(store).findings().cause()).isPresent();
     kubernetes.delete(RecoveryMarker.name("default"));
     assertEquals(Optional.empty(), Stores.inspect(store).findings().cause());
 
     long next = commit(store, 0, "new");
-    assertTrue(next > second, next + " > " + second);
+    assertThat(next).isGreaterThan(second);
     assertEquals(next, read(store).orElseThrow().version());
-    assertTrue(commit(store, next, "newer") > next);
+    assertThat(commit(store, next, "newer")).isGreaterThan(next);
   }
 }

@@ -6,9 +6,9 @@ import static io.primacy.election.kubernetes.Stores.inspect;
 import static io.primacy.election.kubernetes.Stores.join;
 import static io.primacy.election.kubernetes.Stores.read;
 import static io.primacy.election.kubernetes.Stores.text;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -96,7 +96,7 @@ final class KubernetesRecoveryTest {
 
     recover(processes.store(), lost - 1);
 
-    assertTrue(inspect(store).findings().cause().isPresent());
+    assertThat(inspect(store).findings().cause()).isPresent();
     assertEquals(lost, inspect(store).findings().remembered());
   }
 
@@ -144,8 +144,8 @@ final class KubernetesRecoveryTest {
     kubernetes.restore(Map.of(), 0);
 
     Inspection elsewhere = inspect(store);
-    assertTrue(elsewhere.findings().cause().isPresent());
-    assertFalse(elsewhere.findings().servers().previous().isEmpty());
+    assertThat(elsewhere.findings().cause()).isPresent();
+    assertThat(elsewhere.findings().servers().previous()).isNotEmpty();
   }
 
   @Test
@@ -160,6 +160,6 @@ final class KubernetesRecoveryTest {
     kubernetes.restore(backup, atBackup);
 
     long floor = RecoveringNodes.awaitRecovery(node, before).floor();
-    assertTrue(RecoveringNodes.token(node) > floor);
+    assertThat(RecoveringNodes.token(node)).isGreaterThan(floor);
   }
 }

@@ -1,6 +1,7 @@
 package io.primacy.election.kubernetes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -241,7 +242,7 @@ final class LeaderServiceTest {
       Stores.await("warning", () -> !store.warnings("n1").toCompletableFuture().join().isEmpty());
 
       String warning = store.warnings("n1").toCompletableFuture().join().get(0);
-      assertTrue(warning.contains("resourceNames: [other], verbs: [get, patch]"), warning);
+      assertThat(warning).contains("resourceNames: [other], verbs: [get, patch]");
       lead(store, 1);
     }
   }

@@ -1,5 +1,6 @@
 package io.primacy.election.kubernetes;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -22,18 +23,19 @@ final class LeaseObjectTest {
   void namesAreAllowedAndReadable(String path) {
     String name = LeaseObject.name(path);
 
-    assertTrue(name.matches("[a-z0-9]([-a-z0-9]*[a-z0-9])?"), name);
-    assertTrue(name.contains(path.toLowerCase(Locale.ROOT).split("[._/]", -1)[0]), name);
+    assertThat(name).matches("[a-z0-9]([-a-z0-9]*[a-z0-9])?");
+    assertThat(name).contains(path.toLowerCase(Locale.ROOT).split("[._/]", -1)[0]);
     assertNotEquals(name, LeaseObject.name(path + "/"));
     assertNotEquals(name, LeaseObject.name(path.toUpperCase(Locale.ROOT)));
   }
 
   @Test
   void theLongestPathHasAnAllowedNameAndLabel() {
-    assertTrue(LeaseObject.name(LONGEST + "/" + LONGEST + "/" + LONGEST).length() <= 253);
+    assertThat(LeaseObject.name(LONGEST + "/" + LONGEST + "/" + LONGEST).length())
+        .isLessThanOrEqualTo(253);
     assertEquals("prod", LeaseObject.label("prod"));
-    assertTrue(LeaseObject.label(LONGEST).matches("[a-z0-9]{32}"));
-    assertTrue(LeaseObject.label("prod-").matches("[a-z0-9]{32}"));
+    assertThat(LeaseObject.label(LONGEST)).matches("[a-z0-9]{32}");
+    assertThat(LeaseObject.label("prod-")).matches("[a-z0-9]{32}");
   }
 
   @ParameterizedTest

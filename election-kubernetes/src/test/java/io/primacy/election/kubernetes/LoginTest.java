@@ -3,6 +3,7 @@ package io.primacy.election.kubernetes;
 import static io.primacy.election.kubernetes.Stores.commit;
 import static io.primacy.election.kubernetes.Stores.read;
 import static io.primacy.election.kubernetes.Stores.text;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -142,7 +143,7 @@ final class LoginTest {
 
     String problem = assertThrows(IOException.class, plugin::token).getMessage();
 
-    assertTrue(problem.contains("'sleep' for the login did not finish"), problem);
+    assertThat(problem).contains("'sleep' for the login did not finish");
     Stores.await("end of the program", () -> !sleeps("601"));
   }
 
@@ -165,7 +166,7 @@ final class LoginTest {
         String problem = assertThrows(CompletionException.class, () -> read(store)).getMessage();
 
         assertTrue(first.isCompletedExceptionally());
-        assertTrue(problem.contains("for the login is still running"), problem);
+        assertThat(problem).contains("for the login is still running");
         assertFalse(kubernetes.requests.iterator().hasNext());
       }
       Stores.await("end of the program", () -> !sleeps("602"));

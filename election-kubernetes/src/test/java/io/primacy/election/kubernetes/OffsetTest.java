@@ -5,10 +5,10 @@ import static io.primacy.election.kubernetes.Stores.NAME;
 import static io.primacy.election.kubernetes.Stores.commit;
 import static io.primacy.election.kubernetes.Stores.read;
 import static io.primacy.election.kubernetes.Stores.write;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.primacy.election.spi.ElectionBackend;
@@ -92,13 +92,13 @@ final class OffsetTest {
     kubernetes.annotate(
         OFFSET, LeaseObject.ADDED, Long.toString(VersionHistory.offsetAt(Instant.now())));
     kubernetes.delete(NAME);
-    assertTrue(Stores.inspect(store).findings().cause().isEmpty());
+    assertThat(Stores.inspect(store).findings().cause()).isEmpty();
     long accepted = commit(store, 0, "accepted");
 
     kubernetes.pass(Duration.between(kubernetes.pass(Duration.ZERO), Instant.now()).plus(MINUTE));
     kubernetes.deleteAll();
 
-    assertTrue(commit(newProcess(), 0, "new") > accepted);
+    assertThat(commit(newProcess(), 0, "new")).isGreaterThan(accepted);
   }
 
   @Test
@@ -112,7 +112,7 @@ final class OffsetTest {
 
     backup.values().forEach(kubernetes::create);
 
-    assertTrue(read(newProcess()).orElseThrow().version() > later);
+    assertThat(read(newProcess()).orElseThrow().version()).isGreaterThan(later);
   }
 
   @Test
@@ -134,7 +134,7 @@ final class OffsetTest {
       Stores.await("hint", () -> !hints.isEmpty());
       assertEquals(Hint.UNKNOWN, hints.peek());
     }
-    assertTrue(read(store).orElseThrow().version() > later);
+    assertThat(read(store).orElseThrow().version()).isGreaterThan(later);
   }
 
   @Test
@@ -146,7 +146,7 @@ final class OffsetTest {
 
     assertInstanceOf(WriteOutcome.Conflict.class, write(store, low, "a low token"));
 
-    assertTrue(read(store).orElseThrow().version() > annotation(OFFSET));
+    assertThat(read(store).orElseThrow().version()).isGreaterThan(annotation(OFFSET));
   }
 
   @Test
@@ -187,7 +187,7 @@ final class OffsetTest {
     try (watch) {
       Stores.await("hint after the list", () -> hints.contains(Hint.UNKNOWN));
 
-      assertTrue(commit(store, version, "two") > version);
+      assertThat(commit(store, version, "two")).isGreaterThan(version);
     }
   }
 }

@@ -5,10 +5,10 @@ import static io.primacy.election.kubernetes.Stores.commit;
 import static io.primacy.election.kubernetes.Stores.read;
 import static io.primacy.election.kubernetes.Stores.text;
 import static io.primacy.election.kubernetes.Stores.write;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.ElectionBackend;
@@ -143,7 +143,7 @@ final class PodTest {
       try (watch) {
         Stores.await("hint", () -> !hints.isEmpty());
       }
-      assertTrue(problem(write(store, version, "two")).contains("cannot patch resource"));
+      assertThat(problem(write(store, version, "two"))).contains("cannot patch resource");
     }
   }
 
@@ -180,8 +180,8 @@ final class PodTest {
                 }
               }
             };
-        assertTrue(problem.contains("cannot " + verb + " resource"), problem);
-        assertTrue(problem.contains("Add this rule to the Role of this process"), problem);
+        assertThat(problem).contains("cannot " + verb + " resource");
+        assertThat(problem).contains("Add this rule to the Role of this process");
       }
     }
   }

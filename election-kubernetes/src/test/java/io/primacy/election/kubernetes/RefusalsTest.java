@@ -4,8 +4,8 @@ import static io.primacy.election.kubernetes.Stores.commit;
 import static io.primacy.election.kubernetes.Stores.read;
 import static io.primacy.election.kubernetes.Stores.text;
 import static io.primacy.election.kubernetes.Stores.write;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -64,7 +64,7 @@ final class RefusalsTest {
 
   private static void assertContains(Throwable failure, String... parts) {
     for (String part : parts) {
-      assertTrue(failure.getMessage().contains(part), failure.getMessage());
+      assertThat(failure.getMessage()).contains(part);
     }
   }
 
@@ -76,7 +76,7 @@ final class RefusalsTest {
               assertInstanceOf(WriteOutcome.Unknown.class, write(store, 0, "one")).cause());
       assertTrue(cause.isRefusal(), cause.getMessage());
       assertContains(cause, parts);
-      assertFalse(cause.getMessage().contains("Add this rule"), cause.getMessage());
+      assertThat(cause.getMessage()).doesNotContain("Add this rule");
     }
   }
 

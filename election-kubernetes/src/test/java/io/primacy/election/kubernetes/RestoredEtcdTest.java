@@ -7,9 +7,9 @@ import static io.primacy.election.kubernetes.RecoveringNodes.token;
 import static io.primacy.election.kubernetes.Stores.join;
 import static io.primacy.election.kubernetes.Stores.text;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Actor;
 import io.primacy.election.Candidacy;
@@ -100,7 +100,7 @@ final class RestoredEtcdTest {
 
       LastRecovery recovery = awaitRecovery(n1, token);
       token = token(n1);
-      assertTrue(token > recovery.floor(), token + " after " + recovery);
+      assertThat(token).as(token + " after " + recovery).isGreaterThan(recovery.floor());
       assertEquals("it is the same server as before", recovery.evidence());
       assertEquals(recovery, awaitRecovery(n2, recovery.floor() - 1));
       assertEquals(List.of(drain), join(n2.operations().election("ledger")).directives().all());
@@ -112,7 +112,7 @@ final class RestoredEtcdTest {
     Elections n3 = processes.node("n3", "when-safe");
     assertEquals(Optional.empty(), join(n3.operations().pendingRecovery()));
     join(n3.operations().accept(ALICE, true));
-    assertTrue(lead(n3) > token);
+    assertThat(lead(n3)).isGreaterThan(token);
   }
 
   @Test
@@ -129,7 +129,7 @@ final class RestoredEtcdTest {
 
     awaitPending(n1, "runs as old (namespace default)");
     join(processes.node("operator", "manual").operations().accept(ALICE, false));
-    assertTrue(awaitRecovery(n1, token).evidence().startsWith("alice accepted"));
-    assertTrue(token(n1) > token);
+    assertThat(awaitRecovery(n1, token).evidence()).startsWith("alice accepted");
+    assertThat(token(n1)).isGreaterThan(token);
   }
 }

@@ -1,8 +1,8 @@
 package io.primacy.election.kubernetes;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -76,7 +76,9 @@ final class StoredLeasesTest {
 
         assertArrayEquals(Base64.getDecoder().decode(annotation(lease, "record")), record.value());
         // The offset follows the time now, which is above what the administrator had added.
-        assertTrue(record.version() > version(lease), "version " + record.version());
+        assertThat(record.version())
+            .as("version " + record.version())
+            .isGreaterThan(version(lease));
         found.add(path[1] + "/" + path[2]);
       }
     }
@@ -96,7 +98,7 @@ final class StoredLeasesTest {
 
       long token = lead(n1.election("ledger"));
 
-      assertTrue(token > last, "token " + token + " after " + last);
+      assertThat(token).as("token " + token + " after " + last).isGreaterThan(last);
       assertEquals(before.directives(), await(n1.operations().election("ledger")).directives());
     }
     assertEquals(leases.size(), kubernetes.backup().size(), "the same objects are used");
@@ -110,7 +112,7 @@ final class StoredLeasesTest {
 
       long token = lead(n1.election("another"));
 
-      assertTrue(token > highest, "token " + token + " after version " + highest);
+      assertThat(token).as("token " + token + " after version " + highest).isGreaterThan(highest);
     }
   }
 

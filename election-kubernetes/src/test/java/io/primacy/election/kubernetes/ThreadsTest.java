@@ -1,7 +1,7 @@
 package io.primacy.election.kubernetes;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -30,7 +30,7 @@ final class ThreadsTest {
   void aTaskWaitsWhileTheSystemRefusesNewThreads() throws InterruptedException {
     refused.set(true);
     threads.execute(() -> done.add("first"));
-    assertTrue(done.isEmpty());
+    assertThat(done).isEmpty();
     refused.set(false);
     threads.execute(() -> done.add("second"));
 

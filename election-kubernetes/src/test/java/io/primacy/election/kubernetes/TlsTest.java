@@ -1,7 +1,7 @@
 package io.primacy.election.kubernetes;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.security.GeneralSecurityException;
@@ -64,7 +64,7 @@ final class TlsTest {
 
     assertEquals("EC", Tls.privateKey(KEY).getAlgorithm());
     assertEquals("TLS", tls.context().getProtocol());
-    assertFalse(tls.toString().contains("BEGIN"), "A secret is printed");
+    assertThat(tls.toString()).as("A secret is printed").doesNotContain("BEGIN");
   }
 
   @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.primacy.election.kubernetes;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -57,7 +58,8 @@ final class VersionHistoryTest {
 
   @Test
   void offsetsLeaveRoomForVersionsBelowTheLimitOfJsonReaders() {
-    assertTrue(VersionHistory.offsetAt(Instant.parse("9999-01-01T00:00:00Z")) < (1L << 53) / 2);
+    assertThat(VersionHistory.offsetAt(Instant.parse("9999-01-01T00:00:00Z")))
+        .isLessThan((1L << 53) / 2);
   }
 
   @Test

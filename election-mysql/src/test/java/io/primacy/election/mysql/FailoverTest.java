@@ -6,9 +6,9 @@ import static io.primacy.election.mysql.Nodes.read;
 import static io.primacy.election.mysql.Nodes.sql;
 import static io.primacy.election.mysql.Nodes.unknown;
 import static io.primacy.election.mysql.Nodes.write;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
@@ -51,12 +51,12 @@ final class FailoverTest {
       await("a running node", () -> read(running, "ledger").contains("may lack commits"));
       try (ElectionBackend later = Nodes.open("n2", Nodes.url(primary, replica))) {
         await("a new node", () -> read(later, "ledger").contains("its tables belong to server "));
-        assertTrue(unknown(write(later, "ledger", first, "2")).contains("may lack commits"));
+        assertThat(unknown(write(later, "ledger", first, "2"))).contains("may lack commits");
 
         Nodes.accept(Nodes.url(primary, replica));
         await("it is accepted", () -> read(later, "ledger").equals("1"));
         long raised = Nodes.get(later.read(LEDGER)).orElseThrow().version();
-        assertTrue(raised > lost);
+        assertThat(raised).isGreaterThan(lost);
         committed(write(later, "ledger", raised, "3"));
         await("also by a running node", () -> read(running, "ledger").equals("3"));
       }
@@ -86,8 +86,7 @@ final class FailoverTest {
     try (MysqlServer server = MysqlServer.start("--sync-binlog=0");
         ElectionBackend backend = Nodes.open("n1", Nodes.url(server))) {
       String message = unknown(write(backend, "ledger", 0, "1"));
-      assertTrue(
-          message.contains("MySQL runs with sync_binlog = 0: after a power failure"), message);
+      assertThat(message).contains("MySQL runs with sync_binlog = 0: after a power failure");
       try (ElectionBackend managed = Nodes.open("n2", Nodes.url(server), "durability", "managed")) {
         committed(write(managed, "ledger", 0, "1"));
       }

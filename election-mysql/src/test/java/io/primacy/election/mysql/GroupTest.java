@@ -5,10 +5,10 @@ import static io.primacy.election.mysql.Nodes.read;
 import static io.primacy.election.mysql.Nodes.sql;
 import static io.primacy.election.mysql.Nodes.unknown;
 import static io.primacy.election.mysql.Nodes.write;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.primacy.election.spi.BackendException;
@@ -38,7 +38,7 @@ final class GroupTest {
     String message =
         assertThrows(BackendException.class, () -> Problems.requireOnePrimary(Map.of(name, "OFF")))
             .getMessage();
-    assertTrue(message.contains(SEVERAL), message);
+    assertThat(message).contains(SEVERAL);
   }
 
   @Test
@@ -52,7 +52,7 @@ final class GroupTest {
                 "--loose-group-replication-single-primary-mode=OFF");
         ElectionBackend backend = Nodes.open("n1", Nodes.url(server), "durability", "managed")) {
       String message = unknown(write(backend, "ledger", 0, "1"));
-      assertTrue(message.contains(SEVERAL), message);
+      assertThat(message).contains(SEVERAL);
       sql(server.administratorUrl(), "SET GLOBAL group_replication_single_primary_mode = ON");
       Nodes.await("it is accepted", () -> read(backend, "ledger").equals("nothing"));
     }
@@ -72,7 +72,7 @@ final class GroupTest {
       long version = committed(write(backend, "ledger", 0, "1"));
       first.crash();
       Nodes.await("another primary", () -> read(backend, "ledger").equals("1"));
-      assertTrue(committed(write(backend, "ledger", version, "2")) > version);
+      assertThat(committed(write(backend, "ledger", version, "2"))).isGreaterThan(version);
 
       first.restart(); // As if it had never belonged to a group: it accepts writes.
       sql(first.administratorUrl(), "SET GLOBAL read_only = 0");
@@ -142,7 +142,7 @@ final class GroupTest {
     try (MysqlServer server = MysqlServer.startGalera();
         ElectionBackend backend = Nodes.open("n1", Nodes.url(server, server))) {
       long first = committed(write(backend, "ledger", 0, "1"));
-      assertTrue(committed(write(backend, "ledger", first, "2")) > first);
+      assertThat(committed(write(backend, "ledger", first, "2"))).isGreaterThan(first);
       assertInstanceOf(WriteOutcome.Conflict.class, write(backend, "ledger", first, "3"));
       assertEquals("2", read(backend, "ledger"));
       assertEquals(

@@ -1,5 +1,6 @@
 package io.primacy.election.mysql;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -135,7 +136,7 @@ final class LoginTest {
 
   private static void assertConnects(DataSource source) throws SQLException {
     List<JdbcLogin> logins = servers().servers(login(source));
-    assertFalse(logins.isEmpty());
+    assertThat(logins).isNotEmpty();
     for (JdbcLogin login : logins) {
       try (Database database = connect(login)) {
         assertEquals("shop@% app", database.text("SELECT CONCAT(CURRENT_USER(), ' ', DATABASE())"));

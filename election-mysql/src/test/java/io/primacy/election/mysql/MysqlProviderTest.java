@@ -1,5 +1,6 @@
 package io.primacy.election.mysql;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -114,7 +115,7 @@ final class MysqlProviderTest {
     mariadb.setPassword("secret");
     // It hides its password, and "***" would be a wrong one.
     String message = assertThrows(BackendException.class, () -> login(mariadb)).getMessage();
-    assertTrue(message.contains("Set election.mysql.password"), message);
+    assertThat(message).contains("Set election.mysql.password");
     assertEquals(
         "given", login(mariadb, Map.of("password", "given")).options().getProperty("password"));
   }
@@ -149,9 +150,9 @@ final class MysqlProviderTest {
     List<String> problems = new ArrayList<>();
     Settings.check("election.mysql.", new MysqlProvider().settings(), Map.of("url", url), problems);
     assertEquals(1, problems.size());
-    assertTrue(problems.get(0).contains(remedy), problems.get(0));
+    assertThat(problems.get(0)).contains(remedy);
     assertTrue(!url.contains("x") || !problems.get(0).contains("x@"), problems.get(0));
-    assertTrue(!problems.get(0).contains("password=x"), problems.get(0));
+    assertThat(problems.get(0)).doesNotContain("password=x");
   }
 
   @Test

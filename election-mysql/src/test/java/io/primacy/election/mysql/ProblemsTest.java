@@ -1,9 +1,9 @@
 package io.primacy.election.mysql;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.jdbc.JdbcLogin;
@@ -48,8 +48,8 @@ final class ProblemsTest {
               .getMessage();
       assertEquals(2, message.split(server, -1).length, message);
       assertEquals(2, message.split("Connection refused", -1).length, message);
-      assertTrue(message.contains("Check that the primary runs"), message);
-      assertFalse(message.contains("secret"), message);
+      assertThat(message).contains("Check that the primary runs");
+      assertThat(message).doesNotContain("secret");
     }
   }
 
@@ -64,9 +64,9 @@ final class ProblemsTest {
     Exception handshake = new SSLHandshakeException("Handshake failed");
     handshake.initCause(new CertPathValidatorException("No trust anchor"));
     String message = Problems.explain(linkFailure(handshake)).getMessage();
-    assertTrue(message.contains("link failure: No trust anchor. "), message);
-    assertTrue(message.contains("trustCertificateKeyStoreUrl"), message);
-    assertFalse(message.contains("primary runs"), message);
+    assertThat(message).contains("link failure: No trust anchor. ");
+    assertThat(message).contains("trustCertificateKeyStoreUrl");
+    assertThat(message).doesNotContain("primary runs");
   }
 
   /* MariaDB Connector/J says this about the certificate that MySQL creates at its first start. */
@@ -78,9 +78,9 @@ final class ProblemsTest {
       })
   void theOptionsForACertificateThatIsNotTrustedAreNamed(String error) {
     String message = Problems.explain(new SQLException(error, "08006")).getMessage();
-    assertTrue(message.contains("serverSslCert"), message);
-    assertTrue(message.contains("verify-ca"), message);
-    assertFalse(message.contains("primary runs"), message);
+    assertThat(message).contains("serverSslCert");
+    assertThat(message).contains("verify-ca");
+    assertThat(message).doesNotContain("primary runs");
   }
 
   /* A user without rights on all databases is not told whether this one exists. */
@@ -100,10 +100,10 @@ final class ProblemsTest {
     Map<String, String> aurora =
         Map.of("aurora_version", "3.08.0", "innodb_flush_log_at_trx_commit", "0");
     Problems.requireSynced(aurora, MysqlDurability.AUTO);
-    assertTrue(
-        Problems.assumedStorage(aurora, MysqlDurability.AUTO).orElseThrow().contains("Global"));
-    assertTrue(Problems.assumedStorage(aurora, MysqlDurability.MANAGED).isEmpty());
-    assertTrue(Problems.assumedStorage(Map.of(), MysqlDurability.AUTO).isEmpty());
+    assertThat(Problems.assumedStorage(aurora, MysqlDurability.AUTO).orElseThrow())
+        .contains("Global");
+    assertThat(Problems.assumedStorage(aurora, MysqlDurability.MANAGED)).isEmpty();
+    assertThat(Problems.assumedStorage(Map.of(), MysqlDurability.AUTO)).isEmpty();
     assertFalse(MysqlDurability.REPLICATION.trustsStorage(aurora));
     assertThrows(
         BackendException.class, () -> Problems.requireSynced(aurora, MysqlDurability.REPLICATION));

@@ -4,9 +4,9 @@ import static io.primacy.election.mysql.Nodes.committed;
 import static io.primacy.election.mysql.Nodes.read;
 import static io.primacy.election.mysql.Nodes.sql;
 import static io.primacy.election.mysql.Nodes.write;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
@@ -61,7 +61,7 @@ final class RecordsTest {
         assertInstanceOf(WriteOutcome.Conflict.class, write(backend, key, first + 1, "2"));
         Thread.sleep(1500); // Longer than the server waits for other clients.
         long second = committed(write(backend, key, first, "2"));
-        assertTrue(second > first);
+        assertThat(second).isGreaterThan(first);
         assertInstanceOf(WriteOutcome.Conflict.class, write(backend, key, first, "3"));
         assertEquals("2", read(backend, key));
       }
@@ -117,7 +117,7 @@ final class RecordsTest {
       // The other driver does not notice that MySQL begins without autocommit.
       sql(server.mysqlUrl(), "DELETE FROM primacy_record WHERE path LIKE '%/deleted'");
       assertEquals("nothing", read(backend, "deleted"));
-      assertTrue(committed(write(backend, "deleted", 0, "3")) > before);
+      assertThat(committed(write(backend, "deleted", 0, "3"))).isGreaterThan(before);
     }
   }
 
@@ -135,7 +135,7 @@ final class RecordsTest {
       sql(administrator, "GRANT SELECT ON primacy_record TO application");
       Nodes.await("a command that only reads", () -> read(reader, "rights").equals("1"));
       String message = Nodes.unknown(write(node, "rights", version, "2"));
-      assertTrue(message.contains("command denied"), message);
+      assertThat(message).contains("command denied");
 
       sql(administrator, message.substring(message.indexOf('\n') + 1));
       committed(write(node, "rights", version, "2"));

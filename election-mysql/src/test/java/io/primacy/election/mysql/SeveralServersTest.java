@@ -5,8 +5,8 @@ import static io.primacy.election.mysql.Nodes.committed;
 import static io.primacy.election.mysql.Nodes.read;
 import static io.primacy.election.mysql.Nodes.sql;
 import static io.primacy.election.mysql.Nodes.write;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.mysql.MysqlServer;
@@ -90,9 +90,9 @@ final class SeveralServersTest {
   void withoutRolesTheTablesDecideOrNobodyLeads(String servers) throws Exception {
     try (ElectionBackend backend = Nodes.open("n1", url(servers))) {
       String message = answer(backend);
-      assertTrue(message.contains(SEVERAL), message);
-      assertTrue(message.contains("127.0.0.1:" + replica.port()), message);
-      assertTrue(message.contains("read_only = ON"), message);
+      assertThat(message).contains(SEVERAL);
+      assertThat(message).contains("127.0.0.1:" + replica.port());
+      assertThat(message).contains("read_only = ON");
     }
     assertEquals("", sql(primary.administratorUrl(), "SHOW TABLES FROM " + database));
     assertEquals("", sql(replica.administratorUrl(), "SHOW TABLES FROM " + database));
@@ -124,7 +124,7 @@ final class SeveralServersTest {
     }
     try (ElectionBackend backend = Nodes.open("n2", url("jdbc:mariadb://$P,$R"))) {
       String message = answer(backend);
-      assertTrue(message.contains(SEVERAL), message);
+      assertThat(message).contains(SEVERAL);
     }
   }
 
@@ -136,7 +136,7 @@ final class SeveralServersTest {
     try (ElectionBackend backend =
         Nodes.open("n2", url("jdbc:mariadb://$P,$R"), "durability", "managed")) {
       String message = answer(backend);
-      assertTrue(message.contains(SEVERAL), message);
+      assertThat(message).contains(SEVERAL);
     }
   }
 

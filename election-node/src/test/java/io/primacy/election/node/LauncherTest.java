@@ -1,5 +1,6 @@
 package io.primacy.election.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -87,7 +88,7 @@ class LauncherTest {
       String command, String module, boolean usesIt) throws Exception {
     String inTree = launcherOfASourceTree();
     Path sources = Files.createDirectories(tree().resolve(module).resolve("src/main"));
-    assertTrue(run("bash", inTree, command).contains("first use"));
+    assertThat(run("bash", inTree, command)).contains("first use");
     assertEquals("", run("bash", inTree, command));
 
     Files.setLastModifiedTime(sources, FileTime.from(Instant.now().plusSeconds(60)));
@@ -115,7 +116,7 @@ class LauncherTest {
     var unused = run("bash", "-c", "bash " + launcherOfASourceTree() + " " + command);
 
     String maven = Files.readString(tree().resolve("arguments"));
-    assertTrue(maven.endsWith("-Dmaven.test.skip=true " + options + " -am package\n"), maven);
+    assertThat(maven).endsWith("-Dmaven.test.skip=true " + options + " -am package\n");
   }
 
   @ParameterizedTest
@@ -134,12 +135,12 @@ class LauncherTest {
   @Test
   void aBuildForAnotherStoreKeepsTheFilesOfARunningDemo() throws Exception {
     String inTree = launcherOfASourceTree();
-    assertTrue(run("bash", inTree, "demo").contains("first use"));
+    assertThat(run("bash", inTree, "demo")).contains("first use");
     Path inLab = Files.createFile(tree().resolve("lab/target/dist/in-use"));
     Path inNode = Files.createFile(tree().resolve("election-node/target/dist/in-use"));
 
-    assertTrue(run("bash", inTree, "demo", "--backend", "raft").contains("first use"));
-    assertTrue(run("bash", inTree, "status").contains("first use"), "it needs all stores");
+    assertThat(run("bash", inTree, "demo", "--backend", "raft")).contains("first use");
+    assertThat(run("bash", inTree, "status")).as("it needs all stores").contains("first use");
 
     assertTrue(Files.exists(inLab) && Files.exists(inNode));
     assertEquals("", run("bash", inTree, "demo"));

@@ -1,6 +1,7 @@
 package io.primacy.election.node;
 
 import static io.primacy.election.node.Commands.run;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -81,7 +82,7 @@ class MainTest {
   void aTextInPlaceOfANumberIsRefused() {
     Answer answer = run("priority", "ledger", "n1", "high", "--reason", "test", "--config", "x");
     assertEquals(2, answer.code());
-    assertTrue(answer.err().contains("'high' is not a whole number."), answer.err());
+    assertThat(answer.err()).contains("'high' is not a whole number.");
   }
 
   @Test
@@ -118,9 +119,9 @@ class MainTest {
     assertEquals("", answer.out());
     String sentence =
         "The store (zookeeper) cannot be used: Request 'read /primacy/default/sessions/n1' failed: ";
-    assertTrue(answer.err().startsWith(sentence), answer.err());
+    assertThat(answer.err()).startsWith(sentence);
     String advice = "can be reached. Also check the settings election.zookeeper.*.\n";
-    assertTrue(answer.err().endsWith(advice), answer.err());
+    assertThat(answer.err()).endsWith(advice);
     assertTrue(System.nanoTime() - before < 8_000_000_000L);
   }
 
@@ -134,7 +135,7 @@ class MainTest {
 
     Answer json = run("backends", "--json");
     var backends = Json.parse(json.out()).orElseThrow().path("backends");
-    assertTrue(backends.findValuesAsText("name").contains("zookeeper"), json.out());
+    assertThat(backends.findValuesAsText("name")).as(json.out()).contains("zookeeper");
   }
 
   @Test
@@ -147,7 +148,7 @@ class MainTest {
     Answer answer = run("--help");
     assertEquals(0, answer.code());
     for (int code : new int[] {0, 1, 2, 3, 69, 70, 73, 76, 78}) {
-      assertTrue(answer.out().contains("  " + code + " "), answer.out());
+      assertThat(answer.out()).contains("  " + code + " ");
     }
     assertTrue(answer.out().lines().allMatch(line -> line.length() <= 80), answer.out());
   }

@@ -5,6 +5,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -86,8 +87,7 @@ class ModuleBoundariesTest {
         FENCE
       })
   void everyModuleIsSeen(String module) {
-    assertTrue(
-        CLASSES.stream().anyMatch(resideInAPackage(module)), () -> "no class found in " + module);
+    assertThat(CLASSES).as(() -> "no class found in " + module).anyMatch(resideInAPackage(module));
   }
 
   @Test
@@ -243,7 +243,7 @@ class ModuleBoundariesTest {
 
   @Test
   void everyPackageIsNullMarked() {
-    assertTrue(CLASSES.stream().findAny().isPresent());
+    assertThat(CLASSES.stream().findAny()).isPresent();
     CLASSES.stream()
         .map(type -> type.getPackage())
         .distinct()

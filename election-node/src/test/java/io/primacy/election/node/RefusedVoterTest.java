@@ -1,5 +1,6 @@
 package io.primacy.election.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -79,7 +80,7 @@ class RefusedVoterTest {
     Path config = Files.writeString(directory.resolve("w.conf"), election("x", THREE, ""));
     Answer answer = Commands.run("witness", "--config", config.toString());
     assertEquals(78, answer.code());
-    assertTrue(answer.err().startsWith("Node x cannot run as a witness: "), answer.err());
+    assertThat(answer.err()).startsWith("Node x cannot run as a witness: ");
 
     Path stands =
         Files.writeString(
@@ -103,9 +104,7 @@ class RefusedVoterTest {
                 + " \"127.0.0.1:1\" }\n");
     Answer answer = Commands.run("witness", "--config", config.toString());
     assertEquals(78, answer.code());
-    assertTrue(
-        answer.err().contains("(ZooKeeper) needs a third server instead of a witness."),
-        answer.err());
+    assertThat(answer.err()).contains("(ZooKeeper) needs a third server instead of a witness.");
   }
 
   private Path logs() {
@@ -126,7 +125,7 @@ class RefusedVoterTest {
     assertEquals("", answer.out());
     assertEquals(1, answer.err().lines().count(), answer.err());
     for (String part : parts) {
-      assertTrue(answer.err().contains(part), answer.err());
+      assertThat(answer.err()).contains(part);
     }
     assertEquals(before, contents(), "nothing is overwritten");
   }

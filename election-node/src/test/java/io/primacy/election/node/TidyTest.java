@@ -1,5 +1,6 @@
 package io.primacy.election.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -42,7 +43,7 @@ class TidyTest {
   @Test
   void everyLinkInTheDocumentsLeadsSomewhere() {
     List<Path> documents = files(".md");
-    assertTrue(documents.size() > 5, () -> "only " + documents);
+    assertThat(documents.size()).as(() -> "only " + documents).isGreaterThan(5);
     assertEquals(
         List.of(),
         documents.stream()
@@ -110,7 +111,9 @@ class TidyTest {
             .filter(file -> modules.stream().anyMatch(file::startsWith))
             .filter(file -> file.toString().contains(below))
             .toList();
-    assertTrue(found.size() > 50, () -> "only " + found.size() + " Java files were found");
+    assertThat(found.size())
+        .as(() -> "only " + found.size() + " Java files were found")
+        .isGreaterThan(50);
     return found;
   }
 

@@ -1,10 +1,10 @@
 package io.primacy.election.postgres;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.util.Credentials;
@@ -210,7 +210,7 @@ final class ApplicationDatabaseTest {
         });
     ApplicationDatabase database = new ApplicationDatabase(pool);
     String message = assertThrows(BackendException.class, database::login).getMessage();
-    assertTrue(message.endsWith("the token service does not answer"), message);
+    assertThat(message).endsWith("the token service does not answer");
   }
 
   /* The class that opens the socket of a cloud provider reads options that the driver ignores. */

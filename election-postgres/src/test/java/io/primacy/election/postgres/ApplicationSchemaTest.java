@@ -1,8 +1,8 @@
 package io.primacy.election.postgres;
 
 import static io.primacy.election.postgres.Nodes.sql;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.primacy.election.Candidacy;
@@ -118,8 +118,8 @@ final class ApplicationSchemaTest {
               "a report", () -> node.session().detail().contains("is shared by two applications"));
         }
         String report = south.session().detail();
-        assertTrue(report.contains("belongs to \"portal\" (schema \"north\")"), report);
-        assertTrue(report.contains("this node to \"portal\" (schema \"south\")"), report);
+        assertThat(report).contains("belongs to \"portal\" (schema \"north\")");
+        assertThat(report).contains("this node to \"portal\" (schema \"south\")");
       }
     }
   }

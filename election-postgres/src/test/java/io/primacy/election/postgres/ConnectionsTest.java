@@ -4,6 +4,7 @@ import static io.primacy.election.postgres.Nodes.committed;
 import static io.primacy.election.postgres.Nodes.read;
 import static io.primacy.election.postgres.Nodes.sql;
 import static io.primacy.election.postgres.Nodes.write;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -183,7 +184,7 @@ final class ConnectionsTest {
       String message =
           assertThrows(IllegalArgumentException.class, () -> new PostgresProvider(source))
               .getMessage();
-      assertTrue(message.endsWith("Set election.postgres.url instead of passing a data source."));
+      assertThat(message).endsWith("Set election.postgres.url instead of passing a data source.");
     }
   }
 

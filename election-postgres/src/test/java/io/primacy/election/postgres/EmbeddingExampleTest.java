@@ -1,5 +1,6 @@
 package io.primacy.election.postgres;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -97,7 +98,7 @@ class EmbeddingExampleTest {
         assertFalse(session.open(), "no node has to wait for the lease");
         ledger.awaitLeadership(Duration.ofSeconds(20));
         ElectionView.Transition last = lastTransition(ledger);
-        assertTrue(last.gapMillis().orElseThrow() < MOST_MILLIS, last::toString);
+        assertThat(last.gapMillis().orElseThrow()).as(last::toString).isLessThan(MOST_MILLIS);
       } finally {
         example.destroyForcibly();
       }
@@ -132,9 +133,9 @@ class EmbeddingExampleTest {
                 source.indexOf(begin) + begin.length(), source.indexOf("// " + page + ": end"))
             .stripIndent()
             .strip();
-    assertTrue(
-        Files.readString(Path.of("..", page)).contains("```java\n" + region + "\n```"),
-        () -> page + " should show:\n" + region);
+    assertThat(Files.readString(Path.of("..", page)))
+        .as(() -> page + " should show:\n" + region)
+        .contains("```java\n" + region + "\n```");
   }
 
   private static void serve(DataSource dataSource, Contender worker, CountDownLatch stop) {

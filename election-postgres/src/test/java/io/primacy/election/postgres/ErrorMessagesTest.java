@@ -5,6 +5,7 @@ import static io.primacy.election.postgres.Nodes.read;
 import static io.primacy.election.postgres.Nodes.sql;
 import static io.primacy.election.postgres.Nodes.unknown;
 import static io.primacy.election.postgres.Nodes.write;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -152,7 +153,7 @@ final class ErrorMessagesTest {
         """);
     try (ElectionBackend backend = Nodes.connected("n1", Nodes.url(server))) {
       String message = unknown(write(backend, "big", 0, "1"));
-      assertTrue(message.endsWith("The disk of the database is full. Free some space."), message);
+      assertThat(message).endsWith("The disk of the database is full. Free some space.");
       assertEquals("1", read(backend, "first"));
     }
   }
@@ -205,11 +206,11 @@ final class ErrorMessagesTest {
     }
     sql(server, change.formatted(settings[1]));
     String message = message(Nodes.url(server), settings);
-    assertTrue(message.contains(expected), message);
+    assertThat(message).contains(expected);
     Nodes.accept(Nodes.url(server), settings);
     try (ElectionBackend backend = Nodes.connected("n1", Nodes.url(server), settings)) {
       assertEquals("2", read(backend, "a"));
-      assertTrue(committed(write(backend, "b", 0, "3")) > version + 1_000_000_000);
+      assertThat(committed(write(backend, "b", 0, "3"))).isGreaterThan(version + 1_000_000_000);
     }
   }
 
@@ -355,7 +356,7 @@ final class ErrorMessagesTest {
   private static void assertMessage(String expected, String url, String... settings)
       throws Exception {
     String message = message(url, settings);
-    assertTrue(message.contains(expected), message);
+    assertThat(message).contains(expected);
   }
 
   private static String message(String url, String... settings) throws Exception {

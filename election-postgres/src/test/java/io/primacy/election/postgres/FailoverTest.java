@@ -4,6 +4,7 @@ import static io.primacy.election.postgres.Nodes.committed;
 import static io.primacy.election.postgres.Nodes.read;
 import static io.primacy.election.postgres.Nodes.sql;
 import static io.primacy.election.postgres.Nodes.write;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -133,7 +134,7 @@ final class FailoverTest {
     Nodes.await("no node leads", () -> nodes.stream().noneMatch(Node::leads));
     sql(standby, "SELECT pg_promote()");
     long second = awaitLeader();
-    assertTrue(second > first);
+    assertThat(second).isGreaterThan(first);
 
     resume.run();
     leadsOn(second);
@@ -153,7 +154,7 @@ final class FailoverTest {
     Node leader = nodes.stream().filter(Node::leads).findAny().orElse(nodes.get(0));
     leader.close();
     nodes.remove(leader);
-    assertTrue(awaitLeader() > first);
+    assertThat(awaitLeader()).isGreaterThan(first);
     assertEquals(
         "0",
         sql(
@@ -201,13 +202,13 @@ final class FailoverTest {
       primary.restart();
       Nodes.await("no node leads", () -> nodes.stream().noneMatch(Node::leads));
       LockSupport.parkNanos(LEASE.multipliedBy(3).toNanos());
-      assertTrue(nodes.stream().noneMatch(Node::leads));
+      assertThat(nodes).noneMatch(Node::leads);
 
       Nodes.await(
           "the backup is refused", () -> read(client, "client").contains("may lack commits"));
       Nodes.accept(Nodes.url(primary));
     }
-    assertTrue(awaitLeader() > highest);
+    assertThat(awaitLeader()).isGreaterThan(highest);
   }
 
   /* The first nodes cannot check in, so the primary could still be serving them. */
@@ -222,10 +223,10 @@ final class FailoverTest {
     Nodes.await("no node leads", () -> nodes.stream().noneMatch(Node::leads));
     open(Nodes.url(primary, standby), "n3", "n4"); // Nodes without a memory of earlier versions.
     LockSupport.parkNanos(LEASE.multipliedBy(3).toNanos());
-    assertTrue(nodes.stream().noneMatch(Node::leads));
+    assertThat(nodes).noneMatch(Node::leads);
 
     Nodes.accept(Nodes.url(primary, standby));
-    assertTrue(awaitLeader() > first);
+    assertThat(awaitLeader()).isGreaterThan(first);
   }
 
   /* The node that leads cannot reach the new server, and the next one has never read a record. */
@@ -243,7 +244,7 @@ final class FailoverTest {
       Nodes.accept(Nodes.url(standby));
     }
     Nodes.await("the next node leads", () -> nodes.get(1).leads());
-    assertTrue(awaitLeader() > first);
+    assertThat(awaitLeader()).isGreaterThan(first);
   }
 
   @Test
@@ -264,7 +265,7 @@ final class FailoverTest {
     for (int i = 3; i < 8; i++) {
       nodes.add(new Node("n" + i, Nodes.url(primary, standby)));
     }
-    assertTrue(awaitLeader() > second);
+    assertThat(awaitLeader()).isGreaterThan(second);
     for (Node node : nodes) {
       Nodes.await(
           node.name + " reaches the new primary",

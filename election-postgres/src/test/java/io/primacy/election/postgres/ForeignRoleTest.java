@@ -4,7 +4,7 @@ import static io.primacy.election.postgres.Nodes.committed;
 import static io.primacy.election.postgres.Nodes.read;
 import static io.primacy.election.postgres.Nodes.sql;
 import static io.primacy.election.postgres.Nodes.write;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.ElectionBackend;
@@ -72,7 +72,7 @@ final class ForeignRoleTest {
       Nodes.await("the connection has ended", () -> nameOf("requests").isEmpty());
       try (Connection copy = connect("other", name)) {
         assertTrue(copy.isValid(5));
-        assertFalse(changes.waitEventOf(requests).isPresent());
+        assertThat(changes.waitEventOf(requests)).isEmpty();
       }
     }
   }
@@ -94,7 +94,7 @@ final class ForeignRoleTest {
         Nodes.await("the next change is seen", () -> hints.contains(last));
         second = last;
       }
-      assertFalse(hints.contains(999_999L), hints::toString);
+      assertThat(hints).doesNotContain(999_999L);
       watch.close();
     }
   }

@@ -1,8 +1,8 @@
 package io.primacy.election.postgres;
 
 import static io.primacy.election.postgres.Nodes.sql;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.jdbc.Backoff;
 import io.primacy.election.spi.ElectionBackend;
@@ -40,7 +40,7 @@ final class PauseTest {
       long before = refusals(server);
       readFor(backend, Duration.ofSeconds(10));
       long logins = refusals(server) - before;
-      assertTrue(logins > 0 && logins <= 10, logins + " logins in 10 s");
+      assertThat(logins).as(logins + " logins in 10 s").isGreaterThan(0).isLessThanOrEqualTo(10);
 
       sql(server, "ALTER ROLE shop CONNECTION LIMIT -1");
       Nodes.await("an answer", () -> Nodes.read(backend, "ledger").equals("nothing"));

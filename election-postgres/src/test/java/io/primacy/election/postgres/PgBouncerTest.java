@@ -2,7 +2,7 @@ package io.primacy.election.postgres;
 
 import static io.primacy.election.postgres.Nodes.unknown;
 import static io.primacy.election.postgres.Nodes.write;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.postgres.PostgresServer;
@@ -54,7 +54,7 @@ final class PgBouncerTest {
         String url = "jdbc:postgresql://127.0.0.1:" + port + "/postgres";
         try (ElectionBackend backend = Nodes.open("n1", url)) {
           String message = unknown(write(backend, "ledger", 0, "1"));
-          assertTrue(message.contains("connection pooler such as PgBouncer"), message);
+          assertThat(message).contains("connection pooler such as PgBouncer");
         }
       } finally {
         pgBouncer.destroy();

@@ -1,7 +1,7 @@
 package io.primacy.election.postgres;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.primacy.election.spi.Settings;
 import io.primacy.election.spi.jdbc.JdbcLogin;
@@ -83,7 +83,7 @@ final class PostgresProviderTest {
     try {
       List<String> problems = problems(url);
       assertEquals(1, problems.size());
-      assertFalse(problems.get(0).contains("secret"), problems.get(0));
+      assertThat(problems.get(0)).doesNotContain("secret");
     } finally {
       log.removeHandler(handler);
     }

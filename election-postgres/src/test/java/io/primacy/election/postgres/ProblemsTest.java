@@ -1,6 +1,7 @@
 package io.primacy.election.postgres;
 
 import static io.primacy.election.postgres.Nodes.sql;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -60,8 +61,7 @@ final class ProblemsTest {
   void aClientThatIsNoStandbyIsReportedIfCommitsCanWaitForIt(String names, String expected) {
     String found =
         FalseStandbys.problem(names, List.of("Debezium Streaming", "b2")).orElse("nothing");
-    assertTrue(
-        found.contains(expected == null ? "nothing" : "no standbys: " + expected + ". "), found);
+    assertThat(found).contains(expected == null ? "nothing" : "no standbys: " + expected + ". ");
   }
 
   @ParameterizedTest
@@ -78,7 +78,7 @@ final class ProblemsTest {
   void aVersionThatConfirmsCommitsWithoutItsStandbyIsReported(
       String names, int number, String correct) {
     String found = Problems.version(names, number).orElse("nothing");
-    assertTrue(found.contains(correct == null ? "nothing" : "to " + correct + " or"), found);
+    assertThat(found).contains(correct == null ? "nothing" : "to " + correct + " or");
   }
 
   @Test
@@ -95,8 +95,8 @@ final class ProblemsTest {
       sql(server, "SELECT pg_reload_conf()");
       Nodes.await("two warnings", () -> Nodes.get(backend.warnings("n1")).size() == 2);
       List<String> warnings = Nodes.get(backend.warnings("n1"));
-      assertTrue(warnings.get(0).startsWith("PostgreSQL runs with fsync or full_page_writes off"));
-      assertTrue(warnings.get(1).startsWith("The default of synchronous_commit is off"));
+      assertThat(warnings.get(0)).startsWith("PostgreSQL runs with fsync or full_page_writes off");
+      assertThat(warnings.get(1)).startsWith("The default of synchronous_commit is off");
 
       sql(server, "ALTER SYSTEM RESET ALL");
       sql(server, "SELECT pg_reload_conf()");
@@ -104,7 +104,7 @@ final class ProblemsTest {
       try (standby) {
         Nodes.await("one warning", () -> Nodes.get(backend.warnings("n1")).size() == 1);
         String warning = Nodes.get(backend.warnings("n1")).get(0);
-        assertTrue(warning.startsWith("PostgreSQL has standbys"), warning);
+        assertThat(warning).startsWith("PostgreSQL has standbys");
         assertEquals(List.of(), Nodes.get(managed.warnings("n1")));
       }
     }

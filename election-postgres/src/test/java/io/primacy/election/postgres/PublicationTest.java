@@ -4,8 +4,8 @@ import static io.primacy.election.postgres.Nodes.committed;
 import static io.primacy.election.postgres.Nodes.read;
 import static io.primacy.election.postgres.Nodes.sql;
 import static io.primacy.election.postgres.Nodes.write;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.postgres.PostgresServer;
@@ -123,7 +123,7 @@ final class PublicationTest {
       Nodes.accept(Nodes.url(server), "schema", "refused");
       assertEquals("1", sql(server, KEYS.formatted("refused")));
       Nodes.await("an answer", () -> read(backend, "ledger").equals("nothing"));
-      assertTrue(committed(write(backend, "ledger", 0, "1")) > 1_000_000_000);
+      assertThat(committed(write(backend, "ledger", 0, "1"))).isGreaterThan(1_000_000_000);
     }
   }
 

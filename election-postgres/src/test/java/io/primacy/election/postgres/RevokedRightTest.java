@@ -1,5 +1,6 @@
 package io.primacy.election.postgres;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -80,10 +81,9 @@ final class RevokedRightTest {
                   CompletionException.class,
                   () -> command.operations().set("ledger", drain).toCompletableFuture().join())
               .getMessage();
-      assertTrue(refused.contains("The store refuses to change elections/ledger"), refused);
-      assertTrue(
-          refused.contains("GRANT SELECT, INSERT, UPDATE ON primacy.record TO shop"), refused);
-      assertTrue(refused.endsWith("Nothing was changed."), refused);
+      assertThat(refused).contains("The store refuses to change elections/ledger");
+      assertThat(refused).contains("GRANT SELECT, INSERT, UPDATE ON primacy.record TO shop");
+      assertThat(refused).endsWith("Nothing was changed.");
       long limit = first.config().timing().callTimeout().multipliedBy(8).toNanos();
       assertTrue(System.nanoTime() - begun < limit, "it did not wait for the limit");
 

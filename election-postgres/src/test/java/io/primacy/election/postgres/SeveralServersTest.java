@@ -4,8 +4,8 @@ import static io.primacy.election.postgres.Nodes.committed;
 import static io.primacy.election.postgres.Nodes.read;
 import static io.primacy.election.postgres.Nodes.sql;
 import static io.primacy.election.postgres.Nodes.write;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.postgres.PostgresServer;
@@ -120,8 +120,8 @@ final class SeveralServersTest {
   private void assertRefused(String url) throws Exception {
     try (ElectionBackend backend = open(url)) {
       String message = answer(backend);
-      assertTrue(message.contains(SEVERAL), message);
-      assertTrue(message.contains("127.0.0.1:" + primary.port()), message);
+      assertThat(message).contains(SEVERAL);
+      assertThat(message).contains("127.0.0.1:" + primary.port());
     }
   }
 

@@ -5,8 +5,8 @@ import static io.primacy.election.postgres.Nodes.read;
 import static io.primacy.election.postgres.Nodes.sql;
 import static io.primacy.election.postgres.Nodes.unknown;
 import static io.primacy.election.postgres.Nodes.write;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
@@ -81,15 +81,15 @@ final class SynchronousStandbyTest {
     Map<Integer, Integer> samples = new TreeMap<>();
     long end = System.nanoTime() + OUTAGE.toNanos();
     while (System.nanoTime() < end) {
-      assertTrue(unknown(write(a, "outage", version, "during")).contains("standby"));
+      assertThat(unknown(write(a, "outage", version, "during"))).contains("standby");
       // Each run of a node, for example under a supervisor that restarts it, could leave a commit.
       try (ElectionBackend again = Nodes.open("a", Nodes.url(primary))) {
         unknown(write(again, "another", 0, "during"));
       }
       int connections = Integer.parseInt(sql(primary, CONNECTIONS));
-      assertTrue(connections <= 7, () -> connections + " connections");
+      assertThat(connections).as(() -> connections + " connections").isLessThanOrEqualTo(7);
       samples.merge(connections, 1, Integer::sum);
-      assertTrue(Integer.parseInt(sql(primary, WAITING)) <= 2);
+      assertThat(Integer.parseInt(sql(primary, WAITING))).isLessThanOrEqualTo(2);
     }
     reporter.publishEntry("samples by number of connections", samples.toString());
     up();
@@ -117,7 +117,7 @@ final class SynchronousStandbyTest {
         sql(
             primary,
             "SELECT convert_from(value, 'UTF8') FROM primacy.record WHERE path = 'test/elections/cancelled'"));
-    assertTrue(read(b, "cancelled").contains("standby"), read(b, "cancelled"));
+    assertThat(read(b, "cancelled")).contains("standby");
     up();
     Nodes.await("the write is shown", () -> read(b, "cancelled").equals("x"));
   }
@@ -188,7 +188,9 @@ final class SynchronousStandbyTest {
           connected += read(one, "none").equals("nothing") ? 1 : 0;
         }
       }
-      assertTrue(connected >= 8, connected + " of 10 connected within the call timeout");
+      assertThat(connected)
+          .as(connected + " of 10 connected within the call timeout")
+          .isGreaterThanOrEqualTo(8);
     } finally {
       done.set(true);
       for (Thread writer : writers) {

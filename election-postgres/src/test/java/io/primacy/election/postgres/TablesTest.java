@@ -5,9 +5,8 @@ import static io.primacy.election.postgres.Nodes.read;
 import static io.primacy.election.postgres.Nodes.sql;
 import static io.primacy.election.postgres.Nodes.unknown;
 import static io.primacy.election.postgres.Nodes.write;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.postgres.PostgresServer;
@@ -69,8 +68,8 @@ final class TablesTest {
     try (ElectionBackend reader = Nodes.openBesideNode("n1", Nodes.url(server), settings)) {
       Nodes.await("the advice", () -> read(reader, "ledger").contains("GRANT"));
       String advice = read(reader, "ledger");
-      assertTrue(advice.contains("GRANT SELECT ON \"shared\".record"), advice);
-      assertFalse(advice.contains("UPDATE"), advice);
+      assertThat(advice).contains("GRANT SELECT ON \"shared\".record");
+      assertThat(advice).doesNotContain("UPDATE");
       paste(advice);
       Nodes.await("an answer", () -> read(reader, "ledger").equals("nothing"));
       assertEquals("record server version", sql(server, TABLES.formatted("shared")));
@@ -83,7 +82,7 @@ final class TablesTest {
       assertEquals("1", read(reader, "ledger"));
       assertEquals(List.of(), Nodes.get(reader.warnings("n1")));
       String refusal = unknown(write(reader, "ledger", 0, "2"));
-      assertTrue(refusal.contains("GRANT SELECT, INSERT, UPDATE ON \"shared\".record"), refusal);
+      assertThat(refusal).contains("GRANT SELECT, INSERT, UPDATE ON \"shared\".record");
     }
   }
 

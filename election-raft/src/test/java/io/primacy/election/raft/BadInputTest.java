@@ -1,9 +1,9 @@
 package io.primacy.election.raft;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
@@ -135,11 +135,11 @@ final class BadInputTest extends RefusedVoters<TestVoters> {
     long start = System.nanoTime();
     try (ElectionBackend alone = TestVoters.open("n1", settings, Duration.ofMillis(700))) {
       long opened = System.nanoTime() - start;
-      assertTrue(opened < Duration.ofSeconds(2).toNanos(), () -> "waited " + opened);
+      assertThat(opened).as(() -> "waited " + opened).isLessThan(Duration.ofSeconds(2).toNanos());
       BackendException refused =
           (BackendException)
               assertThrows(RuntimeException.class, () -> TestVoters.read(alone, "x")).getCause();
-      assertTrue(refused.getMessage().contains("A majority"), refused::getMessage);
+      assertThat(refused.getMessage()).contains("A majority");
     }
   }
 

@@ -1,6 +1,6 @@
 package io.primacy.election.raft;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.spi.ElectionBackend;
 import java.io.IOException;
@@ -30,7 +30,10 @@ final class ClientReconnectTest {
         int before = connections.get();
         LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(10));
         int later = connections.get() - before;
-        assertTrue(before > 0 && later <= 10, before + " connections, then " + later + " in 10 s");
+        assertThat(before).as(before + " connections, then " + later + " in 10 s").isGreaterThan(0);
+        assertThat(later)
+            .as(before + " connections, then " + later + " in 10 s")
+            .isLessThanOrEqualTo(10);
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.Environment;
@@ -52,7 +53,7 @@ final class ConnectionGuardTest {
 
     TestVoters.await("another attempt", () -> attempts.get() > 1);
     Thread.sleep(500);
-    assertTrue(attempts.get() < 100, attempts + " attempts");
+    assertThat(attempts.get()).as(attempts + " attempts").isLessThan(100);
   }
 
   @Test

@@ -1,9 +1,9 @@
 package io.primacy.election.raft;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.jgroups.raft.util.Utils;
@@ -49,7 +49,8 @@ final class FastRestartTest {
               .sorted()
               .toList();
       assertEquals(voters.ids(), ids);
-      assertTrue(TestVoters.read(voters.voter(other), "x").orElseThrow().version() >= version);
+      assertThat(TestVoters.read(voters.voter(other), "x").orElseThrow().version())
+          .isGreaterThanOrEqualTo(version);
     }
   }
 }

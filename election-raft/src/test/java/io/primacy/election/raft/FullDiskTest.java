@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -115,7 +116,7 @@ final class FullDiskTest {
 
           String gone = well.get(0);
           voters.kill(gone);
-          assertTrue(write(client, version, "after") > version);
+          assertThat(write(client, version, "after")).isGreaterThan(version);
         }
       } finally {
         voters.kill(full);
@@ -148,9 +149,9 @@ final class FullDiskTest {
 
         TestVoters.await(
             "it says what happened", () -> voters.state(full).contains("could not be written"));
-        assertTrue(voters.state(full).contains("Free or repair the disk"), voters.state(full));
+        assertThat(voters.state(full)).contains("Free or repair the disk");
         long after = write(client, version, "after");
-        assertTrue(after > version);
+        assertThat(after).isGreaterThan(version);
 
         voters.kill(full);
         voters.start(full);
@@ -176,10 +177,10 @@ final class FullDiskTest {
       for (String well : voters.ids()) {
         if (!well.equals(full)) {
           long before = version(voters.voter(well));
-          assertTrue(write(voters.voter(well), before, "by " + well) > before);
+          assertThat(write(voters.voter(well), before, "by " + well)).isGreaterThan(before);
         }
       }
-      assertTrue(voter.state().contains("No space left on device"), voter.state());
+      assertThat(voter.state()).contains("No space left on device");
     }
   }
 
@@ -209,7 +210,7 @@ final class FullDiskTest {
       assertThrows(IllegalStateException.class, () -> log.append(0, new LogEntries()));
 
       String other = voters.ids().stream().filter(id -> !id.equals(full)).findAny().orElseThrow();
-      assertTrue(write(voters.voter(other), 0, "by " + other) > 0);
+      assertThat(write(voters.voter(other), 0, "by " + other)).isGreaterThan(0);
     } finally {
       logger.removeHandler(broken);
     }

@@ -1,10 +1,10 @@
 package io.primacy.election.raft;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
@@ -52,8 +52,7 @@ final class IsolatedLeaderTest {
       CompletionException refused =
           assertThrows(CompletionException.class, () -> TestVoters.read(voters.voter(leader), "x"));
       assertInstanceOf(BackendException.class, refused.getCause());
-      assertTrue(
-          refused.getCause().getMessage().contains("no leader"), refused.getCause()::getMessage);
+      assertThat(refused.getCause().getMessage()).contains("no leader");
     }
   }
 

@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -37,7 +38,7 @@ final class LostLogTest {
       assertFalse(TestVoters.isOpen(voters.voter("n2")));
       assertFalse(TestVoters.isOpen(voters.voter("w")));
       String found = voters.voter("n2").store().found();
-      assertTrue(found.contains("its log is new"), found);
+      assertThat(found).contains("its log is new");
 
       voters.start("n1");
       voters.awaitLeader();
@@ -95,7 +96,7 @@ final class LostLogTest {
 
       BackendException refused = assertThrows(BackendException.class, () -> voters.start("w"));
 
-      assertTrue(refused.getMessage().contains("is missing or too short"), refused.getMessage());
+      assertThat(refused.getMessage()).contains("is missing or too short");
     }
   }
 }

@@ -1,9 +1,9 @@
 package io.primacy.election.raft;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.raft.Command.RequestId;
 import io.primacy.election.raft.Records.LogApplier;
@@ -49,8 +49,8 @@ final class MetadataTest {
       BackendException refused =
           assertThrows(BackendException.class, this::open, "a bit of byte " + at + " is flipped");
 
-      assertTrue(refused.getMessage().contains("metadata.raft has a wrong checksum"));
-      assertTrue(refused.getMessage().contains("empty directory"), refused.getMessage());
+      assertThat(refused.getMessage()).contains("metadata.raft has a wrong checksum");
+      assertThat(refused.getMessage()).contains("empty directory");
     }
     Files.write(file, whole);
     requireVote(5, A);

@@ -1,8 +1,8 @@
 package io.primacy.election.raft;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
@@ -55,11 +55,11 @@ final class NextFormatTest {
       write(voters);
       voters.stop("w");
       writeThroughAll(voters);
-      assertTrue(formats(voters).contains(NEXT), "it stays in use");
+      assertThat(formats(voters)).as("it stays in use").contains(NEXT);
       Path log = voters.directory("w").resolve("log");
       byte[] before = Files.readAllBytes(log.resolve(LogFile.ENTRIES));
 
-      assertTrue(refusal(voters, "w").contains("install that version again"));
+      assertThat(refusal(voters, "w")).contains("install that version again");
 
       assertArrayEquals(before, Files.readAllBytes(log.resolve(LogFile.ENTRIES)));
       update(voters, "w");
@@ -109,7 +109,7 @@ final class NextFormatTest {
       Path snapshot = voters.directory("w").resolve("log").resolve("snapshot");
       byte[] before = Files.readAllBytes(snapshot);
 
-      assertTrue(refusal(voters, "w").startsWith("The snapshot in "));
+      assertThat(refusal(voters, "w")).startsWith("The snapshot in ");
 
       assertArrayEquals(before, Files.readAllBytes(snapshot));
       update(voters, "w");

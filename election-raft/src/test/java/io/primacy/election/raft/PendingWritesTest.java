@@ -1,9 +1,9 @@
 package io.primacy.election.raft;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.raft.Command.RequestId;
 import io.primacy.election.raft.Command.WriteResult;
@@ -144,7 +144,7 @@ final class PendingWritesTest {
       writes.applied(new WriteResult(new RequestId(8, i), "x" + i, 1, Optional.empty(), 1));
     }
     assertEquals(10, received.size());
-    assertTrue(answers.stream().allMatch(CompletableFuture::isDone));
+    assertThat(answers).allMatch(CompletableFuture::isDone);
   }
 
   private CompletableFuture<WriteResult> write() {

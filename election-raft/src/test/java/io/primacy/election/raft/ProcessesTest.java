@@ -1,7 +1,7 @@
 package io.primacy.election.raft;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
@@ -32,7 +32,7 @@ final class ProcessesTest {
       voters.awaitServing(killed);
       try (ElectionBackend own = voters.client(killed)) {
         awaitVersion(own, second);
-        assertTrue(commit(own, second, "third") > second);
+        assertThat(commit(own, second, "third")).isGreaterThan(second);
       }
     }
   }
@@ -56,7 +56,7 @@ final class ProcessesTest {
         commit(client, first, "second");
 
         Duration took = Duration.ofNanos(System.nanoTime() - start);
-        assertTrue(took.compareTo(toBelieveIt) < 0, took::toString);
+        assertThat(took).isLessThan(toBelieveIt);
       }
     }
   }
@@ -75,7 +75,7 @@ final class ProcessesTest {
 
       try (ElectionBackend own = voters.client(frozen)) {
         awaitVersion(own, second);
-        assertTrue(commit(own, second, "third") > second);
+        assertThat(commit(own, second, "third")).isGreaterThan(second);
       }
     }
   }
@@ -111,7 +111,7 @@ final class ProcessesTest {
         commit(client, first, "second");
 
         Duration took = Duration.ofNanos(System.nanoTime() - start);
-        assertTrue(took.compareTo(limit) < 0, took::toString);
+        assertThat(took).isLessThan(limit);
         loss.end();
       }
     }
@@ -133,7 +133,7 @@ final class ProcessesTest {
       voters.ids().forEach(voters::start);
 
       TestVoters.await("the record", () -> version(client) >= first);
-      assertTrue(commit(client, version(client), "second") > first);
+      assertThat(commit(client, version(client), "second")).isGreaterThan(first);
     }
   }
 

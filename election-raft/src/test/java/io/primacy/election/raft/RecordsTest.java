@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -81,7 +82,9 @@ final class RecordsTest {
       records.apply(++index, command);
     }
 
-    assertTrue(snapshot(records).length < 20_000, () -> snapshot(records).length + " bytes");
+    assertThat(snapshot(records).length)
+        .as(() -> snapshot(records).length + " bytes")
+        .isLessThan(20_000);
   }
 
   @Test
@@ -124,7 +127,7 @@ final class RecordsTest {
         () -> records.readFrom(new DataInputStream(new ByteArrayInputStream(bytes, 0, 30))));
 
     assertEquals(1, records.counter());
-    assertTrue(records.read("a").record().isPresent());
+    assertThat(records.read("a").record()).isPresent();
   }
 
   @Test

@@ -1,7 +1,7 @@
 package io.primacy.election.raft;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.Contender;
@@ -116,7 +116,7 @@ final class RollingRestartTest {
       } else if (outcome instanceof WriteOutcome.Conflict conflict) {
         now = conflict.current().map(StoredRecord::version).orElse(0L);
       }
-      assertTrue(now >= version.get(), "a version went back");
+      assertThat(now).as("a version went back").isGreaterThanOrEqualTo(version.get());
       version.set(now);
     }
   }

@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -305,7 +306,7 @@ final class SingleVoterTest {
       assertEquals(1, sent.headers(InstallSnapshotRequest.class).size());
       List<AppendEntriesRequest> entries = sent.headers(AppendEntriesRequest.class);
       assertEquals(1, entries.size());
-      assertTrue(entries.toString().contains("prev_log_index=10,"), entries::toString);
+      assertThat(entries.toString()).contains("prev_log_index=10,");
     }
   }
 

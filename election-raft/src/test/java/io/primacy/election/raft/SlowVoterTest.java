@@ -1,7 +1,7 @@
 package io.primacy.election.raft;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
@@ -39,8 +39,8 @@ final class SlowVoterTest {
       }
 
       long needed = 2L * WRITES * SIZE;
-      assertTrue(sent.bytes() >= needed, sent.bytes() + " bytes");
-      assertTrue(sent.bytes() < 5 * needed, sent.bytes() + " bytes for " + needed);
+      assertThat(sent.bytes()).as(sent.bytes() + " bytes").isGreaterThanOrEqualTo(needed);
+      assertThat(sent.bytes()).as(sent.bytes() + " bytes for " + needed).isLessThan(5 * needed);
       TestVoters.await(
           "it has everything",
           () -> voters.raft(slow).commitIndex() == voters.raft(leader).commitIndex());

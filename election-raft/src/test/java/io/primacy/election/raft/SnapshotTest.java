@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -35,7 +36,9 @@ final class SnapshotTest {
       }
       voters.awaitLeader();
       for (String id : voters.ids()) {
-        assertTrue(voters.raft(id).log().firstAppended() > 10, id + " never took a snapshot");
+        assertThat(voters.raft(id).log().firstAppended())
+            .as(id + " never took a snapshot")
+            .isGreaterThan(10);
         requireAll(voters, id, versions, 105);
       }
     }

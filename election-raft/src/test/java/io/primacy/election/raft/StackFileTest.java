@@ -1,9 +1,9 @@
 package io.primacy.election.raft;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.raft.Stack.StackFile;
 import io.primacy.election.spi.BackendException;
@@ -102,7 +102,7 @@ final class StackFileTest {
     BackendException refused =
         assertThrows(BackendException.class, () -> StackFile.read(file.toString()));
     for (String problem : problems) {
-      assertTrue(refused.getMessage().contains(problem), refused.getMessage());
+      assertThat(refused.getMessage()).contains(problem);
     }
   }
 

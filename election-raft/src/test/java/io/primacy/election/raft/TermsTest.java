@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -81,7 +82,7 @@ final class TermsTest {
       election.down(message);
 
       Set<Long> terms = terms(sent, AppendEntriesRequest.class);
-      assertFalse(terms.contains(term + 1), "the library adds the term last");
+      assertThat(terms).as("the library adds the term last").doesNotContain(term + 1);
     }
   }
 

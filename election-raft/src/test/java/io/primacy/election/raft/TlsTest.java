@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -133,7 +134,7 @@ final class TlsTest {
             assertInstanceOf(
                 WriteOutcome.Unknown.class, TestVoters.write(reader, "x", 1, "by the reader"));
         String reason = String.valueOf(refused.cause().getMessage());
-        assertTrue(reason.endsWith("Use one with OU=primacy-writer."), reason);
+        assertThat(reason).endsWith("Use one with OU=primacy-writer.");
         awaitLog(log, "Refused a write from 127.0.0.1");
       }
       try (Socket connection = new Endpoint("127.0.0.1", voters.port("n1") + 1).connect(2000)) {
@@ -269,7 +270,7 @@ final class TlsTest {
       Instant expiry = client.status().certificateExpiry().orElseThrow();
       assertTrue(expiry.isBefore(Instant.now().plus(Duration.ofDays(20))), expiry::toString);
       String warning = client.warnings("n1").toCompletableFuture().join().get(0);
-      assertTrue(warning.contains("client.p12 expires on"), warning);
+      assertThat(warning).contains("client.p12 expires on");
 
       makeKeys("client", "CN=client,OU=primacy-writer", 90);
       assertEquals(List.of(), client.warnings("n1").toCompletableFuture().join());
@@ -498,14 +499,17 @@ final class TlsTest {
     settings.put("tls-keystore", file("trusted").toString());
     BackendException noKey =
         assertThrows(BackendException.class, () -> TestVoters.open("client", settings));
-    assertTrue(noKey.getMessage().contains("trusted.p12 contains no private key"), noKey::toString);
+    assertThat(noKey.getMessage())
+        .as(noKey::toString)
+        .contains("trusted.p12 contains no private key");
 
     trust();
     settings.put("tls-keystore", file("client").toString());
     BackendException none =
         assertThrows(BackendException.class, () -> TestVoters.open("client", settings));
-    assertTrue(
-        none.getMessage().contains("trusted.p12 contains no trusted certificate"), none::toString);
+    assertThat(none.getMessage())
+        .as(none::toString)
+        .contains("trusted.p12 contains no trusted certificate");
   }
 
   @Test
@@ -517,7 +521,7 @@ final class TlsTest {
                 TestVoters.open(
                     "client", Map.of("connect", "127.0.0.1:9", "tls-keystore", "keys.p12")));
 
-    assertTrue(refused.getMessage().contains("give both"), refused::getMessage);
+    assertThat(refused.getMessage()).contains("give both");
   }
 
   private TestVoters votersWith(String keys) throws Exception {

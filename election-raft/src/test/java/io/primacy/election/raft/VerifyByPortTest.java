@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.tck.wire.FreePorts;
@@ -99,7 +100,7 @@ final class VerifyByPortTest {
 
       assertTrue(passedOn.await(EVENTUALLY.toMillis(), TimeUnit.MILLISECONDS), open::toString);
       Duration waited = Duration.ofNanos(System.nanoTime() - begun);
-      assertTrue(waited.compareTo(timeout) >= 0, waited::toString);
+      assertThat(waited).isGreaterThanOrEqualTo(timeout);
     }
   }
 

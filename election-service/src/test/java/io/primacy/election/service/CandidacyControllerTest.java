@@ -1,5 +1,6 @@
 package io.primacy.election.service;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -50,7 +51,7 @@ class CandidacyControllerTest {
     first.campaign(Contender.withoutWork());
     time.advance(SOON);
 
-    assertTrue(n1.election("ledger").leadership().isEmpty());
+    assertThat(n1.election("ledger").leadership()).isEmpty();
     assertFalse(candidate("n1").eligible());
     assertEquals(
         Map.of("health", "clock: no answer yet; disk: 1 GiB free, needs 5 GiB"),
@@ -58,10 +59,10 @@ class CandidacyControllerTest {
 
     first.accept("clock");
     time.advance(SOON);
-    assertTrue(n1.election("ledger").leadership().isEmpty());
+    assertThat(n1.election("ledger").leadership()).isEmpty();
     first.accept("disk");
     time.advance(SOON);
-    assertTrue(n1.election("ledger").leadership().isPresent());
+    assertThat(n1.election("ledger").leadership()).isPresent();
     assertEquals(Map.of(), candidate("n1").attributes());
   }
 
@@ -72,7 +73,7 @@ class CandidacyControllerTest {
     first.reject("disk", "full");
 
     assertTrue(time.runUntil(() -> n2.election("ledger").leadership().isPresent(), SOON));
-    assertTrue(n1.election("ledger").leadership().isEmpty());
+    assertThat(n1.election("ledger").leadership()).isEmpty();
     assertEquals("disk: full", candidate("n1").attributes().get("health"));
   }
 
@@ -80,12 +81,12 @@ class CandidacyControllerTest {
   void aLeaderThatIsAloneStopsAllTheSame() {
     first.campaign(Contender.withoutWork());
     time.advance(SOON);
-    assertTrue(n1.election("ledger").leadership().isPresent());
+    assertThat(n1.election("ledger").leadership()).isPresent();
 
     first.reject("database", "no server is writable");
     time.advance(SOON);
 
-    assertTrue(n1.election("ledger").leadership().isEmpty());
+    assertThat(n1.election("ledger").leadership()).isEmpty();
   }
 
   @Test
@@ -157,7 +158,7 @@ class CandidacyControllerTest {
     time.advance(SOON);
     second.campaign(Contender.withoutWork());
     time.advance(SOON);
-    assertTrue(n1.election("ledger").leadership().isPresent());
+    assertThat(n1.election("ledger").leadership()).isPresent();
   }
 
   private Candidate candidate(String node) {

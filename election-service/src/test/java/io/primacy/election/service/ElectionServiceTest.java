@@ -1,5 +1,6 @@
 package io.primacy.election.service;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -43,7 +44,7 @@ class ElectionServiceTest {
     service.start();
     service.close();
 
-    assertTrue(log.contains("queue false"), log::toString);
+    assertThat(log).contains("queue false");
     assertEquals("closed", log.get(log.size() - 1));
     assertTrue(checkClosed.await(120, TimeUnit.SECONDS));
   }

@@ -1,7 +1,7 @@
 package io.primacy.election.service;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Elections;
@@ -88,7 +88,7 @@ class LifecycleElectionTest {
     assertTrue(time.runUntil(() -> is(second, LifecycleState.Phase.ACTIVE), SOON));
     assertTrue(is(first, LifecycleState.Phase.FAILED));
     assertEquals("journal did not start: java.io.IOException: disk full", first.state().detail());
-    assertFalse(n1.election("ledger").leadership().isPresent());
+    assertThat(n1.election("ledger").leadership()).isEmpty();
 
     // It stands by again, and leads when it is its turn and what was broken is repaired.
     assertTrue(time.runUntil(() -> is(first, LifecycleState.Phase.STANDBY), SOON));
@@ -106,9 +106,9 @@ class LifecycleElectionTest {
     assertEquals(LifecycleState.Phase.PASSIVE, first.state().phase(), "before anybody noticed");
 
     assertTrue(time.runUntil(() -> is(second, LifecycleState.Phase.ACTIVE), SOON));
-    assertTrue(log.get(log.size() - 1).endsWith("LEASE_EXPIRED"), log::toString);
+    assertThat(log.get(log.size() - 1)).as(log::toString).endsWith("LEASE_EXPIRED");
     assertTrue(time.runUntil(() -> is(first, LifecycleState.Phase.STANDBY), SOON));
-    assertFalse(states.stream().anyMatch("ACTIVE DRAINING"::equals), states::toString);
+    assertThat(states).noneMatch("ACTIVE DRAINING"::equals);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.primacy.election.service;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -119,7 +120,7 @@ class LifecycleStateMachineTest {
   @Test
   void inEveryReachablePhaseTheStateIsTrue() {
     Set<Way> ways = walk();
-    assertTrue(ways.size() > 1_000, () -> "only " + ways.size());
+    assertThat(ways.size()).isGreaterThan(1_000);
     for (Way way : ways) {
       LifecycleStateMachine now = way.to();
       if (now.phase() == LifecycleState.Phase.ACTIVE) {
@@ -143,7 +144,7 @@ class LifecycleStateMachineTest {
             way.input() instanceof LifecycleStateMachine.Input.Started && way.from().held(),
             way::toString);
       }
-      assertTrue(now.token() >= way.from().token(), way::toString);
+      assertThat(now.token()).as(way::toString).isGreaterThanOrEqualTo(way.from().token());
     }
   }
 

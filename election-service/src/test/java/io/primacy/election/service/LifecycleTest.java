@@ -1,5 +1,6 @@
 package io.primacy.election.service;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -191,7 +192,7 @@ class LifecycleTest {
     lifecycle.revoked(leadership, EndReason.CONTENDER_FAILED);
 
     assertEquals("stop journal 5 CONTENDER_FAILED", play.lastSaid());
-    assertFalse(play.log.contains("stop listener 5 CONTENDER_FAILED"));
+    assertThat(play.log).doesNotContain("stop listener 5 CONTENDER_FAILED");
     assertEquals(
         List.of(
             "PASSIVE ACTIVATING 5 elected",

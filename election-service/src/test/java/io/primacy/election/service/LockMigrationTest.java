@@ -1,5 +1,6 @@
 package io.primacy.election.service;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -213,14 +214,14 @@ class LockMigrationTest {
 
     oldLock[0] = false;
     time.advance(SOON);
-    assertTrue(election.leadership().isPresent(), "after the loss of the old lock");
+    assertThat(election.leadership()).as("after the loss of the old lock").isPresent();
 
     oldLock[0] = true;
     time.advance(SOON);
     var closed = migration.closeAsync().toCompletableFuture();
     time.advance(SOON);
     assertTrue(closed.isDone());
-    assertTrue(election.leadership().isPresent(), "after the close");
+    assertThat(election.leadership()).as("after the close").isPresent();
   }
 
   @Test

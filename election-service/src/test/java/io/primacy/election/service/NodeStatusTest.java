@@ -1,5 +1,6 @@
 package io.primacy.election.service;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -31,7 +32,7 @@ class NodeStatusTest {
     assertTrue(
         time.runUntil(() -> second.problem().isPresent(), renewal.plusMillis(500)),
         () -> second.session().toString());
-    assertTrue(second.problem().get().startsWith("another process runs as this node"));
+    assertThat(second.problem().get()).startsWith("another process runs as this node");
     assertEquals(Optional.empty(), first.problem());
 
     first.elections().closeAsync();

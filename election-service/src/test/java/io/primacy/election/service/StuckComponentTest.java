@@ -1,9 +1,9 @@
 package io.primacy.election.service;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
@@ -265,7 +265,7 @@ class StuckComponentTest {
   private void assertHalted(String why) {
     assertEquals(1, play.halts.size(), play.halts::toString);
     String said = play.halts.get(0);
-    assertTrue(said.matches(why + " in activation 5 of 'ledger'"), said);
+    assertThat(said).matches(why + " in activation 5 of 'ledger'");
   }
 
   private static boolean succeeds(Lifecycle lifecycle, Leadership leadership) throws Exception {

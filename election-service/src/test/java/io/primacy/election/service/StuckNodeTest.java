@@ -1,5 +1,6 @@
 package io.primacy.election.service;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -129,8 +130,8 @@ class StuckNodeTest {
       assertTrue(child.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS), said);
       assertEquals(76, child.exitValue(), said);
       assertEquals(2, said.split("from=DRAINING to=FAILED", -1).length, "once in: " + said);
-      assertTrue(said.contains("This process ends now (lifecycle.when-stuck = halt)"), said);
-      assertTrue(said.contains("stops late\n"), said);
+      assertThat(said).contains("This process ends now (lifecycle.when-stuck = halt)");
+      assertThat(said).contains("stops late\n");
     } finally {
       child.destroyForcibly();
     }

@@ -1,7 +1,7 @@
 package io.primacy.election.service;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Actor;
 import io.primacy.election.Candidacy;
@@ -113,9 +113,7 @@ class WorkPlacementTest {
     time.advance(Duration.ofMinutes(5));
 
     assertEquals(2, warnings.size(), warnings::toString);
-    assertTrue(
-        warnings.stream().anyMatch(text -> text.contains("new has pay, remind, unlike old.")),
-        warnings::toString);
+    assertThat(warnings).anyMatch(text -> text.contains("new has pay, remind, unlike old."));
   }
 
   @Test

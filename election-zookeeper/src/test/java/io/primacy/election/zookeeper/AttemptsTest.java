@@ -1,7 +1,7 @@
 package io.primacy.election.zookeeper;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -48,7 +48,7 @@ final class AttemptsTest {
     attempts.connected();
     assertEquals(0, pauseMillis(3));
     assertEquals(0, pauseMillis(3));
-    assertTrue(pauseMillis(3) > 0);
+    assertThat(pauseMillis(3)).isGreaterThan(0);
   }
 
   @Test
@@ -68,6 +68,7 @@ final class AttemptsTest {
   }
 
   private static void assertBetween(long least, long most, long found) {
-    assertTrue(least <= found && found <= most, found + " ms");
+    assertThat(least).isLessThanOrEqualTo(found);
+    assertThat(found).isLessThanOrEqualTo(most);
   }
 }

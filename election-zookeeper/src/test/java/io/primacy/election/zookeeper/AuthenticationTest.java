@@ -4,8 +4,8 @@ import static io.primacy.election.zookeeper.Nodes.read;
 import static io.primacy.election.zookeeper.Nodes.text;
 import static io.primacy.election.zookeeper.Nodes.unknown;
 import static io.primacy.election.zookeeper.Nodes.write;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
@@ -91,14 +91,14 @@ final class AuthenticationTest {
       int before = KeyServer.REFUSED.get();
       LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(12));
       int later = KeyServer.REFUSED.get() - before;
-      assertTrue(later <= 4, later + " logins in 12 s");
+      assertThat(later).as(later + " logins in 12 s").isLessThanOrEqualTo(4);
       KeyServer.start();
 
       Nodes.await("a write", () -> isStored(backend, "two"));
       List<String> warnings =
           logged.messages().stream().filter(text -> text.startsWith("Authentication")).toList();
       assertEquals(1, warnings.size(), logged.messages().toString());
-      assertTrue(warnings.get(0).startsWith("Authentication with " + proxy.connect() + " failed"));
+      assertThat(warnings.get(0)).startsWith("Authentication with " + proxy.connect() + " failed");
     }
   }
 

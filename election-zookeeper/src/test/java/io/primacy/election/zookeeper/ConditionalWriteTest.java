@@ -8,6 +8,7 @@ import static io.primacy.election.zookeeper.Nodes.key;
 import static io.primacy.election.zookeeper.Nodes.read;
 import static io.primacy.election.zookeeper.Nodes.text;
 import static io.primacy.election.zookeeper.Nodes.write;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -59,7 +60,7 @@ final class ConditionalWriteTest {
     long first = committed(write(a, "ledger", 0, "one"));
     assertEquals(Optional.of(new StoredRecord(first, bytes("one"))), read(a, "ledger"));
     long second = committed(write(a, "ledger", first, "two"));
-    assertTrue(second > first);
+    assertThat(second).isGreaterThan(first);
     assertEquals(Optional.of(new StoredRecord(second, bytes("two"))), read(b, "ledger"));
   }
 
@@ -79,7 +80,7 @@ final class ConditionalWriteTest {
     }
     long after = committed(write(a, "after", 0, ""));
     // The number of transactions depends on timing. Without sharing, it would be many + 1.
-    assertTrue(after - before <= many, "transactions: " + (after - before));
+    assertThat(after - before).as("transactions: " + (after - before)).isLessThanOrEqualTo(many);
 
     Map<Integer, Long> current = new HashMap<>();
     for (int i = 0; i < many; i += 10) {
@@ -126,7 +127,7 @@ final class ConditionalWriteTest {
   @Test
   void recordsAreReadableInTheShell() throws Exception {
     committed(write(a, "ledger", 0, "holder = n1\n"));
-    assertTrue(operator.get(RECORD).matches("#id=[0-9a-f]{16}\nholder = n1\n"));
+    assertThat(operator.get(RECORD)).matches("#id=[0-9a-f]{16}\nholder = n1\n");
   }
 
   @Test
@@ -146,7 +147,7 @@ final class ConditionalWriteTest {
     long first = committed(write(a, "ledger", 0, "one"));
     long second = committed(write(b, "ledger", first, "two"));
     assertEquals("two", text(read(a, "ledger").orElseThrow()));
-    assertTrue(second > first);
+    assertThat(second).isGreaterThan(first);
   }
 
   @Test
@@ -155,7 +156,7 @@ final class ConditionalWriteTest {
     operator.deleteAll(RECORD);
     assertEquals(Optional.empty(), read(a, "ledger"));
     assertEquals(Optional.empty(), conflicting(write(a, "ledger", first, "stale")));
-    assertTrue(committed(write(a, "ledger", 0, "again")) > first);
+    assertThat(committed(write(a, "ledger", 0, "again"))).isGreaterThan(first);
   }
 
   @Test
@@ -163,7 +164,7 @@ final class ConditionalWriteTest {
     long first = committed(write(a, "ledger", 0, "one"));
     operator.deleteAll("/primacy");
     assertEquals(Optional.empty(), conflicting(write(a, "ledger", first, "stale")));
-    assertTrue(committed(write(b, "ledger", 0, "again")) > first);
+    assertThat(committed(write(b, "ledger", 0, "again"))).isGreaterThan(first);
   }
 
   @Test
@@ -183,7 +184,7 @@ final class ConditionalWriteTest {
     long first = committed(write(a, "ledger", 0, "one"));
     deleteMarks();
     long second = committed(write(a, "ledger", first, "two"));
-    assertTrue(second > first);
+    assertThat(second).isGreaterThan(first);
     assertEquals(1, operator.children(RECORD).size());
     assertEquals("#id=" + operator.children(RECORD).get(0) + "\ntwo", operator.get(RECORD));
     long third = committed(write(b, "ledger", second, "three"));
@@ -228,7 +229,7 @@ final class ConditionalWriteTest {
     assertEquals("hello", operator.get(RECORD));
 
     long version = committed(write(b, "ledger", found.version(), "mine"));
-    assertTrue(version > found.version());
+    assertThat(version).isGreaterThan(found.version());
     assertEquals(
         version, conflicting(write(a, "ledger", found.version(), "late")).orElseThrow().version());
     committed(write(a, "ledger", version, "next"));

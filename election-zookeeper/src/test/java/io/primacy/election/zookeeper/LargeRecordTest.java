@@ -4,10 +4,10 @@ import static io.primacy.election.zookeeper.Nodes.committed;
 import static io.primacy.election.zookeeper.Nodes.read;
 import static io.primacy.election.zookeeper.Nodes.text;
 import static io.primacy.election.zookeeper.Nodes.write;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
@@ -40,14 +40,12 @@ final class LargeRecordTest {
     try (Logged logged = new Logged();
         ZookeeperBackend node = Nodes.open(ensemble.connect())) {
       StoredRecord large = read(node, "ledger").orElseThrow();
-      assertTrue(large.value().length > StoredRecord.MAX_BYTES);
-      assertTrue(text(large).startsWith("This record has 1048500 bytes"), text(large).strip());
+      assertThat(large.value().length).isGreaterThan(StoredRecord.MAX_BYTES);
+      assertThat(text(large)).as(text(large).strip()).startsWith("This record has 1048500 bytes");
       assertInstanceOf(WriteOutcome.Conflict.class, write(node, "ledger", 0, "lost"));
       committed(write(node, "ledger", large.version(), "after"));
       assertEquals("after", text(read(node, "ledger").orElseThrow()));
-      assertTrue(
-          logged.messages().stream().noneMatch(message -> message.contains("lost")),
-          logged.messages().toString());
+      assertThat(logged.messages()).noneMatch(message -> message.contains("lost"));
     }
   }
 
@@ -79,9 +77,7 @@ final class LargeRecordTest {
 
       var failure = assertThrows(ExecutionException.class, () -> read(node, "small"));
 
-      assertTrue(
-          failure.getMessage().contains("Remove election.zookeeper.client.jute.maxbuffer"),
-          failure.getMessage());
+      assertThat(failure.getMessage()).contains("Remove election.zookeeper.client.jute.maxbuffer");
     }
   }
 

@@ -8,10 +8,10 @@ import static io.primacy.election.zookeeper.Nodes.read;
 import static io.primacy.election.zookeeper.Nodes.text;
 import static io.primacy.election.zookeeper.Nodes.unknown;
 import static io.primacy.election.zookeeper.Nodes.write;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
@@ -69,10 +69,10 @@ final class LostConnectionTest {
     proxy.dropAnswers();
     WriteOutcome outcome = write(far, "ledger", first, "two");
     assertInstanceOf(BackendException.class, unknown(outcome));
-    assertTrue(unknown(outcome).getMessage().contains("no answer within 2000 ms"));
+    assertThat(unknown(outcome).getMessage()).contains("no answer within 2000 ms");
     Nodes.await("the write", () -> sees(near, "two"));
     StoredRecord stored = read(near, "ledger").orElseThrow();
-    assertTrue(stored.version() > first);
+    assertThat(stored.version()).isGreaterThan(first);
 
     proxy.heal();
     Nodes.await("the answer", () -> answer(far).equals(Optional.of(stored)));
@@ -87,7 +87,7 @@ final class LostConnectionTest {
     Nodes.await("the write", () -> sees(near, "two"));
     proxy.heal();
     String cause = unknown(get(write)).getMessage();
-    assertTrue(cause.endsWith("ended without an answer (CONNECTIONLOSS). Read the record back."));
+    assertThat(cause).endsWith("ended without an answer (CONNECTIONLOSS). Read the record back.");
   }
 
   @Test
@@ -100,7 +100,7 @@ final class LostConnectionTest {
       long called = System.nanoTime();
       writes.add(far.write(key("ledger"), first, bytes("two")));
       reads.add(far.read(key("ledger")));
-      assertTrue(since(called).compareTo(TIMEOUT) < 0, "a call returns without waiting");
+      assertThat(since(called)).as("a call returns without waiting").isLessThan(TIMEOUT);
     }
     Timer timer = new Timer();
     for (CompletionStage<WriteOutcome> write : writes) {
@@ -119,12 +119,11 @@ final class LostConnectionTest {
       Timer timer = new Timer();
       String cause = unknown(write(nowhere, "ledger", 0, "one")).getMessage();
       timer.assertEndedWith();
-      assertTrue(
-          cause.matches(
+      assertThat(cause)
+          .matches(
               "Request 'write /primacy/test/elections/ledger' failed: no answer within 2000 ms;"
                   + " 127.0.0.1:1: not connected for \\d+ ms. Check that a majority of the servers"
-                  + " runs and can be reached."),
-          cause);
+                  + " runs and can be reached.");
       assertThrows(ExecutionException.class, () -> read(nowhere, "ledger"));
     }
   }
@@ -186,7 +185,7 @@ final class LostConnectionTest {
               .filter(text -> text.startsWith("Requested a session timeout"))
               .toList();
       assertEquals(1, warnings.size());
-      assertTrue(warnings.get(0).contains("the server grants 10000 ms: its tickTime is 500 ms"));
+      assertThat(warnings.get(0)).contains("the server grants 10000 ms: its tickTime is 500 ms");
     }
   }
 
@@ -224,7 +223,7 @@ final class LostConnectionTest {
 
     void assertEndedWith() {
       Duration late = end.isDone() ? since(end.join()) : Duration.ZERO;
-      assertTrue(late.compareTo(SLACK) < 0, () -> "later than the timeout by " + late);
+      assertThat(late).as(() -> "later than the timeout by " + late).isLessThan(SLACK);
     }
   }
 }

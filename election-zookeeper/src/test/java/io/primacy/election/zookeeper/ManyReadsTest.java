@@ -4,9 +4,9 @@ import static io.primacy.election.zookeeper.Nodes.committed;
 import static io.primacy.election.zookeeper.Nodes.get;
 import static io.primacy.election.zookeeper.Nodes.text;
 import static io.primacy.election.zookeeper.Nodes.write;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.util.Collections;
@@ -54,10 +54,10 @@ final class ManyReadsTest {
         assertEquals(versions[i], found.map(StoredRecord::version).orElse(0L));
       }
       var refused = assertThrows(ExecutionException.class, () -> get(reads.get(LAST - 1)));
-      assertTrue(refused.getMessage().contains(secret), refused.getMessage());
+      assertThat(refused.getMessage()).contains(secret);
       assertEquals(Optional.empty(), get(reads.get(LAST)));
       long requests = requests() - before;
-      assertTrue(requests < COUNT / 2, requests + " requests");
+      assertThat(requests).as(requests + " requests").isLessThan(COUNT / 2);
       committed(write(node, "e200", versions[200], "replaced"));
     }
   }
@@ -98,7 +98,7 @@ final class ManyReadsTest {
           get(read);
         }
       }
-      assertTrue(losses(logged) <= 1, logged.messages().toString());
+      assertThat(losses(logged)).as(logged.messages().toString()).isLessThanOrEqualTo(1);
     }
   }
 
@@ -116,7 +116,7 @@ final class ManyReadsTest {
       Nodes.read(node, "e" + LAST);
       committed(write(node, "e" + LAST, version, "ours"));
 
-      assertTrue(hints.get() > 0);
+      assertThat(hints.get()).isGreaterThan(0);
     }
   }
 

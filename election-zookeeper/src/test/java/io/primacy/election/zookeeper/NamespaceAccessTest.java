@@ -6,6 +6,7 @@ import static io.primacy.election.zookeeper.Nodes.read;
 import static io.primacy.election.zookeeper.Nodes.text;
 import static io.primacy.election.zookeeper.Nodes.unknown;
 import static io.primacy.election.zookeeper.Nodes.write;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -302,7 +303,7 @@ final class NamespaceAccessTest {
         var command = open("n1", true, CREATOR)) {
       committed(write(node, "ledger", 0, "one"));
       assertEquals(List.of(openToAnyone(space)), warnings(command));
-      assertTrue(znodesWithAnyone().contains(space + "/elections/ledger"));
+      assertThat(znodesWithAnyone()).contains(space + "/elections/ledger");
     }
   }
 

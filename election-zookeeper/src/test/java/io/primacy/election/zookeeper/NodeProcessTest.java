@@ -1,5 +1,6 @@
 package io.primacy.election.zookeeper;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -87,7 +88,7 @@ final class NodeProcessTest {
     // The two callbacks run on different threads.
     events.removeIf(Set.of("failed", "granted")::contains);
     assertEquals(1, events.size(), events.toString());
-    assertTrue(Set.of("revoked FAILED", "revoked LEASE_EXPIRED").contains(events.get(0)));
+    assertThat(Set.of("revoked FAILED", "revoked LEASE_EXPIRED")).contains(events.get(0));
   }
 
   /* Java itself may be damaged after this; the launcher ends such a process. */
@@ -186,7 +187,7 @@ final class NodeProcessTest {
       String limits = Files.readString(Path.of("/proc", Long.toString(process.pid()), "limits"));
       String line = limits.lines().filter(l -> l.startsWith("Max processes")).findFirst().get();
       String hard = line.trim().split("\\s+", -1)[3];
-      assertTrue(hard.matches("\\d+|unlimited"), line);
+      assertThat(hard).as(line).matches("\\d+|unlimited");
       return hard;
     }
   }

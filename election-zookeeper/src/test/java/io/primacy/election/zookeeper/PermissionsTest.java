@@ -6,9 +6,9 @@ import static io.primacy.election.zookeeper.Nodes.read;
 import static io.primacy.election.zookeeper.Nodes.text;
 import static io.primacy.election.zookeeper.Nodes.unknown;
 import static io.primacy.election.zookeeper.Nodes.write;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Collections;
 import java.util.concurrent.ExecutionException;
@@ -126,7 +126,7 @@ final class PermissionsTest {
           conflicting(write(backend, "ledger", Long.MAX_VALUE, "two")).orElseThrow().version());
       operator.zooKeeper().setACL("/tested/test/elections/ledger", Ids.READ_ACL_UNSAFE, -1);
       String refused = unknown(write(backend, "ledger", Long.MAX_VALUE, "two")).getMessage();
-      assertTrue(refused.contains("permission denied (NoAuth)"), refused);
+      assertThat(refused).contains("permission denied (NoAuth)");
       assertEquals("one", text(read(backend, "ledger").orElseThrow()));
     }
   }

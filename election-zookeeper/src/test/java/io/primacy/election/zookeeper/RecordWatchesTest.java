@@ -3,8 +3,8 @@ package io.primacy.election.zookeeper;
 import static io.primacy.election.zookeeper.Nodes.committed;
 import static io.primacy.election.zookeeper.Nodes.key;
 import static io.primacy.election.zookeeper.Nodes.write;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.ElectionBackend.Hint;
 import io.primacy.election.spi.Registration;
@@ -175,7 +175,7 @@ final class RecordWatchesTest {
     Nodes.await(
         "a hint for each registration", () -> hints.stream().allMatch(count -> count.get() > 0));
     int now = Thread.activeCount(); // Those of an earlier test can have ended meanwhile.
-    assertTrue(now <= threads, now + " threads instead of " + threads);
+    assertThat(now).as(now + " threads instead of " + threads).isLessThanOrEqualTo(threads);
 
     ZookeeperSession expired = a.connection().session().orElseThrow();
     Operator.expire(ensemble.connect(), expired.zooKeeper());

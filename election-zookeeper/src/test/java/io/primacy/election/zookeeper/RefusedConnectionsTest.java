@@ -1,6 +1,6 @@
 package io.primacy.election.zookeeper;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,7 +26,10 @@ final class RefusedConnectionsTest {
       int before = connections.get();
       LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(12));
       int later = connections.get() - before;
-      assertTrue(before > 0 && later <= 4, before + " connections, then " + later + " in 12 s");
+      assertThat(before).as(before + " connections, then " + later + " in 12 s").isGreaterThan(0);
+      assertThat(later)
+          .as(before + " connections, then " + later + " in 12 s")
+          .isLessThanOrEqualTo(4);
     }
   }
 

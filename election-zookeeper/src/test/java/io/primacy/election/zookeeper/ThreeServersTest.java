@@ -7,8 +7,8 @@ import static io.primacy.election.zookeeper.Nodes.read;
 import static io.primacy.election.zookeeper.Nodes.text;
 import static io.primacy.election.zookeeper.Nodes.unknown;
 import static io.primacy.election.zookeeper.Nodes.write;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -46,9 +46,9 @@ final class ThreeServersTest {
     b.watch(key("ledger"), hinted -> hints.incrementAndGet());
     int killed = ensemble.leader();
     ensemble.kill(killed);
-    assertTrue(commit(a, "ledger", version, "two") > version);
+    assertThat(commit(a, "ledger", version, "two")).isGreaterThan(version);
     Nodes.await("the other node sees it", () -> sees(b, "two"));
-    assertTrue(hints.get() > 0);
+    assertThat(hints.get()).isGreaterThan(0);
     ensemble.start(killed);
     ensemble.awaitServing();
   }
@@ -68,7 +68,7 @@ final class ThreeServersTest {
     ensemble.awaitServing();
     Nodes.await("the record", () -> sees(a, "one") || sees(a, "never"));
     long found = read(a, "ledger").orElseThrow().version();
-    assertTrue(commit(a, "ledger", found, "two") > version);
+    assertThat(commit(a, "ledger", found, "two")).isGreaterThan(version);
     assertEquals("two", text(read(a, "ledger").orElseThrow()));
   }
 
@@ -80,7 +80,7 @@ final class ThreeServersTest {
     for (int i = 0; i < 30; i++) {
       version = committed(write(i % 2 == 0 ? a : b, "ledger", version, "v" + i));
     }
-    assertTrue(version > 0);
+    assertThat(version).isGreaterThan(0);
   }
 
   private static boolean sees(ZookeeperBackend backend, String value) {

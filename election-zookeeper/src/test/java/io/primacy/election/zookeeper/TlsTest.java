@@ -5,6 +5,7 @@ import static io.primacy.election.zookeeper.Nodes.read;
 import static io.primacy.election.zookeeper.Nodes.text;
 import static io.primacy.election.zookeeper.Nodes.unknown;
 import static io.primacy.election.zookeeper.Nodes.write;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -102,15 +103,15 @@ final class TlsTest {
   void anExpiredCertificateOfAServerIsNamed() throws Exception {
     String server = expiredKeys();
     String problem = problemWith(server);
-    assertTrue(problem.contains(" cannot be used: its certificate CN=old expired on "), problem);
+    assertThat(problem).contains(" cannot be used: its certificate CN=old expired on ");
   }
 
   @Test
   void theCertificateOfAServerMustNameItsHost() throws Exception {
     String server = keys("elsewhere", "-dname CN=127.0.0.1 -ext SAN=DNS:zk1.example.com");
     String problem = problemWith(server);
-    assertTrue(problem.contains(" cannot be used with TLS: "), problem);
-    assertTrue(problem.contains("127.0.0.1"), problem);
+    assertThat(problem).contains(" cannot be used with TLS: ");
+    assertThat(problem).contains("127.0.0.1");
   }
 
   @Test
@@ -224,7 +225,7 @@ final class TlsTest {
 
     String warning = ZookeeperSettings.expiryWarning(settings).orElseThrow();
 
-    assertTrue(warning.contains("short.p12 expires on"), warning);
+    assertThat(warning).contains("short.p12 expires on");
   }
 
   @Test

@@ -1,8 +1,8 @@
 package io.primacy.election.zookeeper;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -56,7 +56,7 @@ final class WriteBatcherTest {
     done();
     done();
     assertEquals(List.of("a done", "b done", "c done", "d done", "e done"), outcomes);
-    assertTrue(sent.isEmpty());
+    assertThat(sent).isEmpty();
   }
 
   @Test
@@ -111,7 +111,7 @@ final class WriteBatcherTest {
     done();
     answer(Code.CONNECTIONLOSS, null);
     assertEquals(List.of("a done", "b done", "c CONNECTIONLOSS", "d CONNECTIONLOSS"), outcomes);
-    assertTrue(sent.isEmpty());
+    assertThat(sent).isEmpty();
 
     add("e");
     assertEquals(List.of(List.of("e")), sentNames());

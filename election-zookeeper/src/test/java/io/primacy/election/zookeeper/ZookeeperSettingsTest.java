@@ -1,10 +1,9 @@
 package io.primacy.election.zookeeper;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.spi.BackendContext;
@@ -105,7 +104,7 @@ final class ZookeeperSettingsTest {
     assertEquals("key.p12", config.getProperty("zookeeper.ssl.keyStore.location"));
     assertEquals("hidden", config.getProperty("zookeeper.ssl.keyStore.password"));
     assertEquals("false", config.getProperty("zookeeper.sasl.client"));
-    assertFalse(context.settings().toString().contains("hidden"));
+    assertThat(context.settings().toString()).doesNotContain("hidden");
   }
 
   @Test
@@ -129,7 +128,7 @@ final class ZookeeperSettingsTest {
             () ->
                 new ZookeeperProvider()
                     .open(context("a:1", "tls", "true", "ensemble-tracker", "true")));
-    assertTrue(failure.getMessage().startsWith("election.zookeeper.ensemble-tracker"));
+    assertThat(failure.getMessage()).startsWith("election.zookeeper.ensemble-tracker");
   }
 
   @Test
@@ -152,7 +151,7 @@ final class ZookeeperSettingsTest {
             new ACL(Perms.READ, new Id("digest", "monitor:" + "x".repeat(27) + "=")),
             new ACL(Perms.READ, Ids.ANYONE_ID_UNSAFE)),
         ZookeeperSettings.acl(context.settings()));
-    assertFalse(context.settings().toString().contains("monitor"));
+    assertThat(context.settings().toString()).doesNotContain("monitor");
   }
 
   @Test

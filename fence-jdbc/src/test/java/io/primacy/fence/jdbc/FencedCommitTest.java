@@ -1,6 +1,7 @@
 package io.primacy.fence.jdbc;
 
 import static io.primacy.fence.jdbc.Ledger.token;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -158,7 +159,7 @@ class FencedCommitTest {
       long begun = System.nanoTime();
       fence.enter(token(42), "n2");
       long took = System.nanoTime() - begun;
-      assertTrue(took < fence.longestEnter().toNanos(), () -> took / 1e6 + " ms");
+      assertThat(took).as(() -> took / 1e6 + " ms").isLessThan(fence.longestEnter().toNanos());
       // The outcome of the commit is unknown: only transact asks for it.
       assertEquals("57P01", assertInstanceOf(SQLException.class, commit.get()).getSQLState());
       gate.rollback();

@@ -1,6 +1,7 @@
 package io.primacy.fence.jdbc;
 
 import static io.primacy.fence.jdbc.Ledger.token;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -67,7 +68,7 @@ class FrozenLeaderTest {
       long took = System.nanoTime() - begun;
       // Without a guard at its beginning it is the database that ends the transaction.
       Duration bound = fence.longestEnter().plus(way.equals("commit") ? IDLE : Duration.ZERO);
-      assertTrue(took < bound.toNanos(), () -> took / 1e6 + " ms");
+      assertThat(took).as(() -> took / 1e6 + " ms").isLessThan(bound.toNanos());
       System.out.printf(
           "fence: the new master wrote %.0f ms after it was elected (%s)%n", took / 1e6, way);
 

@@ -2,6 +2,7 @@ package io.primacy.fence.jdbc;
 
 import static io.primacy.fence.jdbc.Ledger.ELECTION;
 import static io.primacy.fence.jdbc.Ledger.token;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -122,7 +123,7 @@ class JdbcFenceTest {
       long begun = System.nanoTime();
       FenceEntry second = fence.enter(token(42), "n2");
       long took = System.nanoTime() - begun;
-      assertTrue(took < fence.longestEnter().toNanos(), () -> took / 1e6 + " ms");
+      assertThat(took).as(() -> took / 1e6 + " ms").isLessThan(fence.longestEnter().toNanos());
       second.transact(connection -> write(connection, 42, "two"));
       assertThrows(SQLException.class, open::commit);
     }
@@ -255,7 +256,7 @@ class JdbcFenceTest {
       SQLTimeoutException blocked =
           assertThrows(SQLTimeoutException.class, () -> fence.enter(token(1), "n1"));
       long took = System.nanoTime() - begun;
-      assertTrue(took < fence.longestEnter().toNanos(), () -> took / 1e6 + " ms");
+      assertThat(took).as(() -> took / 1e6 + " ms").isLessThan(fence.longestEnter().toNanos());
       assertEquals(
           "Token 1 of election ledger could not enter within PT4.1S. Ended server processes that held"
               + " its lock: []. If the list is empty, a prepared transaction or a lock on the table"

@@ -3,6 +3,7 @@ package io.primacy.fence.jdbc;
 import static io.primacy.fence.jdbc.Ledger.ELECTION;
 import static io.primacy.fence.jdbc.Ledger.token;
 import static io.primacy.fence.jdbc.Ledger.write;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -123,7 +124,7 @@ class MysqlFenceTest {
       for (Map.Entry<Long, Long> each : written.entrySet()) {
         assertEquals(each.getValue(), linesBelow(connection, each.getKey()), "token " + each);
       }
-      assertTrue(linesBelow(connection, 50) > WRITERS, "nobody has written");
+      assertThat(linesBelow(connection, 50)).as("nobody has written").isGreaterThan(WRITERS);
     }
   }
 
@@ -238,7 +239,7 @@ class MysqlFenceTest {
       long begun = System.nanoTime();
       FenceEntry second = fence.enter(token(42), "n2");
       long took = System.nanoTime() - begun;
-      assertTrue(took < fence.longestEnter().toNanos(), () -> took / 1e6 + " ms");
+      assertThat(took).as(() -> took / 1e6 + " ms").isLessThan(fence.longestEnter().toNanos());
       second.transact(connection -> line(connection, 42, "two"));
       assertThrows(SQLException.class, open::commit);
     }
@@ -316,7 +317,7 @@ class MysqlFenceTest {
       SQLTimeoutException blocked =
           assertThrows(SQLTimeoutException.class, () -> fence.enter(token(1), "n1"));
       long took = System.nanoTime() - begun;
-      assertTrue(took < fence.longestEnter().toNanos(), () -> took / 1e6 + " ms");
+      assertThat(took).as(() -> took / 1e6 + " ms").isLessThan(fence.longestEnter().toNanos());
       assertEquals(
           "Token 1 of election ledger could not enter within PT4.1S. Ended server processes that held"
               + " its lock: []. If the list is empty, an XA transaction, another user or a lock on the"

@@ -2,6 +2,7 @@ package io.primacy.fence.jdbc;
 
 import static io.primacy.fence.jdbc.Ledger.token;
 import static io.primacy.fence.jdbc.Ledger.write;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -86,7 +87,7 @@ class MysqlLostGuardTest {
                   enter(42);
                   return execute(connection, "call book(41, 'late')");
                 }));
-    assertFalse(ledger.lines().contains("41 late"));
+    assertThat(ledger.lines()).doesNotContain("41 late");
   }
 
   /* Between two statements, no transaction is open that would stop a driver from reconnecting. */
@@ -119,7 +120,7 @@ class MysqlLostGuardTest {
     try (Connection connection = DriverManager.getConnection(url, options)) {
       String message =
           assertThrows(SQLException.class, () -> JdbcFence.migrate(connection)).getMessage();
-      assertTrue(message.contains("Remove transactionReplay"), message);
+      assertThat(message).contains("Remove transactionReplay");
     }
     JdbcFence fence = new Ledger(MysqlServer.dataSource(url + "&transactionReplay")).fence();
     assertThrows(SQLFeatureNotSupportedException.class, () -> fence.enter(token(41), "n1"));
@@ -372,7 +373,7 @@ class MysqlLostGuardTest {
       execute(frozen, "call book(41, 'in time')");
       String message =
           assertThrows(SQLTimeoutException.class, () -> behind.enter(token(42), "n2")).getMessage();
-      assertTrue(message.contains("a proxy that renumbers connections"), message);
+      assertThat(message).contains("a proxy that renumbers connections");
       assertTrue(frozen.isValid(0));
       first.release(frozen);
       behind.enter(token(42), "n2").transact(connection -> "works without a frozen leader");

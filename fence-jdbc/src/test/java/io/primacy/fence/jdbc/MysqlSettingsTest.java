@@ -1,7 +1,7 @@
 package io.primacy.fence.jdbc;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.jdbc.MysqlDurability;
 import java.util.HashMap;
@@ -44,14 +44,14 @@ class MysqlSettingsTest {
     settings.put("aurora_version", "3.08.0");
     assertEquals("", danger(settings));
     String checked = MysqlSettings.danger(settings, MysqlDurability.REPLICATION);
-    assertTrue(checked.contains("Set innodb_flush_log_at_trx_commit = 1."), checked);
+    assertThat(checked).contains("Set innodb_flush_log_at_trx_commit = 1.");
   }
 
   @Test
   void managedStorageExcusesOnlyCommitsThatAreNotSynced() {
     assertEquals("", MysqlSettings.danger(with("sync_binlog", "0"), MysqlDurability.MANAGED));
     String galera = MysqlSettings.danger(with("wsrep_on", "ON"), MysqlDurability.MANAGED);
-    assertTrue(galera.contains("Galera"), galera);
+    assertThat(galera).contains("Galera");
   }
 
   @ParameterizedTest
@@ -67,7 +67,7 @@ class MysqlSettingsTest {
   })
   void anUnsafeServerIsRefusedWithAReason(String setting, String value, String reason) {
     String danger = danger(with(setting, value));
-    assertTrue(danger.contains(reason), danger);
+    assertThat(danger).contains(reason);
   }
 
   private static String danger(Map<String, String> settings) {

@@ -1,8 +1,8 @@
 package io.primacy.fence.jdbc;
 
 import static io.primacy.fence.jdbc.Ledger.token;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.primacy.mysql.MysqlServer;
@@ -46,7 +46,7 @@ class SeveralPrimariesTest {
                     () -> JdbcFence.of(server.dataSource(), "ledger").enter(token(1), "n1"))
                 .getMessage()
           }) {
-        assertTrue(message.contains(reason), message);
+        assertThat(message).contains(reason);
       }
     }
   }

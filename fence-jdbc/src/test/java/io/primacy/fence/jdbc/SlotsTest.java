@@ -2,9 +2,9 @@ package io.primacy.fence.jdbc;
 
 import static io.primacy.fence.jdbc.Ledger.token;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.postgres.PostgresServer;
 import java.io.InputStream;
@@ -67,7 +67,7 @@ class SlotsTest {
   @Test
   void withoutSlotsEachOverlappingTransactionCreatesOne() throws Exception {
     removeSlots();
-    assertTrue(multiXacts(ledger) >= 2 * 4 - 1);
+    assertThat(multiXacts(ledger)).isGreaterThanOrEqualTo(2 * 4 - 1);
   }
 
   @ParameterizedTest
@@ -199,7 +199,7 @@ class SlotsTest {
     ledger.run("grant select, insert, update on primacy_fence, primacy_fence_version to shop");
     Ledger shop = Ledger.as(server, "shop");
     migrate(shop);
-    assertTrue(multiXacts(shop) > 0);
+    assertThat(multiXacts(shop)).isGreaterThan(0);
     try (InputStream script = JdbcFence.class.getResourceAsStream("primacy_fence_slots.sql");
         Connection open = ledger.open()) {
       ledger.fence().enter(token(50), "n1").guard(open); // The script must not wait for it.
@@ -264,7 +264,7 @@ class SlotsTest {
             + " create trigger other after delete on primacy_fence for each row"
             + " execute procedure public.primacy_fence_revoke_slots(); delete from primacy_fence";
     String message = assertThrows(SQLException.class, () -> ledger.run(attempt)).getMessage();
-    assertTrue(message.contains("is only for the table primacy_fence"), message);
+    assertThat(message).contains("is only for the table primacy_fence");
   }
 
   private void removeSlots() throws SQLException {

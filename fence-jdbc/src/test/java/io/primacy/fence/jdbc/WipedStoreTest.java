@@ -1,5 +1,6 @@
 package io.primacy.fence.jdbc;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -37,7 +38,7 @@ class WipedStoreTest {
         lead(ledger);
         assertEquals(2, log.size(), log::toString);
         long token = Long.parseLong(log.get(0).replace("granted ", ""));
-        assertTrue(token > highest, () -> log + " in a store that knows nothing");
+        assertThat(token).as(() -> log + " in a store that knows nothing").isGreaterThan(highest);
         assertEquals(List.of("granted " + token, "revoked " + token + " CLOSED"), log);
         highest = token;
       }

@@ -1,7 +1,7 @@
 package io.primacy.lab.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Timing;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ class ClusterStoreTest {
       String message =
           assertThrows(ClusterException.class, () -> store.awaitReady(Duration.ofMillis(200)))
               .getMessage();
-      assertTrue(message.startsWith("witness is not ready after "), message);
+      assertThat(message).startsWith("witness is not ready after ");
     }
   }
 }

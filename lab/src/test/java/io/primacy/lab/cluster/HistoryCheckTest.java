@@ -1,7 +1,7 @@
 package io.primacy.lab.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.tck.history.Bounds;
 import io.primacy.election.tck.history.Event;
@@ -40,8 +40,10 @@ class HistoryCheckTest {
     List<Check> failed = failed();
 
     assertEquals(1, failed.size());
-    assertTrue(failed.get(0).claim().contains("safety"), failed::toString);
-    assertTrue(failed.get(0).found().contains("S2: n1#1 with token 1 and n2#1"), failed::toString);
+    assertThat(failed.get(0).claim()).as(failed::toString).contains("safety");
+    assertThat(failed.get(0).found())
+        .as(failed::toString)
+        .contains("S2: n1#1 with token 1 and n2#1");
   }
 
   @Test
@@ -53,8 +55,8 @@ class HistoryCheckTest {
     List<Check> failed = failed();
 
     assertEquals(1, failed.size());
-    assertTrue(failed.get(0).claim().contains("liveness"), failed::toString);
-    assertTrue(failed.get(0).found().contains("L9"), failed::toString);
+    assertThat(failed.get(0).claim()).as(failed::toString).contains("liveness");
+    assertThat(failed.get(0).found()).as(failed::toString).contains("L9");
   }
 
   private List<Check> failed() {

@@ -1,5 +1,6 @@
 package io.primacy.lab.demo;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -67,14 +68,14 @@ class DemoOutputTest {
           .parse(new InputSource(new java.io.StringReader(xml)));
     }
     assertFalse(Pattern.compile("https?:|src=|<link|<script|@import").matcher(html).find());
-    assertTrue(svg.contains("token 1 refused"), svg);
-    assertTrue(svg.contains("3.05 s without a leader"), svg);
-    assertTrue(svg.contains("drain &lt;ledger&gt; at 5.30 s"), svg);
-    assertTrue(svg.contains(">drain</text>"), svg);
-    assertTrue(svg.contains("stop-check &lt;ledger&gt; at 5.31 s"), svg);
-    assertFalse(svg.contains(">stop-check</text>"), "the labels overlap");
+    assertThat(svg).contains("token 1 refused");
+    assertThat(svg).contains("3.05 s without a leader");
+    assertThat(svg).contains("drain &lt;ledger&gt; at 5.30 s");
+    assertThat(svg).contains(">drain</text>");
+    assertThat(svg).contains("stop-check &lt;ledger&gt; at 5.31 s");
+    assertThat(svg).as("the labels overlap").doesNotContain(">stop-check</text>");
     assertTrue(html.contains("all checks passed") || html.contains("failed"), html);
-    assertTrue(html.contains("&rarr; 2"), html);
+    assertThat(html).contains("&rarr; 2");
   }
 
   @Test
@@ -88,7 +89,7 @@ class DemoOutputTest {
     assertEquals(List.of(), table.lines().filter(line -> line.length() > 80).toList());
     assertTrue(
         Pattern.compile("Frozen leader +3.05 s +1 -> 2 +10 +1 +ok").matcher(table).find(), table);
-    assertTrue(table.contains("The demo failed after 8.00 s."), table);
+    assertThat(table).contains("The demo failed after 8.00 s.");
   }
 
   private List<ProcessEvent> changes(String node) {

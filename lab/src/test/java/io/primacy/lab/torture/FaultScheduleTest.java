@@ -1,5 +1,6 @@
 package io.primacy.lab.torture;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -49,10 +50,10 @@ class FaultScheduleTest {
 
     for (String fault : List.of("disconnect", "no answers", "close connections")) {
       for (String target : List.of("leader", "follower", "server leader")) {
-        assertTrue(faults.contains(fault + " " + target), fault + " " + target);
+        assertThat(faults).contains(fault + " " + target);
       }
     }
-    assertTrue(faults.contains("power off server leader"));
+    assertThat(faults).contains("power off server leader");
   }
 
   @Test
@@ -101,7 +102,9 @@ class FaultScheduleTest {
     for (int number = 1; number <= 50; number++) {
       Duration expected = once.window(number).quiet().multipliedBy(2);
       Duration found = twice.window(number).quiet();
-      assertTrue(expected.minus(found).abs().toMillis() <= 1, () -> expected + ", " + found);
+      assertThat(expected.minus(found).abs().toMillis())
+          .as(() -> expected + ", " + found)
+          .isLessThanOrEqualTo(1);
     }
   }
 
@@ -116,7 +119,9 @@ class FaultScheduleTest {
       for (int i = 0; i < fixed.window(number).faults().size(); i++) {
         Duration expected = fixed.window(number).faults().get(i).duration().multipliedBy(factor);
         Duration found = adaptive.window(number).faults().get(i).duration();
-        assertTrue(expected.minus(found).abs().toMillis() <= 1, () -> expected + ", " + found);
+        assertThat(expected.minus(found).abs().toMillis())
+            .as(() -> expected + ", " + found)
+            .isLessThanOrEqualTo(1);
       }
     }
   }
@@ -176,7 +181,7 @@ class FaultScheduleTest {
       assertFalse(
           servers == 1 && targets.stream().filter(Target::isServer).count() > 1, window::text);
     }
-    assertTrue(windows.stream().anyMatch(window -> window.faults().size() == 2));
+    assertThat(windows).anyMatch(window -> window.faults().size() == 2);
     assertNotEquals(2, windows.stream().mapToInt(window -> window.faults().size()).min().orElse(2));
   }
 

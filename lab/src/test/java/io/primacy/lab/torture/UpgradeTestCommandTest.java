@@ -1,7 +1,7 @@
 package io.primacy.lab.torture;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -33,6 +33,6 @@ class UpgradeTestCommandTest {
             + build
             + " does not have this store. Run './primacy demo --backend mysql --help' there, or"
             + " name a later version.";
-    assertTrue(errors.toString().contains(expected), errors.toString());
+    assertThat(errors.toString()).contains(expected);
   }
 }

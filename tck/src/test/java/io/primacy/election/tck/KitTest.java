@@ -1,5 +1,6 @@
 package io.primacy.election.tck;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
@@ -53,19 +54,18 @@ class KitTest {
     run(Whole.class, "*");
 
     String json = Files.readString(reports.resolve("simulated.json"));
-    assertTrue(json.contains("\"status\": \"PASSED\""), json);
-    assertTrue(json.contains("\"complete\": true"), json);
-    assertTrue(
-        json.contains(
+    assertThat(json).contains("\"status\": \"PASSED\"");
+    assertThat(json).contains("\"complete\": true");
+    assertThat(json)
+        .contains(
             "{\"name\": \"leaks a thread\", \"verdict\": \"KILLED\","
-                + " \"by\": [\"CLOSE-5\", \"FAULT-8\"]}"),
-        json);
-    assertTrue(json.contains("\"passed\": " + TckRun.rules().size() + ","), json);
-    assertTrue(json.contains("\"REMOTE_CLIENTS\": \"verified\""), json);
+                + " \"by\": [\"CLOSE-5\", \"FAULT-8\"]}");
+    assertThat(json).contains("\"passed\": " + TckRun.rules().size() + ",");
+    assertThat(json).contains("\"REMOTE_CLIENTS\": \"verified\"");
     for (String field : List.of("version", "kit", "date")) {
-      assertTrue(json.contains("\"" + field + "\": \""), json);
+      assertThat(json).contains("\"" + field + "\": \"");
     }
-    assertTrue(Files.readString(reports.resolve("simulated.md")).contains("PASSED: "));
+    assertThat(Files.readString(reports.resolve("simulated.md"))).contains("PASSED: ");
     assertTrue(Pattern.compile("\"date\": \"[0-9-]{10}T[0-9:]{8}Z").matcher(json).find(), json);
   }
 
@@ -74,11 +74,11 @@ class KitTest {
     run(Whole.class, "WRITE-1,READ-*");
 
     String json = Files.readString(reports.resolve("simulated.json"));
-    assertTrue(json.contains("\"status\": \"PARTIAL\""), json);
-    assertTrue(json.contains("\"complete\": false"), json);
-    assertTrue(json.contains("\"passed\": 7,"), json);
-    assertTrue(
-        Files.readString(reports.resolve("simulated.md")).contains("PARTIAL (certifies nothing)"));
+    assertThat(json).contains("\"status\": \"PARTIAL\"");
+    assertThat(json).contains("\"complete\": false");
+    assertThat(json).contains("\"passed\": 7,");
+    assertThat(Files.readString(reports.resolve("simulated.md")))
+        .contains("PARTIAL (certifies nothing)");
   }
 
   @Test
@@ -96,11 +96,10 @@ class KitTest {
     run(WithoutFaults.class, "CALL-8");
 
     String json = Files.readString(reports.resolve("simulated.json"));
-    assertTrue(
-        json.contains(
+    assertThat(json)
+        .contains(
             "\"verdict\": \"NOT_CLAIMED\", \"millis\": 0,"
-                + " \"detail\": \"the harness cannot inject STOP_ONE_SERVER\""),
-        json);
+                + " \"detail\": \"the harness cannot inject STOP_ONE_SERVER\"");
   }
 
   @Test
@@ -108,7 +107,7 @@ class KitTest {
     run(WithoutFaults.class, "*");
 
     String json = Files.readString(reports.resolve("simulated.json"));
-    assertTrue(json.contains("\"status\": \"FAILED\""), json);
+    assertThat(json).contains("\"status\": \"FAILED\"");
     String md = Files.readString(reports.resolve("simulated.md"));
     assertTrue(
         md.lines()
@@ -127,7 +126,7 @@ class KitTest {
     run(WithoutPromises.class, "*");
 
     String json = Files.readString(reports.resolve("simulated.json"));
-    assertTrue(json.contains("\"status\": \"PASSED\""), json);
+    assertThat(json).contains("\"status\": \"PASSED\"");
   }
 
   @Test
@@ -142,12 +141,12 @@ class KitTest {
 
     Path kept = reports.resolve("simulated-LEAD-4.history.jsonl");
     List<Violation> violations = HistoryChecker.check(HistoryFile.read(List.of(kept)));
-    assertTrue(violations.stream().anyMatch(v -> v.property().equals("S2")), () -> "" + violations);
+    assertThat(violations).anyMatch(v -> v.property().equals("S2"));
     String report = Files.readString(reports.resolve("simulated.md"));
-    assertTrue(report.contains("| LEAD-4 | A leader that is cut off stops"), report);
+    assertThat(report).contains("| LEAD-4 | A leader that is cut off stops");
     String json = Files.readString(reports.resolve("simulated.json"));
-    assertTrue(json.contains("Complete history: " + kept), json);
-    assertTrue(json.contains("both led for"), json);
+    assertThat(json).contains("Complete history: " + kept);
+    assertThat(json).contains("both led for");
     assertTrue(
         Pattern.compile("answered \\d+ of \\d+ calls .* after \\d+ ms").matcher(json).find(), json);
   }
@@ -167,7 +166,7 @@ class KitTest {
                 + " return `Conflict`",
             "Check: use the store's conditional create",
             "a writes 'first' to tck/write, expected version 0 -> Committed, version ")) {
-      assertTrue(json.contains(expected), json);
+      assertThat(json).contains(expected);
     }
   }
 
@@ -182,7 +181,7 @@ class KitTest {
     run(Mutant.Kit.class, "FAULT-12");
 
     String json = Files.readString(reports.resolve("simulated.json"));
-    assertTrue(json.contains("FAULT-12 failed: Committed writes have disappeared: the last"), json);
+    assertThat(json).contains("FAULT-12 failed: Committed writes have disappeared: the last");
   }
 
   @Test
@@ -190,7 +189,7 @@ class KitTest {
     run(KeepingNothing.class, "TOKEN-8");
 
     String json = Files.readString(reports.resolve("simulated.json"));
-    assertTrue(json.contains("TOKEN-8 failed: Expected a token larger than "), json);
+    assertThat(json).contains("TOKEN-8 failed: Expected a token larger than ");
   }
 
   @Test
@@ -198,7 +197,7 @@ class KitTest {
     run(Hybrid.class, "VERSION-*");
 
     String json = Files.readString(reports.resolve("simulated.json"));
-    assertTrue(json.contains("\"passed\": 7,"), json);
+    assertThat(json).contains("\"passed\": 7,");
   }
 
   @ParameterizedTest
@@ -209,8 +208,8 @@ class KitTest {
     run(LateOnce.class, "WRITE-1");
 
     String json = Files.readString(reports.resolve("simulated.json"));
-    assertTrue(json.contains("\"passed\": " + passed + ","), json);
-    assertTrue(json.contains("\"repeated\": " + passed + ","), json);
+    assertThat(json).contains("\"passed\": " + passed + ",");
+    assertThat(json).contains("\"repeated\": " + passed + ",");
   }
 
   @Test
@@ -221,10 +220,9 @@ class KitTest {
 
     String reason = "the machine was too slow: threads ran 5.0 times slower";
     String json = Files.readString(reports.resolve("simulated.json"));
-    assertTrue(json.contains("\"stretched\": 1,"), json);
-    assertTrue(
-        json.contains("\"leaseFactor\": 2.5, \"limitFactor\": 2.5, \"repetitions\": [\"" + reason),
-        json);
+    assertThat(json).contains("\"stretched\": 1,");
+    assertThat(json)
+        .contains("\"leaseFactor\": 2.5, \"limitFactor\": 2.5, \"repetitions\": [\"" + reason);
     for (String file : List.of("simulated.md", "simulated.html")) {
       String text = Files.readString(reports.resolve(file));
       for (String expected :
@@ -233,7 +231,7 @@ class KitTest {
               "Lease stretched by a factor of 2.5.",
               "Time limits stretched by a factor of 2.5.",
               "Repeated because " + reason)) {
-        assertTrue(text.contains(expected), text);
+        assertThat(text).contains(expected);
       }
     }
   }
@@ -243,17 +241,15 @@ class KitTest {
     run(Whole.class, "WRITE-1");
 
     String json = Files.readString(reports.resolve("simulated.json"));
-    assertTrue(json.contains("\"stretched\": 0,\n  \"repeated\": 0,"), json);
-    assertTrue(Files.readString(reports.resolve("simulated.md")).contains(" not run.\n"));
+    assertThat(json).contains("\"stretched\": 0,\n  \"repeated\": 0,");
+    assertThat(Files.readString(reports.resolve("simulated.md"))).contains(" not run.\n");
   }
 
   @Test
   void aChapterThatTheVendorReplacedFailsTheRun() {
     String message = containerFailures(run(Shadowing.class, "READ-*"));
 
-    assertTrue(
-        message.contains("No verdict for READ-1, READ-2, READ-3, READ-4, READ-5, READ-6."),
-        message);
+    assertThat(message).contains("No verdict for READ-1, READ-2, READ-3, READ-4, READ-5, READ-6.");
   }
 
   @ParameterizedTest
@@ -266,8 +262,8 @@ class KitTest {
   void aPatternThatMatchesNoRuleFailsTheRun(String rules, String help) {
     String message = containerFailures(run(Whole.class, rules));
 
-    assertTrue(message.contains("tck.rules: no rule matches '"), message);
-    assertTrue(message.contains(help), message);
+    assertThat(message).contains("tck.rules: no rule matches '");
+    assertThat(message).contains(help);
   }
 
   @Test
@@ -275,10 +271,9 @@ class KitTest {
     run(Whole.class, "WRITE-1");
 
     String html = Files.readString(reports.resolve("simulated.html"));
-    assertTrue(html.contains("PARTIAL (certifies nothing): 1 passed"), html);
-    assertTrue(
-        html.contains("<td>WRITE-1</td><td>A missing record is created. The expected"), html);
-    assertTrue(html.contains("<th>makes every candidate leader</th><td>LEAD-1, LEAD-2"), html);
+    assertThat(html).contains("PARTIAL (certifies nothing): 1 passed");
+    assertThat(html).contains("<td>WRITE-1</td><td>A missing record is created. The expected");
+    assertThat(html).contains("<th>makes every candidate leader</th><td>LEAD-1, LEAD-2");
   }
 
   @Test

@@ -1,8 +1,7 @@
 package io.primacy.election.tck;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -47,10 +46,10 @@ class NewBackendTest {
     try (Stream<Path> files = Files.walk(project)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
         String text = Files.readString(file);
-        assertFalse(text.contains("shelf") || text.contains("Shelf"), file + ":\n" + text);
-        assertFalse(text.contains("@version@") || text.contains("@repositories@"), text);
+        assertThat(text).as(file + ":\n" + text).doesNotContain("shelf").doesNotContain("Shelf");
+        assertThat(text).doesNotContain("@version@").doesNotContain("@repositories@");
         if (file.startsWith(project.resolve("src")) && file.toString().endsWith(".java")) {
-          assertTrue(text.startsWith("package com.example.store;"), text);
+          assertThat(text).startsWith("package com.example.store;");
           arguments.add(file.toString());
         }
       }
@@ -69,7 +68,7 @@ class NewBackendTest {
 
     assertEquals(1, NewBackend.run(directory, out, out, "mariadb"));
 
-    assertTrue(text().contains("election-mariadb exists"), text());
+    assertThat(text()).contains("election-mariadb exists");
   }
 
   @Test
@@ -78,7 +77,7 @@ class NewBackendTest {
       assertEquals(2, NewBackend.run(directory, out, out, wrong));
     }
     assertEquals(2, NewBackend.run(directory, out, out));
-    assertTrue(text().contains("Usage: java -jar"), text());
+    assertThat(text()).contains("Usage: java -jar");
   }
 
   @Test

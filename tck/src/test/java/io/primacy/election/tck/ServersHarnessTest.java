@@ -1,5 +1,6 @@
 package io.primacy.election.tck;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -96,7 +97,7 @@ class ServersHarnessTest {
     Outage outage = harness.stopService();
     for (int server = 1; server <= 3; server++) {
       assertFalse(harness.isReady(server));
-      assertTrue(Files.size(harness.file(server)) > 0);
+      assertThat(Files.size(harness.file(server))).isGreaterThan(0);
     }
 
     outage.end();
@@ -161,7 +162,7 @@ class ServersHarnessTest {
     String message = assertThrows(IllegalStateException.class, broken::start).getMessage();
 
     broken.close();
-    assertTrue(message.contains("simulated server 1 ended"), message);
-    assertTrue(message.contains("cannot read the configuration"), message);
+    assertThat(message).contains("simulated server 1 ended");
+    assertThat(message).contains("cannot read the configuration");
   }
 }

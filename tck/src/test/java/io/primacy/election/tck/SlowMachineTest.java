@@ -1,7 +1,7 @@
 package io.primacy.election.tck;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
 import io.primacy.election.spi.BackendContext;
@@ -81,9 +81,9 @@ class SlowMachineTest {
 
     assertEquals(1, messages.size());
     String message = messages.get(0);
-    assertTrue(message.contains(rule + " failed: Expected within "), message);
-    assertTrue(message.contains("The event was not late: it is lost."), message);
-    assertTrue(message.contains("Check: "), message);
+    assertThat(message).contains(rule + " failed: Expected within ");
+    assertThat(message).contains("The event was not late: it is lost.");
+    assertThat(message).contains("Check: ");
   }
 
   /** The kit on a slow machine. Not a test of its own. */

@@ -1,7 +1,7 @@
 package io.primacy.election.tck;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.tck.SlowdownMeter.Sample;
 import java.time.Duration;
@@ -70,7 +70,7 @@ class SlowdownMeterTest {
     measure(5, 1);
     now += 10 * SECOND;
 
-    assertTrue(highest(5, 5) > 50);
+    assertThat(highest(5, 5)).isGreaterThan(50);
   }
 
   @Test

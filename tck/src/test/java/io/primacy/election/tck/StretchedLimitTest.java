@@ -1,7 +1,7 @@
 package io.primacy.election.tck;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
 import io.primacy.election.spi.BackendContext;
@@ -253,7 +253,7 @@ class StretchedLimitTest {
   private void assertReport(String format, String... expected) throws IOException {
     String report = Files.readString(reports.resolve("simulated." + format));
     for (String part : expected) {
-      assertTrue(report.contains(part), () -> part + " is missing in " + report);
+      assertThat(report).contains(part);
     }
   }
 

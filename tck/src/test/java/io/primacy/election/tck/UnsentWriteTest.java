@@ -1,8 +1,7 @@
 package io.primacy.election.tck;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
 import io.primacy.election.spi.BackendContext;
@@ -39,10 +38,8 @@ class UnsentWriteTest {
     assertEquals(List.of(), failures(rule, fault, 1));
 
     String json = Files.readString(reports.resolve("simulated.json"));
-    assertTrue(
-        json.contains(
-            "\"repetitions\": [\"the fault hit the client before it had sent its write\"]"),
-        json);
+    assertThat(json)
+        .contains("\"repetitions\": [\"the fault hit the client before it had sent its write\"]");
   }
 
   @ParameterizedTest
@@ -50,8 +47,8 @@ class UnsentWriteTest {
   void aClientThatNeverSendsItsWriteFailsTheRule(String rule, Fault fault) {
     String failures = String.join("\n", failures(rule, fault, Integer.MAX_VALUE));
 
-    assertTrue(failures.contains(rule + " failed: The write never reached the store"), failures);
-    assertFalse(failures.contains("too slow"), failures);
+    assertThat(failures).contains(rule + " failed: The write never reached the store");
+    assertThat(failures).doesNotContain("too slow");
   }
 
   private List<String> failures(String rule, Fault fault, int times) {

@@ -3,6 +3,7 @@ package io.primacy.election;
 import static io.primacy.election.RecordingContender.eventually;
 import static io.primacy.election.RecordingContender.get;
 import static io.primacy.election.RecordingContender.lead;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -61,7 +62,7 @@ class CallbacksTest {
     get(one.closeAsync());
     assertEquals(SessionView.State.CLOSED, one.session().state());
     assertEquals(2, closer.told.size(), closer.told.toString());
-    assertTrue(closer.told.get(1).endsWith(" CLOSED"), closer.told.toString());
+    assertThat(closer.told.get(1)).as(closer.told.toString()).endsWith(" CLOSED");
   }
 
   @Test
@@ -113,7 +114,7 @@ class CallbacksTest {
     get(two.election("ledger").eligible(false));
     get(two.election("ledger").eligible(true));
     eventually(() -> failing.told, () -> failing.told.size() >= 2);
-    assertTrue(failing.told.get(1).endsWith(" CONTENDER_FAILED"), failing.told.toString());
+    assertThat(failing.told.get(1)).as(failing.told.toString()).endsWith(" CONTENDER_FAILED");
     Leadership after = lead(two.election("ledger"));
     assertTrue(after.isHeld());
     assertEquals(Optional.empty(), one.election("ledger").leadership());
@@ -135,9 +136,9 @@ class CallbacksTest {
     assertEquals(EndReason.LEASE_EXPIRED, get(held.ended()));
     assertFalse(held.isHeld());
     long took = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
-    assertTrue(took < 4_000, took + " ms");
+    assertThat(took).isLessThan(4_000);
     eventually(() -> first.told, () -> first.told.size() == 2);
-    assertTrue(first.told.get(1).endsWith(" LEASE_EXPIRED"), first.told.toString());
+    assertThat(first.told.get(1)).as(first.told.toString()).endsWith(" LEASE_EXPIRED");
     assertTrue(lead(two.election("stuck")).token().compareTo(held.token()) > 0);
     assertEquals(1, stuck.told.size(), "told while it had not returned");
     release.countDown();
@@ -153,7 +154,9 @@ class CallbacksTest {
     long begun = System.nanoTime();
     get(one.election("ledger").withdraw());
     long took = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
-    assertTrue(took >= 500, "ended after " + took + " ms, before the drain limit");
+    assertThat(took)
+        .as("ended after " + took + " ms, before the drain limit")
+        .isGreaterThanOrEqualTo(500);
     assertFalse(held.isHeld());
     assertEquals(EndReason.WITHDRAWN, get(held.ended()));
   }

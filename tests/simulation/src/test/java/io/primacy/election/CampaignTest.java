@@ -5,6 +5,7 @@ import static io.primacy.election.RecordingContender.eventually;
 import static io.primacy.election.RecordingContender.failure;
 import static io.primacy.election.RecordingContender.get;
 import static io.primacy.election.RecordingContender.lead;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -55,7 +56,7 @@ class CampaignTest {
     assertEquals(SessionView.State.OPEN, one.session().state());
     assertEquals(view.leader().orElseThrow().incarnation(), one.session().incarnation());
     assertEquals("", one.session().detail());
-    assertTrue(one.session().remaining().compareTo(Duration.ZERO) > 0);
+    assertThat(one.session().remaining()).isGreaterThan(Duration.ZERO);
   }
 
   @Test
@@ -135,7 +136,7 @@ class CampaignTest {
     ElectionView.Candidate self = ledger.view().orElseThrow().candidates().get(0);
     assertEquals(7, self.priority());
     assertEquals(Map.of("zone", "a b/ü"), self.attributes());
-    assertTrue(ledger.leadership().isPresent());
+    assertThat(ledger.leadership()).isPresent();
   }
 
   @Test
@@ -222,7 +223,7 @@ class CampaignTest {
           assertThrows(
               TimeoutException.class,
               () -> again.election("ledger").awaitLeadership(lease.multipliedBy(2)));
-      assertTrue(late.getMessage().endsWith(again.session().detail() + "."), late.getMessage());
+      assertThat(late.getMessage()).endsWith(again.session().detail() + ".");
       assertFalse(campaign.toCompletableFuture().isDone());
       assertFalse(again.failed().toCompletableFuture().isDone());
       assertTrue(held.isHeld(), "the first process is not disturbed");

@@ -4,6 +4,7 @@ import static io.primacy.election.RecordingContender.eventually;
 import static io.primacy.election.RecordingContender.failure;
 import static io.primacy.election.RecordingContender.get;
 import static io.primacy.election.RecordingContender.lead;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -104,10 +105,8 @@ class HandoverAndCloseTest {
       client.cutOff = true;
       eventually(three::session, () -> three.session().state() != SessionView.State.OPEN);
       HandoverOutcome outcome = get(leader.election("orders").handOver("n3"));
-      assertTrue(
-          List.of(HandoverOutcome.TARGET_NOT_ALIVE, HandoverOutcome.TARGET_UNKNOWN)
-              .contains(outcome),
-          outcome.toString());
+      assertThat(List.of(HandoverOutcome.TARGET_NOT_ALIVE, HandoverOutcome.TARGET_UNKNOWN))
+          .contains(outcome);
       assertTrue(orders.isHeld());
     }
   }
@@ -135,13 +134,8 @@ class HandoverAndCloseTest {
         List.of("granted " + held.token(), "revoked " + held.token() + " CLOSED"), first.told);
     assertTrue(next.token().compareTo(held.token()) > 0);
     assertEquals(SessionView.State.CLOSED, one.session().state());
-    assertTrue(
-        store
-            .records
-            .find(new RecordKey("sessions", "n1"))
-            .orElseThrow()
-            .toString()
-            .contains("=closed"));
+    assertThat(store.records.find(new RecordKey("sessions", "n1")).orElseThrow().toString())
+        .contains("=closed");
   }
 
   @Test
@@ -196,7 +190,7 @@ class HandoverAndCloseTest {
     three.close();
     long took = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
     // The drain limit and four call timeouts, and what a busy machine adds.
-    assertTrue(took < 3_500, took + " ms");
+    assertThat(took).isLessThan(3_500);
     assertTrue(client.closed);
   }
 

@@ -2,6 +2,7 @@ package io.primacy.election;
 
 import static io.primacy.election.RecordingContender.eventually;
 import static io.primacy.election.RecordingContender.get;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -43,7 +44,7 @@ class ScaleTest {
     try (Elections node = store.open("many")) {
       campaign(node, 1_000);
       // The loop, two for user code, and what watches them or stood in for a moment.
-      assertTrue(threads() <= 6, threads() + " threads");
+      assertThat(threads()).as(threads() + " threads").isLessThanOrEqualTo(6);
     }
     eventually(() -> threads() + " threads are left", () -> threads() == 0);
     assertEquals(0, store.records.watches());
@@ -55,7 +56,7 @@ class ScaleTest {
     long many = callsInThreeSeconds(500);
     // 10 renewals a second, 2 nodes, each of which reads the other's session: 120.
     assertTrue(get(alone) <= 140, get(alone) + " calls with 1 election");
-    assertTrue(many <= 140, many + " calls with 500 elections");
+    assertThat(many).as(many + " calls with 500 elections").isLessThanOrEqualTo(140);
   }
 
   private static long callsInThreeSeconds(int elections) {
@@ -140,7 +141,7 @@ class ScaleTest {
             }
           });
       synchronized (versions) {
-        assertTrue(versions.size() <= 3, versions.toString());
+        assertThat(versions.size()).as(versions.toString()).isLessThanOrEqualTo(3);
         assertEquals(versions.stream().sorted().distinct().toList(), versions);
       }
     }
@@ -157,8 +158,8 @@ class ScaleTest {
       get(ledger.campaign(Candidacy.plain(), new RecordingContender()));
       RecordingContender.lead(ledger);
       RecordingContender.pause(50);
-      assertTrue(views.size() <= 1, views.toString());
-      assertTrue(views.stream().allMatch(view -> view.version() == 0), views.toString());
+      assertThat(views.size()).as(views.toString()).isLessThanOrEqualTo(1);
+      assertThat(views).allMatch(view -> view.version() == 0);
     }
   }
 }

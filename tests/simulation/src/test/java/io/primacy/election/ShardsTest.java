@@ -3,8 +3,8 @@ package io.primacy.election;
 import static io.primacy.election.RecordingContender.eventually;
 import static io.primacy.election.RecordingContender.get;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -112,7 +112,7 @@ class ShardsTest {
       }
       requireSpread(first, second);
       first.close();
-      assertTrue(first.owned().isEmpty());
+      assertThat(first.owned()).isEmpty();
       requireSpread(second);
       ShardGroupView alone = get(two.operations().shards("flows"));
       assertEquals(SHARDS, alone.shards());
@@ -122,7 +122,7 @@ class ShardsTest {
       assertEquals(0, get(two.operations().shards("unknown")).shards());
     }
     assertEquals(0, overlaps.get());
-    assertTrue(workingOn.isEmpty());
+    assertThat(workingOn).isEmpty();
   }
 
   @Test
@@ -143,8 +143,8 @@ class ShardsTest {
       Shards wrong = two.shards("flows", SHARDS + 1, shard -> worker(two));
       ExecutionException refused =
           assertThrows(ExecutionException.class, () -> wrong.joined().toCompletableFuture().get());
-      assertTrue(refused.getMessage().contains("has 30 shards"), refused.getMessage());
-      assertFalse(one.election("flows").view().orElseThrow().candidate("n2").isPresent());
+      assertThat(refused.getMessage()).contains("has 30 shards");
+      assertThat(one.election("flows").view().orElseThrow().candidate("n2")).isEmpty();
       assertThrows(IllegalStateException.class, () -> join(two));
     }
   }
@@ -295,7 +295,7 @@ class ShardsTest {
       RecordingContender.pause(50);
       assertTrue(
           node.election("flows").view().orElseThrow().candidate("n1").orElseThrow().eligible());
-      assertTrue(node.election("flows").leadership().isPresent());
+      assertThat(node.election("flows").leadership()).isPresent();
     }
   }
 
@@ -316,7 +316,9 @@ class ShardsTest {
       requireSpread(shards);
       NullPointerException thrown =
           assertThrows(NullPointerException.class, () -> shards.ifOwned("id", owned -> null));
-      assertTrue(String.valueOf(thrown.getMessage()).contains("returned null"), thrown.toString());
+      assertThat(String.valueOf(thrown.getMessage()))
+          .as(thrown.toString())
+          .contains("returned null");
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.primacy.recovery;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -196,7 +197,7 @@ final class Cluster implements AutoCloseable {
     history.close();
     assertEquals(List.of(), HistoryChecker.check(HistoryFile.read(List.of(file))));
     assertEquals(tokens.stream().distinct().sorted().toList(), tokens);
-    assertTrue(tokens.stream().allMatch(token -> token < 1L << 53), tokens::toString);
+    assertThat(tokens).allMatch(token -> token < 1L << 53);
   }
 
   private void sample() {

@@ -1,6 +1,6 @@
 package io.primacy.recovery;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.mysql.MysqlServer;
 import io.primacy.postgres.PostgresServer;
@@ -49,7 +49,7 @@ final class FailoverTimeTest {
         replica.restore(directory.resolve("replica"), replicaData);
       }
     }
-    assertTrue(millis.stream().allMatch(each -> each <= 2 * LEASE.toMillis()), millis::toString);
+    assertThat(millis).allMatch(each -> each <= 2 * LEASE.toMillis());
   }
 
   /* The longer nodes have been without a server, the longer they pause between their attempts. */

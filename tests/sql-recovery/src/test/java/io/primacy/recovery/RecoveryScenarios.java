@@ -4,6 +4,7 @@ import static io.primacy.recovery.Cluster.ELECTION;
 import static io.primacy.recovery.Cluster.OPERATOR;
 import static io.primacy.recovery.Cluster.await;
 import static io.primacy.recovery.Cluster.get;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -105,10 +106,10 @@ abstract class RecoveryScenarios {
     replica.promote();
 
     LastRecovery recovery = requireRecovery(ALL_MOVED);
-    assertTrue(firstToken(replica, "new") > recovery.floor());
+    assertThat(firstToken(replica, "new")).isGreaterThan(recovery.floor());
     replica.crash();
     replica.restartAsPrimary();
-    assertTrue(firstToken(replica, "newer") > recovery.floor());
+    assertThat(firstToken(replica, "newer")).isGreaterThan(recovery.floor());
   }
 
   @Test
@@ -128,7 +129,7 @@ abstract class RecoveryScenarios {
       replica.promote();
 
       String report = second.awaitReport("did not check in");
-      assertTrue(report.contains("serving n1 "), report);
+      assertThat(report).contains("serving n1 ");
       Cluster.pass(LEASE.multipliedBy(2));
       await("the old primary serves n1", () -> first.held().isPresent());
       assertTrue(replica.isMarked());
@@ -282,9 +283,9 @@ abstract class RecoveryScenarios {
     long before = cluster.lastToken();
     Node leader = cluster.awaitLeaderAbove(before);
     LastRecovery recovery = get(leader.elections.operations().lastRecovery()).orElseThrow();
-    assertTrue(recovery.evidence().contains(evidence), recovery::toString);
-    assertTrue(before < recovery.floor(), recovery::toString);
-    assertTrue(cluster.lastToken() > recovery.floor(), recovery::toString);
+    assertThat(recovery.evidence()).as(recovery::toString).contains(evidence);
+    assertThat(before).as(recovery::toString).isLessThan(recovery.floor());
+    assertThat(cluster.lastToken()).as(recovery::toString).isGreaterThan(recovery.floor());
     return recovery;
   }
 

@@ -1,7 +1,7 @@
 package io.primacy.containers;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Timing;
 import io.primacy.lab.cluster.Check;
@@ -179,7 +179,7 @@ class ContainersTest {
 
   private void awaitOtherLeader() throws InterruptedException {
     awaitLeader(node -> !node.equals(last.node()));
-    assertTrue(lastAppend().token() > last.token());
+    assertThat(lastAppend().token()).isGreaterThan(last.token());
   }
 
   /* Waits until the last new appends come from one leader, which must satisfy a condition. */
@@ -222,6 +222,8 @@ class ContainersTest {
             .filter(token -> token > last.token())
             .distinct()
             .count();
-    assertTrue(changes <= 1, () -> "The leader changed " + changes + " times.");
+    assertThat(changes)
+        .as(() -> "The leader changed " + changes + " times.")
+        .isLessThanOrEqualTo(1);
   }
 }

@@ -1,8 +1,8 @@
 package io.primacy.containers;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -44,7 +44,7 @@ class PrometheusTest {
     String page = Files.readString(Path.of("..", "..", "docs", "reference", "metrics.md"));
     String scrape = page.substring(page.indexOf("scrape_configs:"));
     scrape = scrape.substring(0, scrape.indexOf("```"));
-    assertTrue(scrape.contains("honor_labels: true"), scrape);
+    assertThat(scrape).contains("honor_labels: true");
     Path configuration = Files.writeString(directory.resolve("prometheus.yml"), scrape);
     assertEquals(0, promtool("", "check", "config", configuration.toString()), this::output);
   }

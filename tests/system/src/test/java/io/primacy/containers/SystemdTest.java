@@ -1,7 +1,7 @@
 package io.primacy.containers;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.tck.wire.FreePorts;
@@ -48,7 +48,7 @@ class SystemdTest {
   @Test
   void theUnitIsValid() throws Exception {
     assertEquals("", problems(unit));
-    assertTrue(problems(unit.replace("KillMode=", "KilMode=")).contains("Unknown key 'KilMode'"));
+    assertThat(problems(unit.replace("KillMode=", "KilMode="))).contains("Unknown key 'KilMode'");
   }
 
   @Test
@@ -56,7 +56,7 @@ class SystemdTest {
     String witness = fragment("docs/operate/install.md", "```ini\n");
     assertEquals("", problems(unit, witness));
     String exec = fragment("docs/start/exec.md", "## With systemd\n\n```\n");
-    assertTrue(exec.contains("Delegate=yes"), exec);
+    assertThat(exec).contains("Delegate=yes");
     assertEquals("", problems("[Unit]\nDescription=A program\n" + exec));
     assertEquals("", problems(unit, exec.replace("ExecStart=", "ExecStart=\nExecStart=")));
   }
@@ -97,10 +97,9 @@ class SystemdTest {
       inside(namespaces, "systemctl stop primacy@n1");
 
       String end = inside(namespaces, "cat /run/log; systemctl show primacy@n1 -P Result");
-      assertTrue(
-          end.matches("(?s).* n1  no longer leads ledger .*: closed\n.* n1  closed\nsuccess\n"),
-          end);
-      assertFalse(end.contains("from=STANDBY"), end);
+      assertThat(end)
+          .matches("(?s).* n1  no longer leads ledger .*: closed\n.* n1  closed\nsuccess\n");
+      assertThat(end).doesNotContain("from=STANDBY");
     } finally {
       namespaces.destroyForcibly().waitFor();
       run("find", cgroup, "-depth", "-type", "d", "-exec", "rmdir", "{}", ";");
@@ -155,7 +154,7 @@ class SystemdTest {
   private static String fragment(String page, String begin) throws Exception {
     String text = Files.readString(ROOT.resolve(page));
     int from = text.indexOf(begin) + begin.length();
-    assertTrue(from >= begin.length(), page);
+    assertThat(from).as(page).isGreaterThanOrEqualTo(begin.length());
     return text.substring(from, text.indexOf("```", from));
   }
 

@@ -1,5 +1,6 @@
 package io.primacy.containers;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -41,6 +42,6 @@ class TortureCommandTest {
 
     assertTrue(torture.waitFor(30, TimeUnit.SECONDS));
     assertEquals(0, torture.exitValue(), () -> String.join("\n", lines));
-    assertTrue(lines.stream().anyMatch(line -> line.contains("\"disconnect ")), lines::toString);
+    assertThat(lines).anyMatch(line -> line.contains("\"disconnect "));
   }
 }

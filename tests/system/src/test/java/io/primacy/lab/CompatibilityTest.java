@@ -1,7 +1,7 @@
 package io.primacy.lab;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -43,7 +43,7 @@ class CompatibilityTest {
   void thePagesListTheExistingRules() throws IOException {
     Set<String> rules =
         found(RULE_OF_SPEC, Files.readString(ROOT.resolve("docs/internals/spec.md")));
-    assertFalse(rules.isEmpty());
+    assertThat(rules).isNotEmpty();
     for (MatchResult row : ROW.matcher(Files.readString(PAGE)).results().toList()) {
       int all = 0;
       for (int column = 2; column <= row.groupCount(); column++) {
@@ -65,7 +65,7 @@ class CompatibilityTest {
       String name = module.getFileName().toString();
       if (name.startsWith("election-") && Files.exists(module.resolve(SERVICE))) {
         String backend = name.replace("election-", "");
-        assertTrue(stores.contains(backend), () -> backend + " is missing in " + stores);
+        assertThat(stores).contains(backend);
       }
     }
   }
@@ -100,13 +100,14 @@ class CompatibilityTest {
       if (report.status().equals("INCONCLUSIVE")) {
         continue; // A run on a busy machine neither confirms nor contradicts the page.
       }
-      assertTrue(
-          page.contains(TckComparison.row(report)),
-          () ->
-              "docs/reference/compatibility.md differs from the report of "
-                  + report.provider()
-                  + ". If it is right, write this line: "
-                  + TckComparison.row(report));
+      assertThat(page)
+          .as(
+              () ->
+                  "docs/reference/compatibility.md differs from the report of "
+                      + report.provider()
+                      + ". If it is right, write this line: "
+                      + TckComparison.row(report))
+          .contains(TckComparison.row(report));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.primacy.lab;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -51,7 +52,7 @@ class KubernetesExampleTest {
     for (Object each : new Yaml().loadAll(text)) {
       Map<?, ?> resource = (Map<?, ?>) each;
       String kind = resource.get("apiVersion") + " " + resource.get("kind");
-      assertTrue(KINDS.containsKey(kind), kind);
+      assertThat(KINDS).containsKey(kind);
       resources.add(STRICT.convertValue(resource, KINDS.get(kind)));
     }
     return resources;
@@ -85,7 +86,7 @@ class KubernetesExampleTest {
 
     for (String field :
         List.of("periodSeconds", "maxSkew", "secretKeyRef", "maxUnavailable: 1\n")) {
-      assertTrue(text.contains(field), field);
+      assertThat(text).contains(field);
       IllegalArgumentException refused =
           assertThrows(
               IllegalArgumentException.class, () -> read(text.replace(field, "x" + field)), field);

@@ -1,8 +1,8 @@
 package io.primacy.lab.bench.library;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
 import java.util.HashSet;
@@ -18,7 +18,7 @@ class ElectionLibraryTest {
       List<ElectionLibrary> libraries = ElectionLibrary.on(backend);
       List<String> names = names(libraries);
       assertEquals("Primacy", names.get(0));
-      assertTrue(names.size() > 1);
+      assertThat(names.size()).isGreaterThan(1);
       assertEquals(names.size(), new HashSet<>(names).size());
       libraries.forEach(library -> assertEquals(backend, library.backend()));
       names.forEach(name -> assertEquals(name, ElectionLibrary.named(backend, name).name()));

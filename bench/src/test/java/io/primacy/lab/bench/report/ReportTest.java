@@ -1,5 +1,6 @@
 package io.primacy.lab.bench.report;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -106,7 +107,7 @@ class ReportTest {
   void anUnexpectedFigureIsNotHidden() {
     Figure failed = new Figure("Primacy", "close, no new leader", "runs", List.of(1.0));
     String page = report(result(OURS, failed), CLOSE).page();
-    assertTrue(page.contains("| close, no new leader | Primacy |  | 1 run |"), page);
+    assertThat(page).contains("| close, no new leader | Primacy |  | 1 run |");
   }
 
   @Test
@@ -114,12 +115,12 @@ class ReportTest {
     Lease auto = Lease.auto(Duration.ofSeconds(1)).observedAs("lease");
     Comparison comparison = Comparison.of("Leaving", "close", Row.ours("Primacy", auto));
     String expected = report(result(OURS), comparison).page();
-    assertTrue(expected.contains("| Primacy | auto: 1 s at first | 6 ms |"), expected);
+    assertThat(expected).contains("| Primacy | auto: 1 s at first | 6 ms |");
 
     Figure leases = new Figure("Primacy", "lease", "ms", List.of(1000.0, 1500.0));
     String observed = report(result(OURS, leases), comparison).page();
-    assertTrue(observed.contains("| Primacy | auto: 1 s to 1.50 s | 6 ms |"), observed);
-    assertFalse(observed.contains("| lease |"), observed);
+    assertThat(observed).contains("| Primacy | auto: 1 s to 1.50 s | 6 ms |");
+    assertThat(observed).doesNotContain("| lease |");
   }
 
   @Test
@@ -131,8 +132,7 @@ class ReportTest {
     assertFalse(unknown.wasDisturbed());
     assertTrue(disturbed.wasDisturbed());
     String page = report(new Result("a", "A", "", disturbed, List.of(OURS)), CLOSE).page();
-    assertTrue(
-        page.contains("**disturbed**: other programs used 0.110 processors, so it must be"), page);
+    assertThat(page).contains("**disturbed**: other programs used 0.110 processors, so it must be");
   }
 
   /** Text outside the generated part belongs to its authors. */
@@ -144,8 +144,8 @@ class ReportTest {
     Files.writeString(page, "Before.\n" + Files.readString(page) + "Notes.\n");
     files.writePage(report(ALL, CLOSE));
     String text = Files.readString(page);
-    assertTrue(text.startsWith("Before.\n") && text.endsWith("Notes.\n"), text);
-    assertTrue(text.contains("| Fast |"), text);
+    assertThat(text).startsWith("Before.\n").endsWith("Notes.\n");
+    assertThat(text).contains("| Fast |");
   }
 
   @Test
@@ -154,12 +154,14 @@ class ReportTest {
     assertReadme("| 2 s | 6 ms | 5 ms | Equal | tie |\n", result(OURS, close("Equal", 4, 5, 5, 9)));
     assertReadme(
         "| 2 s | 6 ms | 9 ms | Slow | Primacy |\n", result(OURS, close("Slow", 8, 9, 9, 10)));
-    assertFalse(report(result(OURS), CLOSE).readme().contains("6 ms"), "nothing to compare with");
+    assertThat(report(result(OURS), CLOSE).readme())
+        .as("nothing to compare with")
+        .doesNotContain("6 ms");
   }
 
   private static void assertReadme(String row, Result result) {
     String text = report(result, CLOSE).readme();
-    assertTrue(text.contains(row), text);
+    assertThat(text).contains(row);
   }
 
   @Test
@@ -174,13 +176,13 @@ class ReportTest {
                 new Result("frozen", "", "", SETTING, figures),
                 Comparison.of("", late, Row.primacy(SESSION), Row.rival("LeaderLatch", LEASE)))
             .readme();
-    assertTrue(text.contains("| 0 to 1 write | 7 to 9 writes | LeaderLatch | Primacy |\n"), text);
+    assertThat(text).contains("| 0 to 1 write | 7 to 9 writes | LeaderLatch | Primacy |\n");
   }
 
   @Test
   void theTerminalShowsLeasesAndResults() {
     String text = report(ALL, CLOSE).text(Ansi.OFF);
-    assertTrue(text.matches("(?s).*Fast +2 s +3 ms +2 to 4 +better than Primacy.*"), text);
+    assertThat(text).matches("(?s).*Fast +2 s +3 ms +2 to 4 +better than Primacy.*");
     assertTrue(text.lines().allMatch(line -> line.length() <= 80), text);
   }
 }

@@ -1,8 +1,8 @@
 package io.primacy.election.core.record;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Interruptions;
 import java.time.Duration;
@@ -63,7 +63,7 @@ class InterruptionHistoryTest {
     assertEquals(history, read.interruptions());
     assertEquals(history, history.and(InterruptionHistory.NONE));
     String text = new String(written.encode(), UTF_8);
-    assertTrue(text.contains(" interruptions=893:750:900:1750:259200000"), text);
+    assertThat(text).contains(" interruptions=893:750:900:1750:259200000");
   }
 
   @Test

@@ -1,8 +1,8 @@
 package io.primacy.election.core.record;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.JobHistory;
 import io.primacy.election.JobRun;
@@ -83,6 +83,6 @@ class JobsRecordTest {
     for (int i = 0; i < JobHistory.MOST_JOBS; i++) {
       record = record.with("x".repeat(116) + (1000 + i), run, Set.of());
     }
-    assertTrue(record.encode().length < StoredRecord.MAX_BYTES);
+    assertThat(record.encode().length).isLessThan(StoredRecord.MAX_BYTES);
   }
 }

@@ -1,8 +1,8 @@
 package io.primacy.election.core.rules;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.primacy.election.Actor;
@@ -82,7 +82,7 @@ class HandoverRulesTest {
         started++;
       }
     }
-    assertTrue(started > 0, "no handover began");
+    assertThat(started).as("no handover began").isGreaterThan(0);
     // Another handover is refused before the rules are asked.
     assertEquals(EnumSet.complementOf(EnumSet.of(HandoverOutcome.ANOTHER_HANDOVER)), outcomes);
   }

@@ -1,8 +1,8 @@
 package io.primacy.election.spi.embedded;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.Settings;
@@ -60,7 +60,7 @@ final class TlsFilesTest {
                 () -> TlsFiles.open(settings, "election.raft.", (keys, trusted) -> "context"))
             .getMessage();
 
-    assertTrue(refused.contains(image + " has 100000000 bytes; at most 4194304"), refused);
+    assertThat(refused).contains(image + " has 100000000 bytes; at most 4194304");
   }
 
   private static Optional<String> warning(Duration left) {

@@ -1,8 +1,8 @@
 package io.primacy.election.spi.embedded;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,7 +41,7 @@ class VoterAddressTest {
   void everythingElseIsRefused(String written) {
     IllegalArgumentException refused =
         assertThrows(IllegalArgumentException.class, () -> VoterAddress.parse("n1=" + written));
-    assertTrue(refused.getMessage().startsWith("write host:port, not "), refused::getMessage);
+    assertThat(refused.getMessage()).startsWith("write host:port, not ");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.primacy.election.spi.jdbc;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -81,9 +82,9 @@ final class ServerChoiceTest {
             BackendException.class,
             () -> PATIENT.open(logins(all.size()), login -> all.get(number(login))));
     assertTrue(refusal.isRefusal());
-    assertTrue(refusal.getMessage().contains(reason), refusal.getMessage());
-    assertTrue(refusal.getMessage().endsWith("Repair it."), refusal.getMessage());
-    assertTrue(all.stream().allMatch(server -> server.closed.isDone()));
+    assertThat(refusal.getMessage()).contains(reason);
+    assertThat(refusal.getMessage()).endsWith("Repair it.");
+    assertThat(all).allMatch(server -> server.closed.isDone());
   }
 
   @Test

@@ -1,7 +1,7 @@
 package io.primacy.election.node.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.primacy.election.ConfigurationException;
@@ -94,7 +94,7 @@ class ConfigChangeTest {
                 .replace("timing.lease", "raft.password = swordfish\n timing.lease"));
 
     String all = String.join("\n", refused.problems());
-    assertFalse(all.contains("hunter2") || all.contains("swordfish") || all.contains("27182"), all);
+    assertThat(all).doesNotContain("hunter2").doesNotContain("swordfish").doesNotContain("27182");
     assertEquals(
         List.of(
             "election.raft.password was not there and is a value that is not shown" + NEEDS_RESTART,

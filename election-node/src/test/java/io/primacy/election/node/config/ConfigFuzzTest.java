@@ -1,5 +1,6 @@
 package io.primacy.election.node.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -42,7 +43,7 @@ class ConfigFuzzTest {
               .replace("# watchdog { stall-limit = 5s }", "watchdog " + WATCHDOG);
       samples.add(full.replaceAll("(?m)^ *#.*\n", "").getBytes(StandardCharsets.UTF_8));
     }
-    assertTrue(new String(samples.get(2), StandardCharsets.UTF_8).contains(LINE));
+    assertThat(new String(samples.get(2), StandardCharsets.UTF_8)).contains(LINE);
     new Fuzzer(samples).run(this::requireClearAnswer);
   }
 
@@ -56,7 +57,7 @@ class ConfigFuzzTest {
       try {
         reading.run();
       } catch (ConfigurationException e) {
-        assertFalse(e.problems().isEmpty());
+        assertThat(e.problems()).isNotEmpty();
         for (String problem : e.problems()) {
           boolean placed =
               problem.startsWith("node.conf:") || problem.startsWith("Configuration file '");

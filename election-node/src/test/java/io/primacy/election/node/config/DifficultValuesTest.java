@@ -1,6 +1,7 @@
 package io.primacy.election.node.config;
 
 import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -112,7 +113,7 @@ class DifficultValuesTest {
       List<EachSetting> settings = texts(store);
       List<Object> plain = ConfigTexts.of(reader(store, settings, Map.of(), way).read(false));
       for (EachSetting setting : settings) {
-        assertTrue(plain.toString().contains(setting.word()), setting::key);
+        assertThat(plain.toString()).as(setting::key).contains(setting.word());
       }
       for (String value : values()) {
         if (way.canWrite(value)) {
@@ -235,7 +236,7 @@ class DifficultValuesTest {
             assertEquals(expected(plain, Map.of(setting, value), logged), found, key);
           }
         } catch (ConfigurationException e) {
-          assertTrue(String.valueOf(e.getMessage()).startsWith(key + " = "), e::getMessage);
+          assertThat(String.valueOf(e.getMessage())).as(e::getMessage).startsWith(key + " = ");
         }
       }
     }

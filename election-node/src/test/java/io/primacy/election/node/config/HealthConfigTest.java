@@ -1,5 +1,6 @@
 package io.primacy.election.node.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -72,7 +73,7 @@ class HealthConfigTest {
   @Test
   void noSectionMeansNoChecks() throws IOException {
     assertEquals(List.of(), read("").checks());
-    assertTrue(read("").database().isEmpty());
+    assertThat(read("").database()).isEmpty();
   }
 
   @Test
@@ -174,7 +175,7 @@ class HealthConfigTest {
     assertEquals(Set.of("ledger"), database.elections());
     assertTrue(database.servers().get(0).near());
     assertFalse(database.servers().get(1).near());
-    assertFalse(database.toString().contains("s3cret"), database.toString());
+    assertThat(database.toString()).doesNotContain("s3cret");
   }
 
   @ParameterizedTest
@@ -219,8 +220,8 @@ class HealthConfigTest {
                 + " server only with failback: write failback { hold-off = 30s } in that"
                 + " election, or primacy.database.boost = 0."),
         problems("database { " + servers + " }"));
-    assertTrue(read("database { boost = 0, " + servers + " }").database().isPresent());
-    assertTrue(read("database { elections = [ledger], " + servers + " }").database().isPresent());
+    assertThat(read("database { boost = 0, " + servers + " }").database()).isPresent();
+    assertThat(read("database { elections = [ledger], " + servers + " }").database()).isPresent();
   }
 
   @Test

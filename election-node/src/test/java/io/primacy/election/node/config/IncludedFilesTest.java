@@ -1,8 +1,8 @@
 package io.primacy.election.node.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.ConfigurationException;
 import java.io.IOException;
@@ -86,7 +86,7 @@ class IncludedFilesTest {
     List<String> problems = problems(plain);
     assertEquals(1, problems.size());
     String key = change.startsWith("elections") ? "primacy.elections" : change.split(" ", 2)[0];
-    assertTrue(problems.get(0).contains("An included file changes " + key), problems::toString);
+    assertThat(problems.get(0)).as(problems::toString).contains("An included file changes " + key);
   }
 
   @Test
@@ -136,7 +136,7 @@ class IncludedFilesTest {
   void aFileThatIncludesItselfIsNamed() throws IOException {
     List<String> problems = problems(main("include \"node.conf\""));
     assertEquals(1, problems.size());
-    assertTrue(problems.get(0).contains("includes itself"), problems::toString);
+    assertThat(problems.get(0)).as(problems::toString).contains("includes itself");
   }
 
   private Path main(String more) throws IOException {

@@ -1,9 +1,8 @@
 package io.primacy.election.node.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.Candidacy.Failback;
@@ -103,9 +102,7 @@ class NodeConfigTest {
 
     String path = Excerpt.of(System.getenv("PATH"));
     List<String> problems = problems(GOOD.replace("namespace = demo", "namespace = ${PATH}"));
-    assertTrue(
-        problems.get(0).startsWith("node.conf:4: election.namespace = '" + path + "'"),
-        problems.get(0));
+    assertThat(problems.get(0)).startsWith("node.conf:4: election.namespace = '" + path + "'");
   }
 
   @Test
@@ -163,29 +160,24 @@ class NodeConfigTest {
   @Test
   void aFileWithoutItsPartsSaysWhichAreMissing() throws IOException {
     List<String> problems = problems("");
-    assertTrue(
-        problems.contains(
-            "node.conf: primacy is missing (the configuration file: primacy { election { ... } })."),
-        problems::toString);
-    assertTrue(
-        problems.contains(
+    assertThat(problems)
+        .contains(
+            "node.conf: primacy is missing (the configuration file: primacy { election { ... } }).");
+    assertThat(problems)
+        .contains(
             "node.conf: primacy.elections is missing (the elections of this node): write a list, for"
-                + " example [ { name = ledger, priority = 10 } ]."),
-        problems::toString);
+                + " example [ { name = ledger, priority = 10 } ].");
   }
 
   @Test
   void aPartOfAnotherShapeIsRefused() throws IOException {
     List<String> problems = problems("primacy { election = 5, elections = [] }");
-    assertTrue(
-        problems.contains(
-            "node.conf:1: primacy.election: write an object, primacy.election { ... }."),
-        problems::toString);
-    assertTrue(
-        problems.contains(
+    assertThat(problems)
+        .contains("node.conf:1: primacy.election: write an object, primacy.election { ... }.");
+    assertThat(problems)
+        .contains(
             "node.conf:1: primacy.elections: write a list, for example [ { name = ledger, priority ="
-                + " 10 } ]."),
-        problems::toString);
+                + " 10 } ].");
   }
 
   @Test
@@ -203,7 +195,7 @@ class NodeConfigTest {
   void aSyntaxErrorNamesItsLine() throws IOException {
     List<String> problems = problems("primacy {\n  election {\n    node = }\n");
     assertEquals(1, problems.size());
-    assertTrue(problems.get(0).startsWith("node.conf:3: is not HOCON: "), problems.get(0));
+    assertThat(problems.get(0)).startsWith("node.conf:3: is not HOCON: ");
   }
 
   @Test
@@ -211,7 +203,7 @@ class NodeConfigTest {
     for (String line :
         List.of("password = \"hunter2", "password hunter2 }", "pass: \"hunter2\" ]")) {
       String all = String.join("\n", problems("primacy {\n " + line + "\n}\n"));
-      assertFalse(all.contains("hunter2"), all);
+      assertThat(all).doesNotContain("hunter2");
     }
   }
 
@@ -226,8 +218,8 @@ class NodeConfigTest {
             GOOD.replace("name = b", "name = " + name),
             GOOD + "primacy.health.checks." + name + " { type = disk }")) {
       String all = String.join("\n", problems(file));
-      assertTrue(all.contains("(10"), all);
-      assertFalse(all.contains("n".repeat(100)), all);
+      assertThat(all).contains("(10");
+      assertThat(all).doesNotContain("n".repeat(100));
     }
   }
 

@@ -1,9 +1,8 @@
 package io.primacy.election.node.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.ConfigurationException;
 import java.io.IOException;
@@ -96,9 +95,9 @@ class OrdinarySlipsTest {
     List<String> problems = problems(FILE.replace(right, wrong));
 
     assertEquals(1, problems.size(), problems::toString);
-    assertTrue(problems.get(0).startsWith("node.conf:" + line + ": "), problems::toString);
-    assertTrue(problems.get(0).contains(remedy), problems::toString);
-    assertFalse(problems.get(0).contains("ecret"), problems::toString);
+    assertThat(problems.get(0)).as(problems::toString).startsWith("node.conf:" + line + ": ");
+    assertThat(problems.get(0)).as(problems::toString).contains(remedy);
+    assertThat(problems.get(0)).as(problems::toString).doesNotContain("ecret");
   }
 
   @Test
@@ -141,9 +140,9 @@ class OrdinarySlipsTest {
 
     List<String> warnings = reader.warnings();
     assertEquals(1, warnings.size(), warnings::toString);
-    assertTrue(warnings.get(0).startsWith("node.conf:" + line + ": "), warnings::toString);
-    assertTrue(warnings.get(0).contains(reason), warnings::toString);
-    assertFalse(warnings.get(0).contains("ecret"), warnings::toString);
+    assertThat(warnings.get(0)).as(warnings::toString).startsWith("node.conf:" + line + ": ");
+    assertThat(warnings.get(0)).as(warnings::toString).contains(reason);
+    assertThat(warnings.get(0)).as(warnings::toString).doesNotContain("ecret");
   }
 
   @Test
@@ -151,7 +150,7 @@ class OrdinarySlipsTest {
     NodeConfigReader reader =
         reader(FILE + "primacy.health.checks.a { type = script, command = \"df /var\" }");
     assertEquals(1, reader.read(false).checks().size());
-    assertTrue(reader.warnings().get(0).contains("write a list"), reader.warnings()::toString);
+    assertThat(reader.warnings().get(0)).as(reader.warnings()::toString).contains("write a list");
   }
 
   @Test
@@ -189,7 +188,7 @@ class OrdinarySlipsTest {
         List.of(text + FILE, "x = xxxxxxxxxxxxxxxx\n" + "x = ${x}${x}\n".repeat(40) + FILE)) {
       List<String> problems = problems(file);
       assertEquals(1, problems.size());
-      assertTrue(problems.get(0).contains("repeat each other"), problems::toString);
+      assertThat(problems.get(0)).as(problems::toString).contains("repeat each other");
     }
     String path = FILE + "primacy.exec.command = [a]\n" + "primacy.exec.command += b\n".repeat(60);
     assertEquals(61, reader(path).read(false).exec().command().size());
@@ -199,14 +198,14 @@ class OrdinarySlipsTest {
   void aLongLineIsReadInATimeProportionalToItsLength() throws IOException {
     String line = "x { y = [" + "{ a = 1 }, ".repeat(20_000) + "] }";
     List<String> problems = problems(line + "\n" + FILE);
-    assertTrue(problems.get(0).contains("x is not a setting"), problems::toString);
+    assertThat(problems.get(0)).as(problems::toString).contains("x is not a setting");
   }
 
   @Test
   void aFileThatIsTooLargeIsRefused() throws IOException {
     List<String> problems = problems(FILE + "#" + "x".repeat(5_000_000));
     assertEquals(1, problems.size());
-    assertTrue(problems.get(0).contains("is too large"), problems::toString);
+    assertThat(problems.get(0)).as(problems::toString).contains("is too large");
   }
 
   private List<String> problems(String text) throws IOException {

@@ -1,8 +1,8 @@
 package io.primacy.election.node.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.ConfigurationException;
 import java.io.IOException;
@@ -41,7 +41,7 @@ class SavedExamplesTest {
     String text = Files.readString(EXAMPLES.resolve("node.conf")) + "# Zürich\n";
     List<String> problems = problems(reader(text, Charset.forName(encoding)));
     assertEquals(1, problems.size());
-    assertTrue(problems.get(0).contains("is not text in UTF-8"), problems::toString);
+    assertThat(problems.get(0)).as(problems::toString).contains("is not text in UTF-8");
   }
 
   @ParameterizedTest
@@ -53,7 +53,7 @@ class SavedExamplesTest {
             .replace("node = n1", "node = " + quotes.charAt(0) + "n1" + quotes.charAt(1));
     List<String> problems = problems(reader(saved, StandardCharsets.UTF_8));
     assertEquals(1, problems.size());
-    assertTrue(problems.get(0).contains("double quotes (\"...\")"), problems::toString);
+    assertThat(problems.get(0)).as(problems::toString).contains("double quotes (\"...\")");
   }
 
   private static List<String> problems(NodeConfigReader reader) {

@@ -1,7 +1,7 @@
 package io.primacy.election.node.console;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
@@ -43,6 +43,6 @@ class LogConfiguratorTest {
     }
     assertEquals(Level.toLevel(level), context.getLogger("io.primacy").getLevel());
     assertEquals(report.isEmpty(), log.isEmpty(), log);
-    assertTrue(log.contains(report), log);
+    assertThat(log).contains(report);
   }
 }

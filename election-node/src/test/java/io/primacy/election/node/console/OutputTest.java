@@ -1,5 +1,6 @@
 package io.primacy.election.node.console;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -70,7 +71,7 @@ class OutputTest {
 
     List<String> lines = out.toString().lines().toList();
     String missed = (count - lines.size() + 1) + " events were not printed";
-    assertTrue(lines.get(lines.size() - 1).contains(missed), () -> missed + lines);
+    assertThat(lines.get(lines.size() - 1)).as(() -> missed + lines).contains(missed);
   }
 
   @Test
@@ -122,7 +123,7 @@ class OutputTest {
         new LoggingEvent("", root, Level.WARN, HOSTILE, new IOException(HOSTILE), new Object[0]);
     String logged = new String(stderr.getEncoder().encode(event), StandardCharsets.UTF_8);
     assertEquals("", logged.replaceAll("[^\\p{Cc}\\p{Cf}]|[\n\t]", ""), logged);
-    assertTrue(logged.contains(" ROOT down?[2J?8m??\nn2\tleads\n"), logged);
-    assertTrue(logged.contains("IOException: down?[2J?8m??\n"), logged);
+    assertThat(logged).contains(" ROOT down?[2J?8m??\nn2\tleads\n");
+    assertThat(logged).contains("IOException: down?[2J?8m??\n");
   }
 }

@@ -1,6 +1,7 @@
 package io.primacy.election.node.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -68,9 +69,9 @@ class PatientOutputTest {
     print("last\n");
 
     String printed = disk.contents.toString(UTF_8);
-    assertTrue(printed.endsWith("\nlast\n"));
-    assertTrue(printed.length() > PatientOutput.MOST_BYTES - 2 * line.length());
-    assertTrue(printed.length() <= PatientOutput.MOST_BYTES + 1);
+    assertThat(printed).endsWith("\nlast\n");
+    assertThat(printed.length()).isGreaterThan(PatientOutput.MOST_BYTES - 2 * line.length());
+    assertThat(printed.length()).isLessThanOrEqualTo(PatientOutput.MOST_BYTES + 1);
     assertEquals(1, failures.size());
   }
 

@@ -1,5 +1,6 @@
 package io.primacy.election.node.exec;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -163,7 +164,7 @@ class MarkedProcessesTest {
     String inner = MarkedProcesses.newMark(proc);
 
     assertNotEquals(outer, inner);
-    assertTrue(Long.parseLong(inner) < Long.parseLong(outer));
+    assertThat(Long.parseLong(inner)).isLessThan(Long.parseLong(outer));
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.primacy.election.node.exec;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -59,7 +60,7 @@ class ProgramOutputTest {
     awaitReaders();
     assertTrue(output.hasText());
     long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began);
-    assertTrue(seconds < 15, () -> seconds + " s"); // A copy of the line for each letter: minutes.
+    assertThat(seconds).isLessThan(15); // A copy of the line for each letter: minutes.
   }
 
   private static void awaitReaders() throws InterruptedException {

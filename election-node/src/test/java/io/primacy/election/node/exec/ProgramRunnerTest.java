@@ -1,6 +1,7 @@
 package io.primacy.election.node.exec;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -207,7 +208,7 @@ class ProgramRunnerTest {
     assertFalse(eligible.take(), "it must not lead without its program");
     assertTrue(runner.check(Duration.ZERO).healthy());
     runner.revoked(leadership, EndReason.NOT_ELIGIBLE);
-    assertTrue(events.get(events.size() - 1).sentence().contains("will be started again"));
+    assertThat(events.get(events.size() - 1).sentence()).contains("will be started again");
     assertTrue(eligible.take(), "after the pause");
   }
 
@@ -225,7 +226,7 @@ class ProgramRunnerTest {
 
     assertEquals(code, runner.closed());
     assertEquals(1, kinds().stream().filter("program-started"::equals).count());
-    assertFalse(kinds().contains("program-restarts"));
+    assertThat(kinds()).doesNotContain("program-restarts");
   }
 
   @Test
@@ -280,7 +281,7 @@ class ProgramRunnerTest {
 
     assertTrue(group.awaitEmpty(Duration.ofSeconds(30)));
     runner.revoked(leadership, EndReason.LEASE_EXPIRED);
-    assertTrue(kinds().contains("program-killed"), () -> "" + kinds());
+    assertThat(kinds()).contains("program-killed");
   }
 
   @Test

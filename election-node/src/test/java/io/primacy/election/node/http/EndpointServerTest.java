@@ -1,5 +1,6 @@
 package io.primacy.election.node.http;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -162,12 +163,12 @@ class EndpointServerTest {
             "GET /yes?election=%zz HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n",
             "GET /yes HTTP/1.1\r\nHost: a\r\nX: " + "x".repeat(10_000) + "\r\n\r\n")) {
       String reply = web.raw(raw);
-      assertTrue(reply.matches("(?s)HTTP/1.1 (4\\d\\d|505) .*"), raw + reply);
-      assertTrue(!reply.contains("jetty") && !reply.contains("\tat "), reply);
+      assertThat(reply).as(raw + reply).matches("(?s)HTTP/1.1 (4\\d\\d|505) .*");
+      assertThat(reply).doesNotContain("jetty").doesNotContain("\tat ");
     }
     Web.Reply broken = web.ask("GET", "/broken");
     assertEquals(500, broken.status());
-    assertTrue(!broken.body().contains("on purpose"), broken.body());
+    assertThat(broken.body()).doesNotContain("on purpose");
     assertEquals(200, web.ask("GET", "/yes").status());
   }
 
@@ -175,8 +176,8 @@ class EndpointServerTest {
   void eachConnectionServesOneRequestAndSaysSo() throws Exception {
     String request = "GET /yes HTTP/1.1\r\nHost: a\r\nConnection: keep-alive\r\n\r\n";
     String replies = web.raw(request + request);
-    assertTrue(replies.startsWith("HTTP/1.1 200 "), replies);
-    assertTrue(replies.contains("\r\nConnection: close\r\n"), replies);
+    assertThat(replies).startsWith("HTTP/1.1 200 ");
+    assertThat(replies).contains("\r\nConnection: close\r\n");
     assertEquals(0, replies.lastIndexOf("HTTP/1.1"), replies);
   }
 
@@ -201,7 +202,7 @@ class EndpointServerTest {
             + " this machine, or 127.0.0.1.",
         problem(new HttpConfig("no.such.host.invalid", config.port())));
     String elsewhere = problem(new HttpConfig("192.0.2.1", config.port()));
-    assertTrue(elsewhere.startsWith("primacy.http: cannot listen at 192.0.2.1:"), elsewhere);
+    assertThat(elsewhere).startsWith("primacy.http: cannot listen at 192.0.2.1:");
   }
 
   @Test

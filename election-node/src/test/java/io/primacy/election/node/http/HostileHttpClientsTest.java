@@ -1,7 +1,7 @@
 package io.primacy.election.node.http;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -78,7 +78,7 @@ class HostileHttpClientsTest {
     assertEquals(200, web.ask("GET", "/live").status());
     Duration took = Duration.ofNanos(System.nanoTime() - before);
     // Slow clients are disconnected then in any case.
-    assertTrue(took.compareTo(ConnectionLimits.LONGEST) < 0, took.toString());
+    assertThat(took).isLessThan(ConnectionLimits.LONGEST);
 
     // On a busy machine, the server answers before it has accepted all slow clients.
     while (log.list.isEmpty() && System.nanoTime() - before < ConnectionLimits.LONGEST.toNanos()) {
@@ -86,8 +86,7 @@ class HostileHttpClientsTest {
     }
     List<String> lines = log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     assertEquals(1, lines.size(), lines.toString());
-    assertTrue(
-        lines.get(0).startsWith("Closed an HTTP connection from " + attacker + ": "), lines.get(0));
+    assertThat(lines.get(0)).startsWith("Closed an HTTP connection from " + attacker + ": ");
   }
 
   @Test

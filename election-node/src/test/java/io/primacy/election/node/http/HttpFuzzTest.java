@@ -1,7 +1,7 @@
 package io.primacy.election.node.http;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Elections;
@@ -91,7 +91,7 @@ class HttpFuzzTest {
 
   /* One response after the other. Those to HEAD and OPTIONS have no body. */
   private static void requireHttp(String reply) {
-    assertFalse(reply.contains("jetty") || reply.contains("\tat "), reply);
+    assertThat(reply).doesNotContain("jetty").doesNotContain("\tat ");
     int at = 0;
     while (at < reply.length()) {
       Matcher head = HEAD.matcher(reply).region(at, reply.length());
@@ -100,7 +100,7 @@ class HttpFuzzTest {
       Matcher length = LENGTH.matcher(head.group(1));
       if (length.find() && at < reply.length() && !reply.startsWith("HTTP/1.1 ", at)) {
         at += Integer.parseInt(length.group(1));
-        assertTrue(at <= reply.length(), () -> "A body is cut off: " + reply);
+        assertThat(at).as(() -> "A body is cut off: " + reply).isLessThanOrEqualTo(reply.length());
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.primacy.election.node.http;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -149,7 +150,7 @@ class NodeEndpointsTest {
     Endpoint.Response ready =
         endpoints.get("ready").answer(new Endpoint.Request(Optional.empty(), ""));
     assertEquals(503, ready.status(), ready.body());
-    assertTrue(ready.body().contains("another process runs as this node"), ready.body());
+    assertThat(ready.body()).contains("another process runs as this node");
   }
 
   @Test
@@ -180,7 +181,7 @@ class NodeEndpointsTest {
 
     Endpoint.Response all = two.get("ready").answer(new Endpoint.Request(Optional.empty(), ""));
     assertEquals(503, all.status());
-    assertTrue(all.body().contains("\"reason\":\"it is failed in reports: why\""), all.body());
+    assertThat(all.body()).contains("\"reason\":\"it is failed in reports: why\"");
     assertEquals(
         200, two.get("ready").answer(new Endpoint.Request(Optional.of("ledger"), "")).status());
     assertEquals(
@@ -216,8 +217,8 @@ class NodeEndpointsTest {
     JsonNode status = Json.parse(ask("status").body()).orElseThrow();
     assertEquals("n1", status.path("node").asText());
     assertEquals("open", status.path("session").path("state").asText());
-    assertTrue(status.path("session").path("remaining_ms").asLong() > 0);
-    assertTrue(status.path("session").path("least_headroom_ms").asLong() > 0);
+    assertThat(status.path("session").path("remaining_ms").asLong()).isGreaterThan(0);
+    assertThat(status.path("session").path("least_headroom_ms").asLong()).isGreaterThan(0);
     JsonNode ledger = status.path("elections").path(0);
     assertEquals("active", ledger.path("this_node").path("state").asText());
     assertTrue(ledger.path("this_node").path("active").asBoolean());

@@ -1,5 +1,6 @@
 package io.primacy.election.node.http;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -73,12 +74,14 @@ class StatusPageTest {
     time.advance(SOON);
     JsonNode old = json();
     assertEquals(last.path("status"), old.path("status"));
-    assertTrue(old.path("age_ms").asLong() >= SOON.toMillis(), old.toString());
+    assertThat(old.path("age_ms").asLong())
+        .as(old.toString())
+        .isGreaterThanOrEqualTo(SOON.toMillis());
     assertEquals("the store (simulated) does not answer n1", old.path("problem").asText());
 
     store.start();
     assertTrue(time.runUntil(() -> json().path("problem").isNull(), SOON));
-    assertTrue(json().path("age_ms").asLong() < SOON.toMillis());
+    assertThat(json().path("age_ms").asLong()).isLessThan(SOON.toMillis());
   }
 
   @Test
@@ -107,8 +110,8 @@ class StatusPageTest {
       assertEquals("text/html; charset=utf-8", reply.header("content-type"));
       assertEquals("nosniff", reply.header("x-content-type-options"));
       String policy = reply.header("content-security-policy");
-      assertTrue(policy.startsWith("default-src 'none';"), policy);
-      assertFalse(policy.contains("unsafe"), policy);
+      assertThat(policy).startsWith("default-src 'none';");
+      assertThat(policy).doesNotContain("unsafe");
       for (String element : List.of("style", "script")) {
         Matcher content =
             Pattern.compile("<" + element + ">(.*?)</" + element + ">", Pattern.DOTALL)
@@ -117,12 +120,12 @@ class StatusPageTest {
         byte[] text = content.group(1).getBytes(StandardCharsets.UTF_8);
         byte[] hash = MessageDigest.getInstance("SHA-256").digest(text);
         String allowed = element + "-src 'sha256-" + Base64.getEncoder().encodeToString(hash) + "'";
-        assertTrue(policy.contains(allowed), policy);
+        assertThat(policy).contains(allowed);
         assertFalse(content.find(), "a second " + element);
       }
       String foreign = reply.body().replace("http://www.w3.org/2000/svg", "");
-      assertFalse(
-          foreign.matches("(?s).*(https?:|innerHTML|insertAdjacentHTML|document\\.write).*"));
+      assertThat(foreign)
+          .doesNotMatch("(?s).*(https?:|innerHTML|insertAdjacentHTML|document\\.write).*");
     }
   }
 

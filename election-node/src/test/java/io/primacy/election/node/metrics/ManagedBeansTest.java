@@ -1,7 +1,7 @@
 package io.primacy.election.node.metrics;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Elections;
 import io.primacy.election.service.LifecycleState;
@@ -47,7 +47,7 @@ class ManagedBeansTest {
     assertEquals(false, server.getAttribute(ledger, "Leading"));
     for (ObjectName name : List.of(node, ledger)) {
       MBeanAttributeInfo[] attributes = server.getMBeanInfo(name).getAttributes();
-      assertTrue(attributes.length >= 8, name.toString());
+      assertThat(attributes.length).as(name.toString()).isGreaterThanOrEqualTo(8);
       for (MBeanAttributeInfo attribute : attributes) {
         server.getAttribute(name, attribute.getName());
       }

@@ -1,5 +1,6 @@
 package io.primacy.election.node.metrics;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -75,8 +76,7 @@ class NodeMetricsTest {
               "primacy_leaderships_ended_total{election=\"ledger\",reason=\"" + label + "\"}"));
     }
     assertEquals(0, seen.value("primacy_refused_actions_total{election=\"ledger\",ran=\"no\"}"));
-    assertTrue(
-        seen.names().contains("jvm_gc_memory_allocated_bytes_total"), seen.names()::toString);
+    assertThat(seen.names()).contains("jvm_gc_memory_allocated_bytes_total");
   }
 
   @Test
@@ -217,7 +217,7 @@ class NodeMetricsTest {
     NodeMetrics.Scrape open =
         metrics.scrape("application/openmetrics-text;version=1.0.0;q=0.5,text/plain;q=0.3");
     assertEquals("application/openmetrics-text; version=1.0.0; charset=utf-8", open.contentType());
-    assertTrue(open.text().endsWith("# EOF\n"), open.text());
+    assertThat(open.text()).endsWith("# EOF\n");
   }
 
   @Test

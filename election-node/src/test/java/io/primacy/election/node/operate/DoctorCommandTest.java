@@ -1,7 +1,7 @@
 package io.primacy.election.node.operate;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Actor;
 import io.primacy.election.Application;
@@ -36,7 +36,7 @@ class DoctorCommandTest {
     assertEquals(Verdict.BAD, voters("::1:2181"));
     assertEquals(Verdict.BAD, voters("[::1]:2379"));
     assertEquals(Verdict.GOOD, voters("zk1:2181", "zk2:2181", "zk3:2181"));
-    assertTrue(DoctorCommand.voters(Set.of()).isEmpty());
+    assertThat(DoctorCommand.voters(Set.of())).isEmpty();
   }
 
   @Test
@@ -64,7 +64,7 @@ class DoctorCommandTest {
                 Directive.pause(
                     Optional.empty(), Duration.ofMinutes(5), anna, NOW.toEpochMilli())));
     assertEquals(Verdict.NOTE, paused.verdict(), paused.found());
-    assertTrue(paused.found().endsWith("no other node takes over"), paused.found());
+    assertThat(paused.found()).endsWith("no other node takes over");
   }
 
   @ParameterizedTest

@@ -1,8 +1,8 @@
 package io.primacy.election.node.operate;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Candidacy;
@@ -91,7 +91,7 @@ class OperatorCommandsTest {
     }
 
     assertEquals(1, answer.code(), answer.out() + answer.err());
-    assertTrue(answer.out().contains("it is another node. ledger is led by n2"), answer.out());
+    assertThat(answer.out()).contains("it is another node. ledger is led by n2");
   }
 
   @Test
@@ -103,7 +103,7 @@ class OperatorCommandsTest {
     Answer answer = run("withdraw", "ledger", "--reason", "test", "--yes");
 
     assertEquals(0, answer.code(), answer.out() + answer.err());
-    assertTrue(answer.out().contains("n2"), answer.out());
+    assertThat(answer.out()).contains("n2");
   }
 
   @Test
@@ -117,7 +117,7 @@ class OperatorCommandsTest {
 
     assertEquals(1, answer.code(), answer.out() + answer.err());
     String why = "no node leads ledger. n1 is not eligible: its own setting, or a pause after";
-    assertTrue(answer.err().contains(why), answer.err());
+    assertThat(answer.err()).contains(why);
   }
 
   @Test
@@ -133,7 +133,7 @@ class OperatorCommandsTest {
     Answer answer = run("drill", "ledger", "--hold", "60", "--reason", "test", "--yes");
 
     assertEquals(1, answer.code(), answer.out() + answer.err());
-    assertTrue(answer.out().contains("The drill failed. ledger is led by n1."), answer.out());
+    assertThat(answer.out()).contains("The drill failed. ledger is led by n1.");
   }
 
   @Test
@@ -165,12 +165,12 @@ class OperatorCommandsTest {
     assertEquals(1, readable.code(), readable.out() + readable.err());
     Answer unknown = run("repair", "bokks", "--reason", "test", "--yes");
     assertEquals(2, unknown.code(), unknown.out() + unknown.err());
-    assertTrue(unknown.err().contains("Closest: books."), unknown.err());
+    assertThat(unknown.err()).contains("Closest: books.");
   }
 
   private static void requireBooksReported(Answer answer) {
     assertEquals(1, answer.code(), answer.out() + answer.err());
-    assertTrue(answer.err().contains("Replace it with 'primacy repair books'."), answer.err());
+    assertThat(answer.err()).contains("Replace it with 'primacy repair books'.");
   }
 
   private List<Directive.Kind> directives() {
@@ -197,7 +197,7 @@ class OperatorCommandsTest {
 
   @Test
   void doctorWarnsBeforeARecordOrTheStoreIsFull() throws Exception {
-    assertFalse(run("doctor").out().contains(" % "));
+    assertThat(run("doctor").out()).doesNotContain(" % ");
 
     ElectionsConfig visitor = NodeConfig.read(config).asVisitor();
     try (ElectionBackend backend =
@@ -210,8 +210,8 @@ class OperatorCommandsTest {
     }
 
     String found = run("doctor").out().replaceAll("\\s+", " ");
-    assertTrue(found.contains("size of election books: its record is 89 % full"), found);
-    assertTrue(found.matches(".*The records use 8\\d % of election.raft.storage-limit.*"), found);
+    assertThat(found).contains("size of election books: its record is 89 % full");
+    assertThat(found).matches(".*The records use 8\\d % of election.raft.storage-limit.*");
   }
 
   private Answer run(String... command) {

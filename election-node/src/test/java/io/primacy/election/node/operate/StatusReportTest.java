@@ -1,5 +1,6 @@
 package io.primacy.election.node.operate;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -221,7 +222,7 @@ class StatusReportTest {
             new OperatorSession.Snapshot(List.of(led), sessions, List.of(), List.of(), NOW));
 
     String text = report.text(Ansi.OFF);
-    assertFalse(text.contains("auto"), text);
+    assertThat(text).doesNotContain("auto");
     var found = Json.parse(Json.line(report.json())).orElseThrow().path("interruptions");
     assertEquals(
         "{\"longest_ms\":700,\"observed_ms\":604800000,\"suitable_lease_ms\":2100,"
@@ -327,12 +328,9 @@ class StatusReportTest {
 
     TransitionHistory verified =
         new TransitionHistory(view, Map.of(new Actor("alice", "new disk"), "CN=alice"), CLOCK);
-    assertTrue(
-        verified.table(10).render(Ansi.OFF, 0).contains(" alice (CN=alice): new disk\n"),
-        () -> verified.table(10).render(Ansi.OFF, 0));
-    assertTrue(
-        verified.cleared().render(Ansi.OFF, 0).contains("  bob (not verified): new disk is in\n"),
-        () -> verified.cleared().render(Ansi.OFF, 0));
+    assertThat(verified.table(10).render(Ansi.OFF, 0)).contains(" alice (CN=alice): new disk\n");
+    assertThat(verified.cleared().render(Ansi.OFF, 0))
+        .contains("  bob (not verified): new disk is in\n");
     assertEquals(
         "CN=alice",
         StatusDocument.transitions(view, verified.certificates())
@@ -364,13 +362,13 @@ class StatusReportTest {
     ElectionView afterN1 = withoutLeader(List.of(n2, n3), released, "n1");
     SuccessionPreview preview = new SuccessionPreview(afterN1, sessions, NOW);
     String why = new ExplainCommand.Explanation(preview, config.timing()).sentences().get(0);
-    assertTrue(why.startsWith("ledger has no leader: paused for n1, 5 min 0 s left"), why);
+    assertThat(why).startsWith("ledger has no leader: paused for n1, 5 min 0 s left");
 
     ElectionView pausedN2 = withoutLeader(List.of(n2, n3), released, "n2");
     preview = new SuccessionPreview(pausedN2, sessions, NOW);
     assertEquals(Optional.of(n3), preview.successorOf("n1"));
     why = new ExplainCommand.Explanation(preview, config.timing()).sentences().get(0);
-    assertTrue(why.startsWith("ledger has no leader now: n3 takes over within"), why);
+    assertThat(why).startsWith("ledger has no leader now: n3 takes over within");
   }
 
   /** The same leader with other details. */
@@ -442,7 +440,7 @@ class StatusReportTest {
     String text = report.text(Ansi.OFF);
     assertEquals("", text.replaceAll("[^\\p{Cc}\\p{Cf}]|\n", ""), text);
     assertTrue(text.lines().noneMatch(line -> line.startsWith("reports")), text);
-    assertTrue(text.contains("@|bold x|@"), text);
+    assertThat(text).contains("@|bold x|@");
     String colourless = report.text(Ansi.ON).replaceAll("\u001b\\[[0-9;]*m", "");
     assertEquals(text, colourless.replaceAll(" +\n", "\n")); // A colour may end behind blanks.
 
@@ -484,19 +482,19 @@ class StatusReportTest {
             List.of(new Cleared(Directive.Kind.DRAIN, Optional.of("n2"), alice, time)));
     StatusReport report = report(List.of(extreme), List.of());
     String year = time < 0 ? "0001-" : "9999-";
-    assertTrue(report.text(Ansi.OFF).contains(year), () -> report.text(Ansi.OFF));
+    assertThat(report.text(Ansi.OFF)).contains(year);
     String json = Json.line(report.json());
     assertEquals(6, json.split("\"" + year, -1).length - 1, json);
 
     String history = new TransitionHistory(extreme, Map.of(), CLOCK).table(10).render(Ansi.OFF, 0);
-    assertTrue(history.contains(year), history);
+    assertThat(history).contains(year);
     String why =
         new ExplainCommand.Explanation(
                 new SuccessionPreview(extreme, Map.of(), NOW), config.timing())
             .sentences()
             .toString();
-    assertTrue(why.contains(time < 0 ? " d " : "0 s ago"), why);
-    assertTrue(why.contains(time < 0 ? ", over" : " left"), why);
+    assertThat(why).contains(time < 0 ? " d " : "0 s ago");
+    assertThat(why).contains(time < 0 ? ", over" : " left");
   }
 
   @Test
@@ -534,14 +532,12 @@ class StatusReportTest {
         "The record elections/books cannot be used: it is not UTF-8 text. Replace it with 'primacy"
             + " repair books'.";
     String text = report.text(Ansi.OFF).replaceAll("\\s+", " ");
-    assertTrue(text.contains("unreadable " + sentence + " "), text);
-    assertTrue(
-        Json.line(report.json())
-            .contains(
-                "\"unreadable\":[{\"record\":\"elections/books\",\"version\":7,\"problem\":\""
-                    + sentence
-                    + "\"}]"),
-        Json.line(report.json()));
+    assertThat(text).contains("unreadable " + sentence + " ");
+    assertThat(Json.line(report.json()))
+        .contains(
+            "\"unreadable\":[{\"record\":\"elections/books\",\"version\":7,\"problem\":\""
+                + sentence
+                + "\"}]");
   }
 
   private StatusReport report() {
@@ -586,7 +582,7 @@ class StatusReportTest {
             config,
             new OperatorSession.Snapshot(List.of(led), sessions, List.of(), List.of(), NOW));
 
-    assertTrue(report.text(Ansi.OFF).contains(text), report.text(Ansi.OFF));
+    assertThat(report.text(Ansi.OFF)).contains(text);
     assertEquals(state, report.json().at("/elections/0/leader_state").asText());
     assertEquals(code, report.exitCode());
   }
@@ -600,18 +596,17 @@ class StatusReportTest {
             new OperatorSession.Snapshot(
                 List.of(led), Map.of("n2", session("n2", 4, 10_000)), List.of(), List.of(), NOW));
     String text = report.text(Ansi.OFF).replaceAll("\\s+", " ");
-    assertTrue(
-        text.contains(
-            "ledger no leader: n2 does not renew its session, and no node has taken over, token 17"),
-        text);
-    assertFalse(text.contains("(leads)"), text);
+    assertThat(text)
+        .contains(
+            "ledger no leader: n2 does not renew its session, and no node has taken over, token 17");
+    assertThat(text).doesNotContain("(leads)");
     assertEquals("silent", report.json().path("elections").path(0).path("leader_state").asText());
 
     SuccessionPreview preview =
         new SuccessionPreview(led, Map.of("n2", session("n2", 4, 10_000)), NOW);
     String why = new ExplainCommand.Explanation(preview, config.timing()).sentences().get(0);
-    assertTrue(why.startsWith("ledger has no leader"), why);
-    assertTrue(why.contains(". n2 led it, and does not renew its session any more"), why);
+    assertThat(why).startsWith("ledger has no leader");
+    assertThat(why).contains(". n2 led it, and does not renew its session any more");
   }
 
   @Test
@@ -629,10 +624,9 @@ class StatusReportTest {
         ledger(led.candidates(), Directives.NONE, Optional.empty(), List.of(again), List.of());
     SuccessionPreview preview = new SuccessionPreview(view, Map.of("n2", session("n2", 4, 0)), NOW);
     String why = new ExplainCommand.Explanation(preview, config.timing()).sentences().get(0);
-    assertTrue(
-        why.startsWith(
-            "n2 leads ledger again because no other node had followed after it lost its session"),
-        why);
+    assertThat(why)
+        .startsWith(
+            "n2 leads ledger again because no other node had followed after it lost its session");
   }
 
   @Test
@@ -715,14 +709,13 @@ class StatusReportTest {
                 new Problem("18", Kind.NO_STANDBY, Optional.of("n1"))));
     StatusReport report = report(List.of(), List.of(group), List.of());
     String text = report.text(Ansi.OFF).replace(System.lineSeparator(), "\n");
-    assertTrue(
-        text.endsWith(
+    assertThat(text)
+        .endsWith(
             """
             shards of flows  1000 shards: n1 499, n2 500
               17: no owner
               18: owned by n1, without a live standby
-            """),
-        text);
+            """);
     assertEquals(
         "{\"group\":\"flows\",\"shards\":1000,\"owned\":{\"n1\":499,\"n2\":500},\"problems\":"
             + "[{\"shard\":\"17\",\"problem\":\"no-owner\",\"owner\":null},"
@@ -735,15 +728,14 @@ class StatusReportTest {
     Application portal = new Application("portal", Set.of("north"));
     Application other = new Application("portal", Set.of("south"));
     String text = withApplications(portal, other).text(Ansi.OFF).replaceAll("\\s+", " ");
-    assertTrue(
-        text.contains(
+    assertThat(text)
+        .contains(
             "node n2 belongs to \"portal\" (schema \"north\"), node n1 to \"portal\" (schema"
                 + " \"south\"). Stop all instances of one application, and give it another"
-                + " primacy.election.namespace."),
-        text);
-    assertFalse(withApplications(portal, portal).text(Ansi.OFF).contains("applications"));
+                + " primacy.election.namespace.");
+    assertThat(withApplications(portal, portal).text(Ansi.OFF)).doesNotContain("applications");
     String json = Json.line(withApplications(portal, other).json());
-    assertTrue(json.contains("\"application\":\"portal\",\"schema\":\"south\""), json);
+    assertThat(json).contains("\"application\":\"portal\",\"schema\":\"south\"");
   }
 
   private StatusReport withApplications(Application ofN2, Application ofN1) {

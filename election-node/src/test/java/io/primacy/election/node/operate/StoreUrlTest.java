@@ -1,9 +1,8 @@
 package io.primacy.election.node.operate;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.node.config.CommandConfig;
 import io.primacy.election.node.console.CommandException;
@@ -54,7 +53,7 @@ class StoreUrlTest {
   void anotherTextIsRefusedWithoutQuotingIt(String text) {
     CommandException refused = assertThrows(CommandException.class, () -> StoreUrl.parse(text));
     assertEquals(2, refused.exitCode());
-    assertFalse(refused.getMessage().contains("secret"), refused.getMessage());
+    assertThat(refused.getMessage()).doesNotContain("secret");
   }
 
   @Test
@@ -120,7 +119,7 @@ class StoreUrlTest {
     Duration wait = Duration.ofSeconds(1);
     CommandException refused =
         assertThrows(CommandException.class, new Namespaces(config, wait, Optional.empty())::names);
-    assertTrue(refused.getMessage().endsWith("Name one with --namespace."), refused.getMessage());
+    assertThat(refused.getMessage()).endsWith("Name one with --namespace.");
     assertEquals(
         List.of("shop"),
         new Namespaces(config.inNamespace("shop"), wait, Optional.empty()).names());

@@ -1,8 +1,7 @@
 package io.primacy.election.node.operate;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.primacy.election.Candidacy;
@@ -90,8 +89,8 @@ class UrlCommandsTest {
     campaign("shop", "n1", "ledger").election("ledger").awaitLeadership(LIMIT);
 
     String all = expect(0, "payments led by payments-2", "status");
-    assertTrue(all.contains("namespace shop on raft") && all.contains("ledger led by n1"), all);
-    assertFalse(expect(0, "ledger led by n1", "status", "ledger").contains("payments"));
+    assertThat(all).contains("namespace shop on raft").contains("ledger led by n1");
+    assertThat(expect(0, "ledger led by n1", "status", "ledger")).doesNotContain("payments");
     expect(2, "Closest: ledger.", "status", "legder");
     expect(
         2, "several namespaces: payments, shop. Choose one with --namespace.", "history", "ledger");
@@ -253,7 +252,7 @@ class UrlCommandsTest {
     Answer answer = Commands.run(line.toArray(String[]::new));
     String printed = (answer.out() + answer.err()).replaceAll("\\s+", " ");
     assertEquals(code, answer.code(), printed);
-    assertTrue(printed.contains(text), printed);
+    assertThat(printed).contains(text);
     return printed;
   }
 

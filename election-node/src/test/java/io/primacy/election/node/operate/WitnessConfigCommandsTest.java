@@ -1,7 +1,7 @@
 package io.primacy.election.node.operate;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.node.Commands;
@@ -33,24 +33,23 @@ class WitnessConfigCommandsTest {
     try (voter) {
       Answer status = run("status", file, LIMIT);
       assertEquals(0, status.code(), status.err());
-      assertTrue(status.out().contains("w is a witness"), status.out());
+      assertThat(status.out()).contains("w is a witness");
 
       String findings = run("doctor", file, LIMIT).out().replaceAll("\\s+", " ");
-      assertTrue(findings.contains("no elections, as for a witness"), findings);
-      assertTrue(findings.contains("good store: raft answered"), findings);
-      assertTrue(findings.contains("good store settings"), findings);
+      assertThat(findings).contains("no elections, as for a witness");
+      assertThat(findings).contains("good store: raft answered");
+      assertThat(findings).contains("good store settings");
     }
     Answer stopped = run("status", file);
     assertEquals(69, stopped.code(), stopped.out());
-    assertTrue(
-        stopped.err().startsWith("The store (raft) cannot be used: Request "), stopped.err());
+    assertThat(stopped.err()).startsWith("The store (raft) cannot be used: Request ");
   }
 
   @Test
   void aNodeStillNeedsElections() throws Exception {
     Answer answer = Commands.run("run", "--config", witness().toString());
     assertEquals(78, answer.code(), answer.out());
-    assertTrue(answer.err().contains("primacy.elections is missing"), answer.err());
+    assertThat(answer.err()).contains("primacy.elections is missing");
   }
 
   private static Answer run(String command, Path file) {

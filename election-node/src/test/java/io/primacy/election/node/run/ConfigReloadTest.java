@@ -1,5 +1,6 @@
 package io.primacy.election.node.run;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -66,11 +67,8 @@ class ConfigReloadTest {
 
       Files.writeString(file, FILE.replace("node = n1", "node = n2"));
       signal(node, "HUP");
-      assertTrue(
-          awaitEvent(said, "not-reloaded")
-              .path("problems")
-              .toString()
-              .contains("election.node was n1"));
+      assertThat(awaitEvent(said, "not-reloaded").path("problems").toString())
+          .contains("election.node was n1");
 
       signal(node, "TERM");
       awaitEvent(said, "closed");

@@ -1,5 +1,6 @@
 package io.primacy.election.node.run;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -156,7 +157,7 @@ class HealthWatchTest {
     databases.put("pg2", DatabaseConfig.Role.PRIMARY);
 
     assertTrue(time.runUntil(() -> second.leads("ledger"), SOON), () -> "" + first.events);
-    assertTrue(second.events.contains(new NodeEvent.NearDatabase(true, 100)));
+    assertThat(second.events).contains(new NodeEvent.NearDatabase(true, 100));
     assertEquals(Map.of(), first.attributes("ledger"));
   }
 

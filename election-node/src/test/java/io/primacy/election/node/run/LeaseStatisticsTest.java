@@ -1,8 +1,8 @@
 package io.primacy.election.node.run;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.Contender;
@@ -42,7 +42,7 @@ class LeaseStatisticsTest {
     LeaseStatistics first = observe(elections, file, time);
     time.advance(Duration.ofMinutes(2));
     Summary calm = LeaseStatistics.summary(file);
-    assertTrue(calm.gap().compareTo(SimulatedStore.LEASE.dividedBy(2)) < 0, calm.toString());
+    assertThat(calm.gap()).as(calm.toString()).isLessThan(SimulatedStore.LEASE.dividedBy(2));
 
     store.disconnect("n1");
     time.advance(OUTAGE);
@@ -53,8 +53,8 @@ class LeaseStatisticsTest {
     time.advance(Duration.ofMinutes(2));
 
     Summary all = LeaseStatistics.summary(file);
-    assertTrue(all.gap().compareTo(OUTAGE) >= 0, all.toString());
-    assertTrue(all.observed().compareTo(Duration.ofMinutes(4)) > 0, all.toString());
+    assertThat(all.gap()).as(all.toString()).isGreaterThanOrEqualTo(OUTAGE);
+    assertThat(all.observed()).as(all.toString()).isGreaterThan(Duration.ofMinutes(4));
     assertEquals(Optional.empty(), all.recommendedLease(), "a few minutes are not enough");
   }
 
@@ -76,9 +76,9 @@ class LeaseStatisticsTest {
     time.advance(Duration.ofHours(1));
 
     Duration lease = elections.session().lease();
-    assertTrue(lease.compareTo(SimulatedStore.LEASE.dividedBy(2)) < 0, lease.toString());
+    assertThat(lease).isLessThan(SimulatedStore.LEASE.dividedBy(2));
     Summary calm = LeaseStatistics.summary(file);
-    assertTrue(calm.gap().compareTo(SimulatedStore.LEASE.dividedBy(2)) < 0, calm.toString());
+    assertThat(calm.gap()).as(calm.toString()).isLessThan(SimulatedStore.LEASE.dividedBy(2));
   }
 
   @Test
@@ -90,8 +90,7 @@ class LeaseStatisticsTest {
 
     IOException refused = assertThrows(IOException.class, () -> LeaseStatistics.summary(file));
 
-    assertTrue(
-        refused.getMessage().contains(" has 3221225472 bytes; at most "), refused.getMessage());
+    assertThat(refused.getMessage()).contains(" has 3221225472 bytes; at most ");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.primacy.election.node.run;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -139,7 +140,7 @@ class NodeProcessTest {
                 ConfigurationException.class,
                 () -> Supervisor.run(nameless, printer, List.of(), Optional.empty()))
             .getMessage();
-    assertTrue(refusal.contains("only 'run' without --supervised"), refusal);
+    assertThat(refusal).contains("only 'run' without --supervised");
   }
 
   @Test
@@ -199,7 +200,7 @@ class NodeProcessTest {
     assertEquals(20, candidate("ledger").priority());
     assertEquals(Map.of("rack", "r7"), candidate("ledger").attributes());
     assertEquals(token, elections.election("ledger").leadership().orElseThrow().token().value());
-    assertTrue(elections.election("reports").leadership().isEmpty());
+    assertThat(elections.election("reports").leadership()).isEmpty();
 
     reload.run();
     assertEquals(new NodeEvent.Reloaded(List.of()), last());
@@ -226,14 +227,14 @@ class NodeProcessTest {
     write(FILE.replace("elections =", "lifecycle { stop-limit = 4s }\n  elections ="));
     ElectionService node = node(components("journal", "listener", "scheduler"));
     new ConfigReload(config, node, events::add).run();
-    assertTrue(((NodeEvent.NotReloaded) last()).problems().get(0).startsWith(TOO_LONG));
+    assertThat(((NodeEvent.NotReloaded) last()).problems().get(0)).startsWith(TOO_LONG);
 
     config = NodeConfig.read(directory.resolve("node.conf"));
     ConfigurationException refused =
         assertThrows(
             ConfigurationException.class,
             () -> node(components("journal", "listener", "scheduler")));
-    assertTrue(refused.getMessage().contains(TOO_LONG));
+    assertThat(refused.getMessage()).contains(TOO_LONG);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.primacy.election.node.run;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -53,14 +54,14 @@ class OwnCheckTest {
 
     node.start();
     time.advance(Duration.ofSeconds(30));
-    assertTrue(elections.election("ledger").leadership().isPresent());
+    assertThat(elections.election("ledger").leadership()).isPresent();
     time.advance(Duration.ofMinutes(2));
 
-    assertFalse(elections.election("ledger").leadership().isPresent());
+    assertThat(elections.election("ledger").leadership()).isEmpty();
     HealthCheck.Status view = node.status().checks().get(0);
     assertEquals("flows", view.name());
     assertFalse(view.healthy());
-    assertTrue(view.detail().startsWith("none finished for 1"), view.detail());
+    assertThat(view.detail()).startsWith("none finished for 1");
     elections.closeAsync();
     time.advance(Duration.ofMinutes(1));
     store.close();
@@ -85,6 +86,6 @@ class OwnCheckTest {
     Matcher block = JAVA.matcher(Files.readString(PAGE));
     assertTrue(block.find(), "health-checks.md shows no code");
     String shown = block.group(1).indent(4);
-    assertTrue(Files.readString(THIS).contains(shown.strip()), shown);
+    assertThat(Files.readString(THIS)).as(shown).contains(shown.strip());
   }
 }

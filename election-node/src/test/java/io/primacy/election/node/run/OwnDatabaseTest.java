@@ -1,5 +1,6 @@
 package io.primacy.election.node.run;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -131,7 +132,7 @@ class OwnDatabaseTest {
         "Health check 'database' has the name that the database uses. Choose another name.",
         problems.get(1));
     assertEquals("The database has two servers 'here'. Rename one of them.", problems.get(2));
-    assertTrue(problems.get(3).startsWith("The database has a server '': write "), problems.get(3));
+    assertThat(problems.get(3)).startsWith("The database has a server '': write ");
     assertEquals(
         "The database moves the leader of 'ledger' to the writable server only if that election"
             + " allows failback. Configure failback { hold-off = 30s } there, or set the boost to"
@@ -148,7 +149,7 @@ class OwnDatabaseTest {
     Matcher block = JAVA.matcher(Files.readString(PAGE));
     assertTrue(block.find(), "health-checks.md shows no database of an application's own");
     String shown = block.group(1).indent(4);
-    assertTrue(Files.readString(THIS).contains(shown.strip()), shown);
+    assertThat(Files.readString(THIS)).as(shown).contains(shown.strip());
   }
 
   private ElectionService.Builder service(Failback failback) {

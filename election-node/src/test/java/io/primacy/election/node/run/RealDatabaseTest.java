@@ -1,7 +1,7 @@
 package io.primacy.election.node.run;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.Candidacy.Failback;
@@ -66,7 +66,7 @@ class RealDatabaseTest {
         statement.execute("select pg_promote()");
       }
       await(n2::leads);
-      assertTrue(n2.events.contains(new NodeEvent.NearDatabase(true, 100)));
+      assertThat(n2.events).contains(new NodeEvent.NearDatabase(true, 100));
       assertFalse(n1.leads());
     } finally {
       store.close();

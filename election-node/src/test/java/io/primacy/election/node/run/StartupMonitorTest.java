@@ -1,7 +1,7 @@
 package io.primacy.election.node.run;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.Contender;
@@ -52,14 +52,11 @@ class StartupMonitorTest {
       try {
         NodeEvent.Waiting event =
             assertInstanceOf(NodeEvent.Waiting.class, events.poll(1, TimeUnit.MINUTES));
-        assertTrue(
-            event
-                .toString()
-                .contains(
-                    "The configuration contains election.node = 1.10 without quotes, which is the"
-                        + " number 1.1, and so is perhaps the name of another node. Write"
-                        + " \"1.10\"."),
-            event::toString);
+        assertThat(event.toString())
+            .contains(
+                "The configuration contains election.node = 1.10 without quotes, which is the"
+                    + " number 1.1, and so is perhaps the name of another node. Write"
+                    + " \"1.10\".");
       } finally {
         monitor.interrupt();
         monitor.join();

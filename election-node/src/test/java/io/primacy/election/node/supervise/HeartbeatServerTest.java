@@ -1,8 +1,8 @@
 package io.primacy.election.node.supervise;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.node.config.WatchdogConfig;
 import io.primacy.election.node.config.WatchdogConfig.Restarts;
@@ -57,7 +57,7 @@ class HeartbeatServerTest {
         "rwx------",
         PosixFilePermissions.toString(
             Files.getPosixFilePermissions(listening.socket().getParent())));
-    assertTrue(listening.awaitRunId().isEmpty());
+    assertThat(listening.awaitRunId()).isEmpty();
   }
 
   private void say(String what) throws IOException {

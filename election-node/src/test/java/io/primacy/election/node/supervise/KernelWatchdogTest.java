@@ -1,8 +1,8 @@
 package io.primacy.election.node.supervise;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
@@ -57,7 +57,7 @@ class KernelWatchdogTest {
     watchdog.pet();
     watchdog.disarm();
     assertEquals(".V", read.get(120, TimeUnit.SECONDS));
-    assertTrue(watchdog.pet().orElseThrow().contains("cannot be written"), "it says so");
+    assertThat(watchdog.pet().orElseThrow()).as("it says so").contains("cannot be written");
   }
 
   @Test
@@ -78,6 +78,6 @@ class KernelWatchdogTest {
   void aFolderThatCannotBeOpenedIsRefused() {
     CommandException refused =
         assertThrows(CommandException.class, () -> KernelWatchdog.arm(directory));
-    assertTrue(refused.getMessage().contains("it cannot be opened"), refused.getMessage());
+    assertThat(refused.getMessage()).contains("it cannot be opened");
   }
 }

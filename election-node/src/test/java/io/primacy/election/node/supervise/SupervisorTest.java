@@ -1,5 +1,6 @@
 package io.primacy.election.node.supervise;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -149,7 +150,7 @@ class SupervisorTest {
     assertEquals(List.of("supervised", "child-processes-killed", "died", "not-restarted"), kinds());
     String first = Files.readAllLines(pids).get(0);
     SupervisorEvent.EndsOrphans ends = (SupervisorEvent.EndsOrphans) events.get(1);
-    assertTrue(ends.orphans().contains(Long.parseLong(first)), ends.sentence());
+    assertThat(ends.orphans()).as(ends.sentence()).contains(Long.parseLong(first));
     awaitEndOfAll(pids, 1);
   }
 
@@ -186,7 +187,7 @@ class SupervisorTest {
     supervise("sleep 1; exit 0", "stall-limit = 500ms, device = \"" + device + "\"");
 
     String written = Files.readString(device);
-    assertTrue(written.matches("\\.{5,}V"), written);
+    assertThat(written).matches("\\.{5,}V");
   }
 
   @Test

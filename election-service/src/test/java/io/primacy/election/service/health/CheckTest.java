@@ -1,5 +1,6 @@
 package io.primacy.election.service.health;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -56,8 +57,8 @@ class CheckTest {
     }
     HealthCheck.Result closed = check.check(LIMIT);
     assertFalse(closed.healthy());
-    assertTrue(
-        closed.detail().startsWith("cannot connect to 127.0.0.1:" + open.getLocalPort() + ": "));
+    assertThat(closed.detail())
+        .startsWith("cannot connect to 127.0.0.1:" + open.getLocalPort() + ": ");
   }
 
   @ParameterizedTest
@@ -113,9 +114,8 @@ class CheckTest {
         firstResult(http("127.0.0.1:1/secret?token=secret", 200)));
     String script = firstResult(new ScriptCheck(List.of("/missing/check", "secret")));
     // Later JDKs put the reason in parentheses.
-    assertTrue(
-        script.matches(".*No such file or directory\\)? +\\(tried to run /missing/check\\)"),
-        script);
+    assertThat(script)
+        .matches(".*No such file or directory\\)? +\\(tried to run /missing/check\\)");
   }
 
   private static String firstResult(HealthCheck check) {
@@ -163,7 +163,7 @@ class CheckTest {
 
     HealthCheck.Result full = new DiskCheck(directory, Long.MAX_VALUE).check(LIMIT);
     assertFalse(full.healthy());
-    assertTrue(full.detail().endsWith(" free, needs 8388608.0 TiB"), full.detail());
+    assertThat(full.detail()).endsWith(" free, needs 8388608.0 TiB");
 
     Path gone = directory.resolve("gone");
     assertEquals(
@@ -175,7 +175,7 @@ class CheckTest {
         directory.resolve(".primacy-disk-check-" + ProcessHandle.current().pid() + "/x"));
     HealthCheck.Result refused = new DiskCheck(directory, 1).check(LIMIT);
     assertFalse(refused.healthy());
-    assertTrue(refused.detail().startsWith("cannot write to " + directory), refused.detail());
+    assertThat(refused.detail()).startsWith("cannot write to " + directory);
   }
 
   @ParameterizedTest
@@ -263,7 +263,7 @@ class CheckTest {
       assertFalse(late.healthy());
       String lateMillis =
           late.detail().replaceAll("the process did not run for ([0-9]+) ms, .*", "$1");
-      assertTrue(Long.parseLong(lateMillis) >= 590_000, late.detail());
+      assertThat(Long.parseLong(lateMillis)).as(late.detail()).isGreaterThanOrEqualTo(590_000);
     }
   }
 

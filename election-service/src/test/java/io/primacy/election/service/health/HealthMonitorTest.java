@@ -1,5 +1,6 @@
 package io.primacy.election.service.health;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -93,7 +94,7 @@ class HealthMonitorTest {
         List.of("hung ill: no answer yet", "hung ill: no answer within 2000 ms"), heard.of("hung"));
     assertEquals(1, hung.asked, "asked while it hung");
     assertEquals(11, other.asked);
-    assertTrue(health().checks().get(0).detail().startsWith("no answer within 52"), this::views);
+    assertThat(health().checks().get(0).detail()).as(this::views).startsWith("no answer within 52");
   }
 
   @Test

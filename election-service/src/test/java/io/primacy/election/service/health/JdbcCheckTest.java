@@ -1,5 +1,6 @@
 package io.primacy.election.service.health;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -31,7 +32,7 @@ class JdbcCheckTest {
           HealthCheck.Result.healthy("ran 'select 1'"), check(server, "select 1").check(LIMIT));
       HealthCheck.Result missing = check(server, "select * from gone").check(LIMIT);
       assertFalse(missing.healthy());
-      assertTrue(missing.detail().contains("relation \"gone\" does not exist"), missing.detail());
+      assertThat(missing.detail()).contains("relation \"gone\" does not exist");
 
       server.crash();
       assertFalse(check(server, "select 1").check(LIMIT).healthy());
@@ -56,7 +57,9 @@ class JdbcCheckTest {
 
         assertFalse(health.checks().get(0).healthy());
         List<String> grown = threads();
-        assertTrue(grown.size() <= before.size() + 1, () -> before + " grew to " + grown);
+        assertThat(grown.size())
+            .as(() -> before + " grew to " + grown)
+            .isLessThanOrEqualTo(before.size() + 1);
       }
     }
   }

@@ -1,8 +1,8 @@
 package io.primacy.election.service.health;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.service.health.DatabaseConfig.Role;
 import io.primacy.mysql.MysqlServer;
@@ -42,7 +42,7 @@ class MysqlRoleTest {
 
       second.crash();
       SQLException lost = assertThrows(SQLException.class, () -> server(second.url()).role(LIMIT));
-      assertTrue(lost.getMessage().contains("refused"), lost.getMessage());
+      assertThat(lost.getMessage()).contains("refused");
     }
   }
 
@@ -56,7 +56,7 @@ class MysqlRoleTest {
         assertThrows(SQLException.class, () -> server(url).role(Duration.ofMillis(500)));
 
         long took = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began);
-        assertTrue(took < 20, () -> took + " s");
+        assertThat(took).isLessThan(20);
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.primacy.election.service.health;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -48,7 +49,7 @@ class NtpCheckTest {
   void aCorrectClockIsHealthy() {
     HealthCheck.Result verdict = check.check(LIMIT);
     assertTrue(verdict.healthy(), verdict.detail());
-    assertTrue(verdict.detail().contains(server.address()), verdict.detail());
+    assertThat(verdict.detail()).contains(server.address());
   }
 
   @ParameterizedTest
@@ -61,7 +62,7 @@ class NtpCheckTest {
     assertFalse(verdict.healthy(), verdict.detail());
     String text =
         "the wall clock is (599|600)\\d{3} ms %s %s, give or take \\d+ ms, allowed 60000 ms";
-    assertTrue(verdict.detail().matches(text.formatted(which, server.address())), verdict.detail());
+    assertThat(verdict.detail()).matches(text.formatted(which, server.address()));
   }
 
   @ParameterizedTest
@@ -90,8 +91,7 @@ class NtpCheckTest {
     passed.set(Duration.ofMinutes(59).toNanos());
     HealthCheck.Result silent = check.check(SHORT);
     assertTrue(silent.healthy(), silent.detail());
-    assertTrue(
-        silent.detail().contains("gave no time: Receive timed out; 35"), silent.detail()); // 3540 s
+    assertThat(silent.detail()).contains("gave no time: Receive timed out; 35"); // 3540 s
 
     passed.set(Duration.ofMinutes(61).toNanos());
     assertFalse(check.check(SHORT).healthy());

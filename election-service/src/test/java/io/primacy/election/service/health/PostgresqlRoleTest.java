@@ -1,9 +1,8 @@
 package io.primacy.election.service.health;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.postgres.PostgresServer;
 import java.net.InetAddress;
@@ -67,9 +66,9 @@ class PostgresqlRoleTest {
     SQLException refused =
         assertThrows(SQLException.class, () -> new DatabaseConfig.Postgresql(access).role(LIMIT));
 
-    assertTrue(refused.getMessage().contains("role \"nobody-***\" does not exist"));
-    assertFalse(refused.toString().contains("s3cret"), refused.toString());
-    assertFalse(access.toString().contains("s3cret"));
+    assertThat(refused.getMessage()).contains("role \"nobody-***\" does not exist");
+    assertThat(refused.toString()).doesNotContain("s3cret");
+    assertThat(access.toString()).doesNotContain("s3cret");
   }
 
   @Test
@@ -81,7 +80,7 @@ class PostgresqlRoleTest {
       assertThrows(SQLException.class, () -> server(url).role(Duration.ofMillis(500)));
 
       long took = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began);
-      assertTrue(took < 20, () -> took + " s");
+      assertThat(took).isLessThan(20);
     }
   }
 

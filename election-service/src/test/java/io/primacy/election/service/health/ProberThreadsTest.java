@@ -1,8 +1,8 @@
 package io.primacy.election.service.health;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.primacy.election.spi.Environment;
@@ -61,7 +61,9 @@ class ProberThreadsTest {
 
     await(() -> beats.get() >= 200);
 
-    assertTrue(threads().size() <= threads, () -> threads + " before, now " + threads());
+    assertThat(threads().size())
+        .as(() -> threads + " before, now " + threads())
+        .isLessThanOrEqualTo(threads);
     assertEquals(1, asked.get());
     assertEquals(1, threadsOf("deaf"));
   }
@@ -84,7 +86,7 @@ class ProberThreadsTest {
 
     await(() -> asked.get() >= 100);
 
-    assertTrue(interrupted.get() >= 99);
+    assertThat(interrupted.get()).isGreaterThanOrEqualTo(99);
     assertEquals(1, threadsOf("heeds"));
     release.countDown();
     await(() -> health.checks().get(0).healthy());
@@ -114,7 +116,9 @@ class ProberThreadsTest {
       await(() -> asked.get() >= 80);
 
       int after = Thread.getAllStackTraces().size();
-      assertTrue(after <= before + 2, () -> before + " threads before, now " + after);
+      assertThat(after)
+          .as(() -> before + " threads before, now " + after)
+          .isLessThanOrEqualTo(before + 2);
       assertFalse(health.checks().get(0).healthy());
     } finally {
       deaf.stop(0);

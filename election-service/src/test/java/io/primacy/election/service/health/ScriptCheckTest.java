@@ -1,5 +1,6 @@
 package io.primacy.election.service.health;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -54,7 +55,7 @@ class ScriptCheckTest {
     long began = System.nanoTime();
     assertTrue(script("head -c 100000000 /dev/zero | tr '\\0' x").check(LIMIT).healthy());
     long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began);
-    assertTrue(seconds < 15, () -> seconds + " s"); // With a pause for each full pipe, 30 s.
+    assertThat(seconds).isLessThan(15); // With a pause for each full pipe, 30 s.
   }
 
   @Test
@@ -83,7 +84,7 @@ class ScriptCheckTest {
       health.start();
       await(() -> lines(pids).size() == 4);
       List<ProcessHandle> tree4 = lines(pids).stream().map(ScriptCheckTest::process).toList();
-      assertTrue(tree4.stream().allMatch(ProcessHandle::isAlive), "all run");
+      assertThat(tree4).as("all run").allMatch(ProcessHandle::isAlive);
 
       await(() -> tree4.stream().noneMatch(ProcessHandle::isAlive));
 

@@ -1,7 +1,7 @@
 package io.primacy.election.service.health;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.Environment;
 import java.io.BufferedReader;
@@ -38,7 +38,7 @@ class StandstillTest {
 
       String verdict = output.readLine();
 
-      assertTrue(verdict.startsWith("the process did not run for "), verdict);
+      assertThat(verdict).startsWith("the process did not run for ");
     } finally {
       process.destroyForcibly();
     }

@@ -1,5 +1,6 @@
 package io.primacy.election.core.record;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -149,7 +150,9 @@ class RecordsFuzzTest {
 
               for (RecordKey key : List.of(LEDGER, N1)) {
                 StoredRecord found = read(records, key, time);
-                assertTrue(found.version() < 100, () -> "written without a pause: " + found);
+                assertThat(found.version())
+                    .as(() -> "written without a pause: " + found)
+                    .isLessThan(100);
                 if (!Arrays.equals(bytes, found.value())) {
                   Object readable =
                       key.equals(N1)
@@ -230,22 +233,27 @@ class RecordsFuzzTest {
         .forEach(
             pause -> {
               long length = Math.subtractExact(pause.until().orElseThrow(), pause.setAt());
-              assertTrue(length > 0 && length <= Directive.LONGEST_PAUSE.toMillis(), "" + pause);
+              assertThat(length)
+                  .as("" + pause)
+                  .isGreaterThan(0)
+                  .isLessThanOrEqualTo(Directive.LONGEST_PAUSE.toMillis());
             });
     read.request()
         .ifPresent(
             asked ->
-                assertTrue(
-                    asked.coolDownMillis() <= HandoverRequest.LONGEST_COOL_DOWN.toMillis(),
-                    "" + asked));
+                assertThat(asked.coolDownMillis())
+                    .as("" + asked)
+                    .isLessThanOrEqualTo(HandoverRequest.LONGEST_COOL_DOWN.toMillis()));
   }
 
   private static void requireCount(long count) {
-    assertTrue(count >= 0 && count <= Line.LARGEST_COUNT, "" + count);
+    assertThat(count).isGreaterThanOrEqualTo(0).isLessThanOrEqualTo(Line.LARGEST_COUNT);
   }
 
   private static void requireLease(long millis, long least) {
-    assertTrue(millis >= least && millis <= Timing.LONGEST_LEASE.toMillis(), "" + millis);
+    assertThat(millis)
+        .isGreaterThanOrEqualTo(least)
+        .isLessThanOrEqualTo(Timing.LONGEST_LEASE.toMillis());
   }
 
   /** What nodes and operators turn a record into. */

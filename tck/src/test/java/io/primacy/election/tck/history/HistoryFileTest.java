@@ -1,5 +1,6 @@
 package io.primacy.election.tck.history;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -66,7 +67,7 @@ class HistoryFileTest {
 
     IOException refused = assertThrows(IOException.class, () -> HistoryFile.read(List.of(file)));
 
-    assertTrue(refused.getMessage().contains("start Java with a higher -Xmx"));
+    assertThat(refused.getMessage()).contains("start Java with a higher -Xmx");
   }
 
   @Test
@@ -94,7 +95,9 @@ class HistoryFileTest {
 
     assertEquals(5_000, events.size());
     for (int i = 1; i < events.size(); i++) {
-      assertTrue(events.get(i - 1).begin() <= events.get(i).begin(), "in order");
+      assertThat(events.get(i - 1).begin())
+          .as("in order")
+          .isLessThanOrEqualTo(events.get(i).begin());
     }
   }
 
@@ -133,7 +136,8 @@ class HistoryFileTest {
 
     List<Event> events = HistoryFile.read(List.of(file));
 
-    assertTrue(3 <= events.size() && events.size() < 500, () -> events.size() + " are kept");
+    assertThat(events.size()).as(() -> events.size() + " are kept").isGreaterThanOrEqualTo(3);
+    assertThat(events.size()).as(() -> events.size() + " are kept").isLessThan(500);
     assertEquals(Kind.HELD, events.get(events.size() - 2).kind());
     assertEquals(Kind.NOT_HELD, events.get(events.size() - 1).kind());
   }

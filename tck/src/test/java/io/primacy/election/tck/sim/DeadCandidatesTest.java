@@ -1,5 +1,6 @@
 package io.primacy.election.tck.sim;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -67,7 +68,9 @@ class DeadCandidatesTest {
       start("dying-" + i, Candidacy.plain());
       time.advance(Duration.ofMillis(200));
       // Five die in a second, and each stays for a little more than a lease.
-      assertTrue(listed().size() <= living + 60, () -> listed().size() + " candidates");
+      assertThat(listed().size())
+          .as(() -> listed().size() + " candidates")
+          .isLessThanOrEqualTo(living + 60);
       kill("dying-" + i);
     }
     time.advance(LEASE.plusSeconds(2));
@@ -114,7 +117,7 @@ class DeadCandidatesTest {
     List.copyOf(running.keySet()).subList(0, 30).forEach(this::kill);
 
     requireLeaderWithin(LEASE.plusSeconds(5));
-    assertTrue(running.get("better").election("ledger").leadership().isPresent());
+    assertThat(running.get("better").election("ledger").leadership()).isPresent();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.primacy.election.tck.sim;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Candidacy;
@@ -52,7 +53,7 @@ class PodReplacementTest {
         IntStream.rangeClosed(1, REPLACEMENTS + REPLICAS)
             .filter(number -> store.read("default", session(number)).isPresent())
             .count();
-    assertTrue(records <= MAX_AT_ONCE, () -> records + " session records");
+    assertThat(records).as(() -> records + " session records").isLessThanOrEqualTo(MAX_AT_ONCE);
   }
 
   private static RecordKey session(int number) {

@@ -1,5 +1,6 @@
 package io.primacy.election.tck.sim;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -76,7 +77,7 @@ class SlowStoreTest {
     slowDown("n1", SHORTEST);
     time.advance(LEASE);
     assertTrue(leadership.isHeld());
-    assertTrue(leadership.remaining().compareTo(SHORTEST) > 0);
+    assertThat(leadership.remaining()).isGreaterThan(SHORTEST);
   }
 
   private void slowDown(String node, Duration lease) {

@@ -1,5 +1,6 @@
 package io.primacy.election.tck.sim;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -151,7 +152,7 @@ class VirtualTimeTest {
     time.advance(Duration.ofSeconds(20));
     store.releaseRequests();
     time.advance(Duration.ofSeconds(60));
-    assertTrue(log.size() >= 3, log::toString);
+    assertThat(log.size()).as(log::toString).isGreaterThanOrEqualTo(3);
     return log;
   }
 }

@@ -1,5 +1,6 @@
 package io.primacy.lab.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -85,7 +86,7 @@ class ArtemisTest {
       Set<Long> lost = new TreeSet<>(confirmed);
       lost.removeAll(receive(port));
       System.out.printf("artemis: %d messages confirmed, %d lost%n", confirmed.size(), lost.size());
-      assertTrue(confirmed.size() > 100, "messages were sent");
+      assertThat(confirmed.size()).as("messages were sent").isGreaterThan(100);
       assertEquals(Set.of(), lost);
     } finally {
       sends = false;

@@ -1,5 +1,6 @@
 package io.primacy.lab.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -179,9 +180,9 @@ final class EmbeddedCluster implements AutoCloseable {
     long end = System.nanoTime() + LIMIT.toNanos();
     while (!holds.getAsBoolean()) {
       long left = end - System.nanoTime();
-      assertTrue(
-          left > 0,
-          () -> "Expected: " + condition + "; ready " + ready + ", leading " + leading + tokens);
+      assertThat(left)
+          .as(() -> "Expected: " + condition + "; ready " + ready + ", leading " + leading + tokens)
+          .isGreaterThan(0);
       wait(left / 1_000_000 + 1);
     }
   }

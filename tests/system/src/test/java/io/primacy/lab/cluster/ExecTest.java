@@ -1,5 +1,6 @@
 package io.primacy.lab.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -61,15 +62,17 @@ class ExecTest {
     Line first = a.awaitStart(0, "program-ready");
     String pid = a.awaitStart(0, "program-started").details().path("pid").asText();
     String environment = Files.readString(Path.of("/proc", pid, "environ"));
-    assertTrue(environment.contains("PRIMACY_NODE=n1"), environment);
-    assertFalse(environment.contains(SupervisedNode.SECRET), environment);
+    assertThat(environment).contains("PRIMACY_NODE=n1");
+    assertThat(environment).doesNotContain(SupervisedNode.SECRET);
     SupervisedNode b = start("n2");
     b.awaitStart(0, "candidate");
 
     a.child().destroyForcibly(); // The program runs until the supervisor ends it.
 
     Line second = b.awaitStart(0, "program-ready");
-    assertTrue(second.number("token") > first.number("token"), "the token is higher");
+    assertThat(second.number("token"))
+        .as("the token is higher")
+        .isGreaterThan(first.number("token"));
     assertEquals(List.of("start n1", "start n2"), program.starts());
     assertEquals(List.of(), program.overlaps());
 

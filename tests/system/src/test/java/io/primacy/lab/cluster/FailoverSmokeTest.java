@@ -1,7 +1,7 @@
 package io.primacy.lab.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Timing;
 import java.time.Duration;
@@ -69,7 +69,9 @@ class FailoverSmokeTest {
         LIMIT,
         entry -> !entry.node().equals(before.node()),
         APPENDS);
-    assertTrue(lastEntry(cluster).token() > before.token(), "the new leader has a higher token");
+    assertThat(lastEntry(cluster).token())
+        .as("the new leader has a higher token")
+        .isGreaterThan(before.token());
     List<Timeline.Event> reported = timeline.events(); // First: the leader continues to append.
     List<Check> checks = Check.ofLedger(Ledger.read(cluster.ledger()), reported);
     assertEquals(List.of(), checks.stream().filter(check -> !check.held()).toList());

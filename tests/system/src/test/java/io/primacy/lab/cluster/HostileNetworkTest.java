@@ -1,7 +1,7 @@
 package io.primacy.lab.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Timing;
 import java.io.BufferedOutputStream;
@@ -97,9 +97,10 @@ class HostileNetworkTest {
       stop();
 
       assertEquals("leading: " + leader + ", tokens: " + cluster.tokens().subList(0, 1), state);
-      assertTrue(probes > 20, () -> "The leader answered too slowly: " + done);
+      assertThat(probes).as(() -> "The leader answered too slowly: " + done).isGreaterThan(20);
       done.forEach(
-          (attack, rounds) -> assertTrue(rounds.get() > 0, attack + " was never carried out"));
+          (attack, rounds) ->
+              assertThat(rounds.get()).as(attack + " was never carried out").isGreaterThan(0));
       String log = Files.readString(directory.resolve(leader + ".log"));
       for (String refused :
           List.of(
@@ -107,7 +108,7 @@ class HostileNetworkTest {
               "Refused a connection from " + READER,
               "Refused a write from " + READER,
               "Closed an HTTP connection from " + OUTSIDER)) {
-        assertTrue(log.contains(refused), () -> "Expected '" + refused + "' in\n" + log);
+        assertThat(log).as(() -> "Expected '" + refused + "' in\n" + log).contains(refused);
       }
     }
   }

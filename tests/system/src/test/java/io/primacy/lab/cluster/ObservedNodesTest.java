@@ -1,5 +1,6 @@
 package io.primacy.lab.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -93,7 +94,7 @@ class ObservedNodesTest {
         answers(other));
     assertEquals(200, get(leader, "/leader/ledger").statusCode());
     assertEquals(404, get(leader, "/leader/ledgr").statusCode());
-    assertTrue(get(other, "/status").body().contains("\"leader\":{\"node\":\"" + leader + "\""));
+    assertThat(get(other, "/status").body()).contains("\"leader\":{\"node\":\"" + leader + "\"");
   }
 
   @Test
@@ -116,9 +117,9 @@ class ObservedNodesTest {
                 .replace(wanted.equals(file) ? "(primacy_leader)" : "nothing", "(primacy_leadr)"));
       }
       List<String> problems = ObservabilityFiles.problems(copies, Exposition.of(text));
-      assertTrue(
-          problems.stream().anyMatch(problem -> problem.endsWith("no metric primacy_leadr")),
-          () -> file + problems);
+      assertThat(problems)
+          .as(() -> file + problems)
+          .anyMatch(problem -> problem.endsWith("no metric primacy_leadr"));
     }
   }
 
@@ -127,7 +128,7 @@ class ObservedNodesTest {
   void everyAlertIsDocumented() throws Exception {
     String page = Files.readString(FILES.resolveSibling("reference/alerts.md"));
     List<String> alerts = ObservabilityFiles.alerts(FILES);
-    assertTrue(alerts.size() >= 10, alerts::toString);
+    assertThat(alerts.size()).as(alerts::toString).isGreaterThanOrEqualTo(10);
     assertEquals(
         List.of(), alerts.stream().filter(name -> !page.contains("\n## " + name + "\n")).toList());
   }

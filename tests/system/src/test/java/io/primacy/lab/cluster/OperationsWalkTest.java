@@ -1,6 +1,6 @@
 package io.primacy.lab.cluster;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.primacy.election.Contender;
@@ -181,7 +181,7 @@ class OperationsWalkTest {
         steps.get(steps.size() - 1).lines().add(line);
       }
     }
-    assertTrue(steps.size() > 15, "only " + steps.size() + " commands were found");
+    assertThat(steps.size()).as("only " + steps.size() + " commands were found").isGreaterThan(15);
     return steps;
   }
 

@@ -1,6 +1,6 @@
 package io.primacy.lab.cluster;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.Timing;
 import io.primacy.lab.cluster.Timeline.Accepted;
@@ -67,7 +67,7 @@ class PowerLossTest {
     }
 
     Duration limit = TIMING.worstCaseFailover(0).plus(MEASUREMENT_ERROR);
-    assertTrue(gaps.stream().allMatch(gap -> gap.compareTo(limit) <= 0), gaps::toString);
+    assertThat(gaps).allMatch(gap -> gap.compareTo(limit) <= 0);
   }
 
   /* If the process is killed first, its kernel still closes the connections. */

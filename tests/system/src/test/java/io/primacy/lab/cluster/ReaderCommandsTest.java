@@ -1,6 +1,7 @@
 package io.primacy.lab.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -55,7 +56,7 @@ class ReaderCommandsTest {
       Path reader = config("reader", store, COMMAND_TIMING, "auth = \"monitor:hidden\"");
       try (Elections first = campaign(open)) {
         requireFound("note store settings: Every client of ZooKeeper can change /primacy/", open);
-        assertTrue(first.election("ledger").leadership().isPresent());
+        assertThat(first.election("ledger").leadership()).isPresent();
       }
       try (Elections n1 = campaign(node)) {
         Leadership led = n1.election("ledger").leadership().orElseThrow();
@@ -74,7 +75,7 @@ class ReaderCommandsTest {
           assertEquals(0, seen.code(), look + ": " + seen.out() + seen.err());
         }
         Answer stop = run(reader, "stop-check", "n1");
-        assertTrue(stop.out().contains("ledger"), stop.out() + stop.err());
+        assertThat(stop.out()).as(stop.out() + stop.err()).contains("ledger");
 
         String[] priority = {"priority", "ledger", "n1", "5"};
         requireRefused(reader, priority);
@@ -92,7 +93,7 @@ class ReaderCommandsTest {
         assertEquals(0, ofWriter.code(), ofWriter.out() + ofWriter.err());
         Answer drained = change(node, "drain", "n1");
         assertEquals(1, drained.code(), drained.out() + drained.err());
-        assertTrue(drained.err().contains("no node leads ledger"), drained.err());
+        assertThat(drained.err()).contains("no node leads ledger");
       }
     }
   }
@@ -101,9 +102,8 @@ class ReaderCommandsTest {
     Answer refused = change(config, command);
     assertEquals(69, refused.code(), refused::toString);
     assertEquals(1, refused.err().lines().count(), refused.err());
-    assertTrue(refused.err().contains("permission denied (NoAuth)"), refused.err());
-    assertTrue(
-        refused.err().contains("Allow this client to read, write and create"), refused.err());
+    assertThat(refused.err()).contains("permission denied (NoAuth)");
+    assertThat(refused.err()).contains("Allow this client to read, write and create");
   }
 
   private static Answer change(Path config, String... command) {
@@ -116,9 +116,7 @@ class ReaderCommandsTest {
   private static void requireLed(Leadership led, Path config) {
     Answer status = run(config, "status");
     assertEquals(0, status.code(), status.out() + status.err());
-    assertTrue(
-        status.out().matches("(?s).*led by n1 \\(.*\\), token " + led.token() + ",.*"),
-        status.out());
+    assertThat(status.out()).matches("(?s).*led by n1 \\(.*\\), token " + led.token() + ",.*");
   }
 
   /* A node restricts access after its candidacy, so the result may come with a delay. */
@@ -128,7 +126,7 @@ class ReaderCommandsTest {
     do {
       text = run(config, "doctor").out().replaceAll("\\s+", " ");
     } while (!text.contains(finding) && System.nanoTime() - end < 0);
-    assertTrue(text.contains(finding), text);
+    assertThat(text).contains(finding);
   }
 
   private static Answer run(Path config, String... command) {

@@ -1,6 +1,7 @@
 package io.primacy.lab.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -69,7 +70,7 @@ class RepairCommandTest {
       // The first start of Atomix voters needs all of them.
       try (Elections n1 = Elections.open(NodeConfig.read(file).elections());
           Elections n2 = Elections.open(NodeConfig.read(other).elections())) {
-        assertTrue(n2.election("ledger").leadership().isEmpty());
+        assertThat(n2.election("ledger").leadership()).isEmpty();
         n1.election("ledger")
             .campaign(Candidacy.plain(), Contender.withoutWork())
             .toCompletableFuture()
@@ -89,15 +90,16 @@ class RepairCommandTest {
             store.provider(),
             Duration.ofNanos(System.nanoTime() - begin).toMillis(),
             TIMING.lease().toMillis());
-        assertTrue(after > before, after + " follows " + before);
+        assertThat(after).as(after + " follows " + before).isGreaterThan(before);
 
         long incarnation = n1.session().incarnation();
         damage(new RecordKey("sessions", "n1"));
         await(() -> n1.election("ledger").leadership().isEmpty());
         requireNamed("status", "'primacy repair --session n1'");
         repair("--session", "n1");
-        assertTrue(n1.election("ledger").awaitLeadership(LIMIT).token().value() > after);
-        assertTrue(n1.session().incarnation() > incarnation);
+        assertThat(n1.election("ledger").awaitLeadership(LIMIT).token().value())
+            .isGreaterThan(after);
+        assertThat(n1.session().incarnation()).isGreaterThan(incarnation);
       }
     }
   }
@@ -105,13 +107,13 @@ class RepairCommandTest {
   private void requireWrongInputIsRefused() {
     Answer typingError = run("repair", "ledgr", "--reason", "test", "--yes");
     assertEquals(2, typingError.code(), typingError.err());
-    assertTrue(typingError.err().contains("Closest: ledger"), typingError.err());
+    assertThat(typingError.err()).contains("Closest: ledger");
     Answer stranger = run("repair", "--session", "n7", "--reason", "test", "--yes");
     assertEquals(2, stranger.code(), stranger.err());
     for (String[] readable : new String[][] {{"ledger"}, {"--session", "n1"}}) {
       Answer refused = repairing(readable);
       assertEquals(1, refused.code(), refused.err());
-      assertTrue(refused.err().contains("can be read. Nothing was changed."), refused.err());
+      assertThat(refused.err()).contains("can be read. Nothing was changed.");
     }
   }
 
@@ -119,8 +121,8 @@ class RepairCommandTest {
     Answer answer = run(command);
     assertEquals(1, answer.code(), answer.out() + answer.err());
     String text = answer.out().replaceAll("\\s+", " ");
-    assertTrue(text.contains("cannot be used: it begins with 'something else'"), text);
-    assertTrue(text.contains(remedy), text);
+    assertThat(text).contains("cannot be used: it begins with 'something else'");
+    assertThat(text).contains(remedy);
   }
 
   private void repair(String... which) throws Exception {

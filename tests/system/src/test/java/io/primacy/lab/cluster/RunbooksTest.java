@@ -1,5 +1,6 @@
 package io.primacy.lab.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -140,8 +141,8 @@ class RunbooksTest {
     execute(restore.get(1));
     execute(restore.get(2));
     awaitLeaderAfter("a restored backup", begun);
-    assertTrue(
-        Long.parseLong(sql("SELECT last_value FROM primacy.version")) > Long.parseLong(before));
+    assertThat(Long.parseLong(sql("SELECT last_value FROM primacy.version")))
+        .isGreaterThan(Long.parseLong(before));
   }
 
   @Test
@@ -220,7 +221,7 @@ class RunbooksTest {
     for (int i = 1; i < blocks.length; i += 2) {
       commands.add(blocks[i].replaceAll("(?m)^   ", ""));
     }
-    assertFalse(commands.isEmpty(), runbook);
+    assertThat(commands).as(runbook).isNotEmpty();
     return commands;
   }
 
@@ -286,7 +287,7 @@ class RunbooksTest {
       longest = Math.max(longest, number.isEmpty() ? 0 : Long.parseLong(number));
     }
     System.out.println(what + ": at most " + longest + " ms without a leader");
-    assertTrue(longest < mostMillis, what + " took " + longest + " ms");
+    assertThat(longest).as(what + " took " + longest + " ms").isLessThan(mostMillis);
   }
 
   private void awaitLeaderAfter(String what, long begun) {
@@ -297,7 +298,7 @@ class RunbooksTest {
   private static void report(String what, long begun) {
     long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
     System.out.println(what + ": a leader after " + millis + " ms");
-    assertTrue(millis < 120_000, what + " took " + millis + " ms");
+    assertThat(millis).as(what + " took " + millis + " ms").isLessThan(120_000);
   }
 
   private String sql(String sql) throws SQLException {

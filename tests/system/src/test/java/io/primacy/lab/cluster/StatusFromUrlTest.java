@@ -1,6 +1,6 @@
 package io.primacy.lab.cluster;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.primacy.election.Candidacy;
@@ -63,7 +63,7 @@ class StatusFromUrlTest {
       String[] status = command.toArray(String[]::new);
       if (!(store instanceof EmbeddedStore)) { // It has no majority without the node.
         Answer empty = Commands.run(status);
-        assertTrue(empty.err().contains("contains no elections"), empty::toString);
+        assertThat(empty.err()).as(empty::toString).contains("contains no elections");
       }
 
       // Atomix needs all voters for its first start.
@@ -74,8 +74,10 @@ class StatusFromUrlTest {
 
         Answer answer = Commands.run(status);
 
-        assertTrue(answer.out().contains("namespace " + n2.config().namespace()), answer::toString);
-        assertTrue(answer.out().contains("ledger  led by n1"), answer::toString);
+        assertThat(answer.out())
+            .as(answer::toString)
+            .contains("namespace " + n2.config().namespace());
+        assertThat(answer.out()).as(answer::toString).contains("ledger  led by n1");
       }
     }
   }

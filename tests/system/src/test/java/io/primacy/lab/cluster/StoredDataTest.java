@@ -1,9 +1,8 @@
 package io.primacy.lab.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -105,7 +104,7 @@ class StoredDataTest {
             .campaign(node.candidacies().get(0).candidacy(), Contender.withoutWork());
         long token = n1.election("ledger").awaitLeadership(LIMIT).token().value();
         long last = stored.path("token").asLong();
-        assertTrue(token > last, "token " + token + " after " + last);
+        assertThat(token).as("token " + token + " after " + last).isGreaterThan(last);
         assertContains("directives", stored.path("directives"), status(config).path("directives"));
       }
     }
@@ -143,7 +142,7 @@ class StoredDataTest {
 
   private static List<Path> statesOf(String store) throws IOException, URISyntaxException {
     List<Path> found = states().filter(file -> file.endsWith(store + ".json")).toList();
-    assertFalse(found.isEmpty(), "no data of " + store);
+    assertThat(found).as("no data of " + store).isNotEmpty();
     return found;
   }
 

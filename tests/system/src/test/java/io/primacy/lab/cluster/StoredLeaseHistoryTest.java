@@ -1,5 +1,6 @@
 package io.primacy.lab.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -68,7 +69,7 @@ class StoredLeaseHistoryTest {
     assertEquals(stored().longest().multipliedBy(3), n1.session().lease());
     Interruptions written = await(n1.operations().node("n1")).interruptions();
     assertEquals(stored().longest(), written.longest());
-    assertTrue(written.observed().compareTo(stored().observed()) > 0, written::toString);
+    assertThat(written.observed()).as(written::toString).isGreaterThan(stored().observed());
   }
 
   /** Shows that the lease of the other test comes from the history. */
@@ -82,7 +83,7 @@ class StoredLeaseHistoryTest {
   private void lead() {
     await(n1.election("ledger").campaign(Candidacy.plain(), Contender.withoutWork()));
     time.advance(LONGEST_LEASE.plusSeconds(10)); // No renewal may cut the first, long lease short.
-    assertTrue(n1.election("ledger").leadership().isPresent());
+    assertThat(n1.election("ledger").leadership()).isPresent();
   }
 
   private static Interruptions stored() throws IOException {

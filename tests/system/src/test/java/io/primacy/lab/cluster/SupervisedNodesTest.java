@@ -1,5 +1,6 @@
 package io.primacy.lab.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -77,8 +78,8 @@ class SupervisedNodesTest {
     Line leads = b.await(from, "leads");
     Duration gap = Duration.ofNanos(leads.at() - killed);
     System.out.printf("watchdog: the next leads %d ms after kill -9%n", gap.toMillis());
-    assertTrue(gap.compareTo(tenth) < 0, () -> gap + " is more than a tenth of the lease");
-    assertTrue(leads.number("token") > before, "the token is higher");
+    assertThat(gap).as(() -> gap + " is more than a tenth of the lease").isLessThan(tenth);
+    assertThat(leads.number("token")).as("the token is higher").isGreaterThan(before);
     assertEquals("closed", a.await(fromA, "session-closed").details().path("outcome").asText());
     assertEquals(137, a.await(fromA, "died").number("exitCode"));
 
@@ -88,7 +89,7 @@ class SupervisedNodesTest {
     killed = System.nanoTime();
     b.child().destroyForcibly();
     Duration back = Duration.ofNanos(a.await(fromNow, "leads").at() - killed);
-    assertTrue(back.compareTo(tenth) < 0, () -> back + " is more than a tenth of the lease");
+    assertThat(back).as(() -> back + " is more than a tenth of the lease").isLessThan(tenth);
   }
 
   @Test
@@ -103,7 +104,7 @@ class SupervisedNodesTest {
 
     Thread.sleep(timing.worstCaseFailover(0).toMillis());
     assertEquals(1, count(a, from, "candidate"), "there is only one new incarnation");
-    assertTrue(stands.number("incarnation") > 1, "the incarnation is higher");
+    assertThat(stands.number("incarnation")).as("the incarnation is higher").isGreaterThan(1);
   }
 
   @Test
@@ -121,11 +122,11 @@ class SupervisedNodesTest {
     assertFalse(child.isAlive(), "the frozen node has ended before another leads");
     Line stalled = a.await(0, "stalled");
     assertEquals(child.pid(), stalled.number("pid"));
-    assertTrue(stalled.at() < leads.at(), "it was killed first");
+    assertThat(stalled.at()).as("it was killed first").isLessThan(leads.at());
     Duration gap = Duration.ofNanos(leads.at() - frozen);
     Duration bound = STALL.multipliedBy(2).plus(TENTH);
     System.out.printf("watchdog: the next leads %d ms after kill -STOP%n", gap.toMillis());
-    assertTrue(gap.compareTo(bound) < 0, () -> gap + " is more than " + bound);
+    assertThat(gap).as(() -> gap + " is more than " + bound).isLessThan(bound);
   }
 
   @Test
@@ -142,8 +143,10 @@ class SupervisedNodesTest {
     a.await(0, "supervisor-died");
     a.await(0, "closed");
     Line leads = b.await(from, "leads");
-    assertTrue(a.await(0, "ended").at() <= leads.at(), "the old leader stopped first");
-    assertTrue(leads.number("token") > before, "the token is higher");
+    assertThat(a.await(0, "ended").at())
+        .as("the old leader stopped first")
+        .isLessThanOrEqualTo(leads.at());
+    assertThat(leads.number("token")).as("the token is higher").isGreaterThan(before);
     child.onExit().get(SupervisedNode.LIMIT.toSeconds(), java.util.concurrent.TimeUnit.SECONDS);
     assertFalse(child.isAlive(), "the node has ended");
   }

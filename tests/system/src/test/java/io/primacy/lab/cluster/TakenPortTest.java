@@ -1,5 +1,6 @@
 package io.primacy.lab.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -73,9 +74,8 @@ class TakenPortTest {
     assertEquals(78, answer.code(), answer.err());
     assertEquals("", answer.out());
     assertEquals(1, answer.err().lines().count(), answer.err());
-    assertTrue(
-        answer.err().startsWith("This process cannot listen at 127.0.0.1:" + own), answer.err());
-    assertTrue(answer.err().contains("Address already in use"), answer.err());
+    assertThat(answer.err()).startsWith("This process cannot listen at 127.0.0.1:" + own);
+    assertThat(answer.err()).contains("Address already in use");
   }
 
   @ParameterizedTest
@@ -119,10 +119,9 @@ class TakenPortTest {
         assertTrue(line != null, () -> "The witness ended. See its log.");
         reason = Json.parse(line).orElseThrow().path("reason").asText();
       }
-      assertTrue(
-          reason.contains("its port " + own + " is taken")
-              && reason.contains("Stop what uses it, or correct election.raft.members"),
-          reason);
+      assertThat(reason)
+          .contains("its port " + own + " is taken")
+          .contains("Stop what uses it, or correct election.raft.members");
 
       new ProcessBuilder("kill", "-HUP", Long.toString(witness.pid())).start().waitFor();
       assertFalse(witness.waitFor(2, TimeUnit.SECONDS), "a witness continues after SIGHUP");

@@ -1,7 +1,7 @@
 package io.primacy.lab.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.node.Commands;
 import io.primacy.election.node.Commands.Answer;
@@ -60,10 +60,10 @@ class TwoNodesAndWitnessTest {
               + remaining
               + " sees ["
               + remaining;
-      assertTrue(status.err().contains(expected), status.err());
+      assertThat(status.err()).contains(expected);
       for (String killed : List.of(EmbeddedCluster.other(remaining), EmbeddedCluster.WITNESS)) {
         String refused = "127.0.0.1:" + (cluster.port(killed) + 1) + ": Connection refused";
-        assertTrue(status.err().contains(refused), status.err());
+        assertThat(status.err()).contains(refused);
       }
 
       cluster.start(EmbeddedCluster.WITNESS);
@@ -86,6 +86,6 @@ class TwoNodesAndWitnessTest {
   private static void assertTokensIncrease(EmbeddedCluster cluster) {
     List<Long> tokens = cluster.tokens();
     assertEquals(tokens.stream().sorted().distinct().toList(), tokens);
-    assertTrue(cluster.overlaps().isEmpty(), () -> cluster.overlaps().toString());
+    assertThat(cluster.overlaps()).isEmpty();
   }
 }

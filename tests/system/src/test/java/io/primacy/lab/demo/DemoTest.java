@@ -1,5 +1,6 @@
 package io.primacy.lab.demo;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -59,13 +60,14 @@ class DemoTest {
     assertEquals(Scenario.values().length, result.path("acts").size());
     for (JsonNode scenario : result.path("acts")) {
       assertTrue(scenario.path("held").asBoolean(), scenario::toPrettyString);
-      assertTrue(
-          scenario.path("accepted").asInt() >= ScenarioEvents.STABLE_APPENDS,
-          scenario::toPrettyString);
+      assertThat(scenario.path("accepted").asInt())
+          .as(scenario::toPrettyString)
+          .isGreaterThanOrEqualTo(ScenarioEvents.STABLE_APPENDS);
     }
     assertEquals(1, result.path("acts").path(3).path("refused").asInt(), result::toPrettyString);
-    assertTrue(result.path("took_ms").asLong() < Duration.ofSeconds(LONGEST_SECONDS).toMillis());
-    assertTrue(Files.readString(report).contains("<svg"));
+    assertThat(result.path("took_ms").asLong())
+        .isLessThan(Duration.ofSeconds(LONGEST_SECONDS).toMillis());
+    assertThat(Files.readString(report)).contains("<svg");
     assertNoFileRemains();
   }
 
@@ -80,7 +82,9 @@ class DemoTest {
       line = reader.readLine();
     }
     List<ProcessHandle> children = demo.children().toList();
-    assertTrue(children.size() >= 3, "server or witness, and two nodes: " + children);
+    assertThat(children.size())
+        .as("server or witness, and two nodes: " + children)
+        .isGreaterThanOrEqualTo(3);
 
     demo.toHandle().destroy();
 
@@ -102,7 +106,7 @@ class DemoTest {
       line = reader.readLine();
     }
     List<ProcessHandle> children = demo.descendants().toList();
-    assertTrue(children.size() >= 3, "server, two nodes: " + children);
+    assertThat(children.size()).as("server, two nodes: " + children).isGreaterThanOrEqualTo(3);
 
     demo.toHandle().destroyForcibly();
 

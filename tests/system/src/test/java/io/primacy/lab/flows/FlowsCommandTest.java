@@ -1,7 +1,7 @@
 package io.primacy.lab.flows;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.lab.Main;
 import java.io.PrintWriter;
@@ -22,6 +22,6 @@ class FlowsCommandTest {
     StringWriter out = new StringWriter();
     CommandLine command = Main.commandLine("flows").setOut(new PrintWriter(out, true));
     assertEquals(0, command.execute("flows", "--backend", backend), out::toString);
-    assertTrue(out.toString().contains("1000 of 1000 flows"), out::toString);
+    assertThat(out.toString()).contains("1000 of 1000 flows");
   }
 }

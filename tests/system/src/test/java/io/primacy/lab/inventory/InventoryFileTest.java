@@ -1,7 +1,7 @@
 package io.primacy.lab.inventory;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Set;
@@ -51,7 +51,7 @@ class InventoryFileTest {
 
     InventoryFile updated = file.update(build);
 
-    assertTrue(updated.toString().contains("\n+ --since\n"), updated::toString);
+    assertThat(updated.toString()).contains("\n+ --since\n");
     assertEquals(List.of(), updated.unlisted(build));
     assertEquals(List.of(), losses(updated, RELEASED));
     assertEquals(List.of("Gone from [primacy status]: --since"), updated.unlisted(RELEASED));
@@ -95,7 +95,7 @@ class InventoryFileTest {
 
     String text = InventoryFile.parse(file + reason).release(build).toString();
 
-    assertTrue(text.contains("\nrequired --user\n"), text);
+    assertThat(text).contains("\nrequired --user\n");
     InventoryFile released = InventoryFile.parse(text);
     assertEquals(List.of(), losses(released, build));
     assertEquals(List.of(), released.unlisted(build));
@@ -110,7 +110,7 @@ class InventoryFileTest {
     String text = file.toString();
 
     InventoryFile deleted = InventoryFile.parse(text.replace("--json\n", ""));
-    assertTrue(losses(deleted, build).get(0).startsWith("Released entries were deleted"));
+    assertThat(losses(deleted, build).get(0)).startsWith("Released entries were deleted");
 
     InventoryFile withoutReason = InventoryFile.parse(text.replace("--json", "- --json"));
     assertEquals(

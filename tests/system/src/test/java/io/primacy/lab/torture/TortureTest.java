@@ -1,5 +1,6 @@
 package io.primacy.lab.torture;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -49,7 +50,9 @@ class TortureTest {
     JsonNode result = lines.get(lines.size() - 1);
     assertEquals(0, torture.exitValue(), result::toPrettyString);
     assertEquals("result", result.path("event").asText());
-    assertTrue(result.path("elections").asInt() >= 2, result::toPrettyString);
+    assertThat(result.path("elections").asInt())
+        .as(result::toPrettyString)
+        .isGreaterThanOrEqualTo(2);
     FaultSchedule schedule =
         new FaultSchedule(seed, Duration.ofMillis(LEASE_MILLIS), servers, network);
     assertEquals(0, differences(schedule, lines));
@@ -75,7 +78,7 @@ class TortureTest {
   private static long differences(FaultSchedule schedule, List<JsonNode> lines) {
     List<JsonNode> windows =
         lines.stream().filter(line -> line.path("event").asText().equals("window")).toList();
-    assertTrue(windows.size() >= 2, windows::toString);
+    assertThat(windows.size()).as(windows::toString).isGreaterThanOrEqualTo(2);
     return windows.stream()
         .filter(
             window -> {

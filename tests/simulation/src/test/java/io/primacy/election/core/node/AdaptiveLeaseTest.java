@@ -1,7 +1,7 @@
 package io.primacy.election.core.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -53,14 +53,13 @@ class AdaptiveLeaseTest extends HandDriven {
     Node next = openAdaptive("a2");
     next.election("ledger").campaign(Candidacy.plain(), nobody);
     pass(3_000);
-    assertTrue(text(new RecordKey("sessions", "a2")).contains(" lease=10000ms"));
+    assertThat(text(new RecordKey("sessions", "a2"))).contains(" lease=10000ms");
     String election = text(new RecordKey("elections", "ledger"));
-    assertTrue(
-        election.contains("node=a1 incarnation=") && !election.contains("=1000ms"), election);
+    assertThat(election).contains("node=a1 incarnation=").doesNotContain("=1000ms");
 
     store.readOnly = new Exception("thrown by a test");
     pass(1_100); // The leader cannot renew its session any more.
-    assertFalse(adaptive.election("ledger").leadership().isPresent());
+    assertThat(adaptive.election("ledger").leadership()).isEmpty();
     store.readOnly = null;
     pass(1_500);
     assertTrue(leads(adaptive) != leads(next), "one of them leads");
@@ -76,7 +75,7 @@ class AdaptiveLeaseTest extends HandDriven {
     SessionView session = adaptive.session();
     assertTrue(leads(adaptive));
     long longest = session.interruptions().longest().toMillis();
-    assertTrue(longest >= 350 && longest < 1_000, session.toString());
+    assertThat(longest).as(session.toString()).isGreaterThanOrEqualTo(350).isLessThan(1_000);
     assertEquals(Math.max(1_000, 3 * longest), session.lease().toMillis(), session.toString());
   }
 
@@ -86,7 +85,7 @@ class AdaptiveLeaseTest extends HandDriven {
     adaptive.election("ledger").withdraw();
     pass(1_000);
     assertEquals(LONGEST, adaptive.session().lease());
-    assertTrue(text(SESSION).contains(" lease=10000ms"), text(SESSION));
+    assertThat(text(SESSION)).contains(" lease=10000ms");
   }
 
   /** A node that does not lead renews its session seldom, so it notices little by itself. */
@@ -105,7 +104,7 @@ class AdaptiveLeaseTest extends HandDriven {
 
     assertTrue(leads(adaptive));
     assertEquals(Duration.ofMillis(1_800), adaptive.session().lease());
-    assertTrue(text(SESSION).contains(" interruptions=600:6048"), text(SESSION));
+    assertThat(text(SESSION)).contains(" interruptions=600:6048");
   }
 
   /** A losing session would move all shards of the node. */

@@ -1,8 +1,8 @@
 package io.primacy.election.core.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.ShardGroup;
@@ -34,7 +34,7 @@ class ElectionListTest extends HandDriven {
     node.election("audit").campaign(Candidacy.plain(), nobody);
     node.election("only-observed").observe(view -> {});
     pass(1_000);
-    assertTrue(node.election("ledger").leadership().isPresent());
+    assertThat(node.election("ledger").leadership()).isPresent();
     assertNull(store.writes.get(ElectionList.KEY));
 
     Node other = open("n2");
@@ -65,7 +65,7 @@ class ElectionListTest extends HandDriven {
     node.election("flows-archive").campaign(Candidacy.plain(), nobody);
     pass(30_000);
     aMinute();
-    assertTrue(node.election("flows.0").leadership().isPresent());
+    assertThat(node.election("flows.0").leadership()).isPresent();
     assertEquals(List.of("flows", "flows-archive"), listed());
   }
 
@@ -81,7 +81,7 @@ class ElectionListTest extends HandDriven {
       lines.end();
     }
     assertEquals(names.subList(0, ElectionList.LIMIT), listed());
-    assertTrue(lines.lines().get(0).contains("is full with 450 names"), lines.lines().get(0));
+    assertThat(lines.lines().get(0)).contains("is full with 450 names");
   }
 
   @Test
@@ -94,6 +94,6 @@ class ElectionListTest extends HandDriven {
     node.election("ledger").campaign(Candidacy.plain(), nobody);
     aMinute();
     assertEquals(List.copyOf(names), listed());
-    assertTrue(node.election("ledger").leadership().isPresent());
+    assertThat(node.election("ledger").leadership()).isPresent();
   }
 }

@@ -1,8 +1,8 @@
 package io.primacy.election.core.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.ElectionView;
 import io.primacy.election.Timing;
@@ -59,7 +59,7 @@ class ElectionPublisherTest {
     }
     loop.join();
     assertEquals(0, backwards.get());
-    assertTrue(last.stream().allMatch(seen -> seen.get() == VIEWS), last.toString());
+    assertThat(last).allMatch(seen -> seen.get() == VIEWS);
   }
 
   /* Who asks often, as balancers do, is answered without the record being gone through each time. */

@@ -1,5 +1,6 @@
 package io.primacy.election.core.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -29,8 +30,8 @@ class FailbackTest extends HandDriven {
 
     renewForSeconds(3);
     assertFalse(isLeader());
-    assertTrue(text(LEDGER).contains("holder node=n2"), text(LEDGER));
-    assertTrue(text(LEDGER).contains("cause=failback"), text(LEDGER));
+    assertThat(text(LEDGER)).contains("holder node=n2");
+    assertThat(text(LEDGER)).contains("cause=failback");
   }
 
   @Test

@@ -1,7 +1,7 @@
 package io.primacy.election.core.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.core.store.StoreFailures;
@@ -42,8 +42,8 @@ class FailedRenewalsTest extends HandDriven {
     String cause = NOT_WRITTEN + "the webhook timed out";
     assertEquals(List.of(cause), failures.lines());
     assertEquals(1, losses.lines().size());
-    assertTrue(losses.lines().get(0).endsWith(cause), losses.lines().get(0));
-    assertTrue(node.session().detail().contains(cause), node.session().detail());
+    assertThat(losses.lines().get(0)).endsWith(cause);
+    assertThat(node.session().detail()).contains(cause);
 
     store.readOnly = null;
     pass(1_000);
@@ -56,7 +56,7 @@ class FailedRenewalsTest extends HandDriven {
     pass(4_000);
 
     assertEquals(1, losses.lines().size());
-    assertTrue(losses.lines().get(0).contains(NOT_WRITTEN), losses.lines().get(0));
-    assertTrue(losses.lines().get(0).contains("did not answer within"), losses.lines().get(0));
+    assertThat(losses.lines().get(0)).contains(NOT_WRITTEN);
+    assertThat(losses.lines().get(0)).contains("did not answer within");
   }
 }

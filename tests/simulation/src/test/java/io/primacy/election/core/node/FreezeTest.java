@@ -1,7 +1,7 @@
 package io.primacy.election.core.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.Contender;
@@ -29,7 +29,7 @@ class FreezeTest {
       world.live(readings);
       readings++;
     } while (world.loop.hasFrozen());
-    assertTrue(readings > 100, "the clock was read " + readings + " times");
+    assertThat(readings).as("the clock was read " + readings + " times").isGreaterThan(100);
   }
 
   private static final class World extends HandDriven {

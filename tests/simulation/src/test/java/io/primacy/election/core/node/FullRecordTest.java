@@ -1,5 +1,6 @@
 package io.primacy.election.core.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -55,7 +56,9 @@ class FullRecordTest {
       assertTrue(fits || !next.mayReplace(Optional.of(record)), number + " candidates");
       record = next;
     }
-    assertTrue(record.encode().length > StoredRecord.MAX_BYTES, "nothing was shown");
+    assertThat(record.encode().length)
+        .as("nothing was shown")
+        .isGreaterThan(StoredRecord.MAX_BYTES);
   }
 
   @Test
@@ -67,11 +70,13 @@ class FullRecordTest {
       try {
         record = change(record, present -> present.withDirective(directive));
       } catch (ElectionException full) {
-        assertTrue(number > 40, "after " + number + " directives: " + full.getMessage());
+        assertThat(number)
+            .as("after " + number + " directives: " + full.getMessage())
+            .isGreaterThan(40);
       }
     }
-    assertTrue(record.encode().length <= StoredRecord.MAX_BYTES, "" + record.encode().length);
-    assertTrue(record.directives().all().size() > 40);
+    assertThat(record.encode().length).isLessThanOrEqualTo(StoredRecord.MAX_BYTES);
+    assertThat(record.directives().all().size()).isGreaterThan(40);
   }
 
   @Test
@@ -104,7 +109,7 @@ class FullRecordTest {
     while (record.withCandidate(plain(number, 200)).mayReplace(Optional.of(record))) {
       record = record.withCandidate(plain(number++, 200));
     }
-    assertTrue(number > 150, number + " candidates");
+    assertThat(number).as(number + " candidates").isGreaterThan(150);
     Optional<ElectionRecord> present = Optional.of(record);
     Candidate any = record.candidate("n7").orElseThrow();
     assertTrue(record.withoutCandidate("n7").mayReplace(present));
@@ -119,7 +124,7 @@ class FullRecordTest {
       present = Optional.of(record);
     }
     assertFalse(record.withCandidate(plain(number, 200)).mayReplace(present));
-    assertTrue(record.encode().length <= StoredRecord.MAX_BYTES);
+    assertThat(record.encode().length).isLessThanOrEqualTo(StoredRecord.MAX_BYTES);
     assertEquals(number, record.candidates().size());
   }
 }

@@ -1,5 +1,6 @@
 package io.primacy.election.core.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -156,7 +157,7 @@ class HandDrivenNodeTest extends HandDriven {
     store.refusal = new BackendException("connection lost");
     CompletionStage<?> drained = node.operations().set("ledger", Directive.drain("n2", ALICE, 1));
     pass(10_000);
-    assertTrue(failure(drained).contains(" s. Nothing was changed. "), failure(drained));
+    assertThat(failure(drained)).contains(" s. Nothing was changed. ");
   }
 
   /* After REVOKE, nobody led, and the log said only that a lease had expired. */
@@ -189,7 +190,7 @@ class HandDrivenNodeTest extends HandDriven {
       store.readOnly = null;
       pass(10_000);
       assertEquals(Optional.empty(), node.session().refusal());
-      assertTrue(ledger().leadership().isPresent());
+      assertThat(ledger().leadership()).isPresent();
     } finally {
       refusals.end();
       losses.end();
@@ -226,7 +227,7 @@ class HandDrivenNodeTest extends HandDriven {
       pass(10);
     }
     pass(2_000);
-    assertTrue(ledger().leadership().isPresent());
+    assertThat(ledger().leadership()).isPresent();
   }
 
   @Test
@@ -235,7 +236,7 @@ class HandDrivenNodeTest extends HandDriven {
     CompletableFuture<HandoverOutcome> outcome = ledger().handOver("node 2").toCompletableFuture();
     pass(100);
     assertEquals(HandoverOutcome.TARGET_UNKNOWN, outcome.getNow(HandoverOutcome.NO_ANSWER));
-    assertTrue(ledger().leadership().isPresent());
+    assertThat(ledger().leadership()).isPresent();
   }
 
   @Test
@@ -256,7 +257,7 @@ class HandDrivenNodeTest extends HandDriven {
     pass(20_000); // Fails if a timer is due all the time.
     store.frozen = false;
     pass(5_000);
-    assertTrue(ledger().leadership().isPresent());
+    assertThat(ledger().leadership()).isPresent();
   }
 
   /** As after a hypervisor has stopped all clocks, and then corrects the time of the day. */
@@ -280,7 +281,7 @@ class HandDrivenNodeTest extends HandDriven {
   @Test
   void aBackendThatFailsToCloseDoesNotKeepTheNodeFromClosing() {
     lead();
-    assertTrue(ledger().leadership().isPresent());
+    assertThat(ledger().leadership()).isPresent();
     CompletableFuture<Void> closed = node.closeAsync().toCompletableFuture();
     pass(1000);
     assertTrue(closed.isDone());
@@ -292,7 +293,7 @@ class HandDrivenNodeTest extends HandDriven {
     pass(100);
     ledger().campaign(Candidacy.plain(), nobody);
     pass(1_000);
-    assertTrue(ledger().leadership().isPresent());
+    assertThat(ledger().leadership()).isPresent();
     assertEquals(2, store.writes.get(LEDGER), "it is made, and claimed above the version of that");
     assertEquals(1, store.reads.get(LEDGER), "before the first write");
     pass(60_000);
@@ -308,22 +309,22 @@ class HandDrivenNodeTest extends HandDriven {
     pass(3_000); // The leader sees that the other node renews its session.
     ledger().withdraw();
     pass(100);
-    assertTrue(next.leadership().isPresent());
-    assertTrue(text(LEDGER).contains("confirmed=false"), text(LEDGER));
+    assertThat(next.leadership()).isPresent();
+    assertThat(text(LEDGER)).contains("confirmed=false");
     pass(1_000);
-    assertFalse(text(LEDGER).contains("confirmed=false"), text(LEDGER));
+    assertThat(text(LEDGER)).doesNotContain("confirmed=false");
   }
 
   @Test
   void aChangeDuringAWriteIsReadAfterIt() {
     lead();
-    assertTrue(ledger().leadership().isPresent());
+    assertThat(ledger().leadership()).isPresent();
     // It lands, is replaced at once, and answered only then.
     store.afterWrites.add(() -> store.put(LEDGER, "primacy/1\nelection epoch=9 reborn=0ms\n"));
     ledger().change(Candidacy.plain().withPriority(7));
     pass(100);
-    assertTrue(text(LEDGER).contains("priority=7"), text(LEDGER));
-    assertTrue(ledger().leadership().orElseThrow().token().value() > 9);
+    assertThat(text(LEDGER)).contains("priority=7");
+    assertThat(ledger().leadership().orElseThrow().token().value()).isGreaterThan(9);
   }
 
   @Test
@@ -340,12 +341,12 @@ class HandDrivenNodeTest extends HandDriven {
     store.put(session, "something else");
     pass(20_000);
     assertTrue(store.writes.getOrDefault(session, 0) <= 1, store.writes.toString());
-    assertFalse(ledger().leadership().isPresent());
+    assertThat(ledger().leadership()).isEmpty();
     store.put(
         session,
         "primacy/1\nsession incarnation=3 floor=2 run=a sequence=2 lease=4000ms state=closed\n");
     pass(20_000);
-    assertTrue(ledger().leadership().isPresent(), "a hint is followed");
+    assertThat(ledger().leadership()).as("a hint is followed").isPresent();
   }
 
   @Test
@@ -363,7 +364,7 @@ class HandDrivenNodeTest extends HandDriven {
     renew("n2");
     pass(1_500);
 
-    assertTrue(text(LEDGER).contains("holder node=n2"), text(LEDGER));
+    assertThat(text(LEDGER)).contains("holder node=n2");
     assertFalse(asked.toCompletableFuture().isDone(), "n2 has not confirmed");
   }
 
@@ -377,7 +378,7 @@ class HandDrivenNodeTest extends HandDriven {
     CompletionStage<Void> changed = ledger().campaign(Candidacy.plain().withPriority(3), nobody);
     pass(1_500);
 
-    assertTrue(text(LEDGER).contains("holder node=n2"), text(LEDGER));
+    assertThat(text(LEDGER)).contains("holder node=n2");
     assertEquals("An operator withdrew this node from 'ledger'.", failure(changed));
   }
 
@@ -413,7 +414,7 @@ class HandDrivenNodeTest extends HandDriven {
       pass(1_000);
     }
 
-    assertTrue(text(LEDGER).contains("holder node=n3"), text(LEDGER));
+    assertThat(text(LEDGER)).contains("holder node=n3");
   }
 
   @Test
@@ -425,7 +426,7 @@ class HandDrivenNodeTest extends HandDriven {
     renew("n2");
     pass(1_500);
     String ledByN2 = text(LEDGER);
-    assertTrue(ledByN2.contains("holder node=n2"), ledByN2);
+    assertThat(ledByN2).contains("holder node=n2");
     ledger().eligible(false);
     for (int second = 0; second < 60; second++) {
       renew("n2");
@@ -442,9 +443,9 @@ class HandDrivenNodeTest extends HandDriven {
     pass(100);
 
     String after = text(LEDGER);
-    assertTrue(after.contains("holder node=n2"), after);
+    assertThat(after).contains("holder node=n2");
     String last = after.substring(after.lastIndexOf("transition "));
-    assertTrue(last.matches("(?s).* gap=\\d{1,3}ms.*"), last);
+    assertThat(last).matches("(?s).* gap=\\d{1,3}ms.*");
   }
 
   @Test
@@ -455,7 +456,10 @@ class HandDrivenNodeTest extends HandDriven {
     pass(10_000);
 
     int reads = store.reads.get(LEDGER);
-    assertTrue(reads >= 2 && reads <= 50, reads + " reads in 10 s");
+    assertThat(reads)
+        .as(reads + " reads in 10 s")
+        .isGreaterThanOrEqualTo(2)
+        .isLessThanOrEqualTo(50);
   }
 
   @Test
@@ -465,11 +469,11 @@ class HandDrivenNodeTest extends HandDriven {
     long before = ledger().leadership().orElseThrow().token().value();
     store.put(LEDGER, "something else");
     pass(1_000);
-    assertFalse(ledger().leadership().isPresent());
+    assertThat(ledger().leadership()).isEmpty();
     store.delete(LEDGER);
     pass(10_000);
     long after = ledger().leadership().orElseThrow().token().value();
-    assertTrue(after > before, after + " follows " + before);
+    assertThat(after).as(after + " follows " + before).isGreaterThan(before);
   }
 
   @Test
@@ -480,7 +484,7 @@ class HandDrivenNodeTest extends HandDriven {
       FencingToken seen = new FencingToken(wrong);
       IllegalArgumentException refused =
           assertThrows(IllegalArgumentException.class, () -> ledger().raiseAbove(seen));
-      assertTrue(refused.getMessage().startsWith("Token " + wrong + " is above "));
+      assertThat(refused.getMessage()).startsWith("Token " + wrong + " is above ");
     }
     var unused = ledger().raiseAbove(new FencingToken(1L << 61));
     pass(1_000);
@@ -490,7 +494,7 @@ class HandDrivenNodeTest extends HandDriven {
     store.put(LEDGER, last);
     pass(10_000);
     assertEquals(last, text(LEDGER), "no token is above it");
-    assertFalse(ledger().leadership().isPresent());
+    assertThat(ledger().leadership()).isEmpty();
   }
 
   @Test
@@ -506,10 +510,10 @@ class HandDrivenNodeTest extends HandDriven {
               + leader
               + " incarnation=700 lease=600000ms\n");
       pass(20_000);
-      assertFalse(ledger().leadership().isPresent());
+      assertThat(ledger().leadership()).isEmpty();
       node.operations().fence(leader, 700, new Actor("alice", "a forged record"));
       pass(5_000);
-      assertTrue(ledger().leadership().isPresent(), "after " + leader);
+      assertThat(ledger().leadership()).as("after " + leader).isPresent();
     }
   }
 
@@ -524,10 +528,10 @@ class HandDrivenNodeTest extends HandDriven {
         LEDGER,
         "primacy/1\nelection epoch=9 reborn=0ms\nholder node=n2 incarnation=700 lease=600000ms\n");
     pass(20_000);
-    assertFalse(ledger().leadership().isPresent());
+    assertThat(ledger().leadership()).isEmpty();
     node.operations().fence("n2", 700, new Actor("alice", "a forged record"));
     pass(1_000);
-    assertTrue(ledger().leadership().isPresent());
+    assertThat(ledger().leadership()).isPresent();
   }
 
   @Test
@@ -541,7 +545,7 @@ class HandDrivenNodeTest extends HandDriven {
         node.session().detail());
     store.refusal = null;
     pass(5_000);
-    assertTrue(ledger().leadership().isPresent());
+    assertThat(ledger().leadership()).isPresent();
     assertEquals("", node.session().detail());
   }
 
@@ -553,11 +557,11 @@ class HandDrivenNodeTest extends HandDriven {
     long before = node.session().incarnation();
     store.put(key, "something else");
     pass(10_000);
-    assertFalse(ledger().leadership().isPresent());
+    assertThat(ledger().leadership()).isEmpty();
     store.delete(key);
     pass(10_000);
-    assertTrue(ledger().leadership().isPresent());
-    assertTrue(node.session().incarnation() > before);
+    assertThat(ledger().leadership()).isPresent();
+    assertThat(node.session().incarnation()).isGreaterThan(before);
   }
 
   @Test
@@ -587,11 +591,11 @@ class HandDrivenNodeTest extends HandDriven {
         "The session of n2 was not closed: its process has opened a new one (incarnation 3, not 2),"
             + " so it is running.",
         failure(fenced));
-    assertTrue(text(session).contains("state=open"));
+    assertThat(text(session)).contains("state=open");
 
     node.operations().fence("n2", 3, new Actor("alice", "the machine is off"));
     pass(100);
-    assertTrue(text(session).contains("state=closed"));
+    assertThat(text(session)).contains("state=closed");
   }
 
   @Test
@@ -608,16 +612,18 @@ class HandDrivenNodeTest extends HandDriven {
     CompletionStage<Void> changed =
         ledger().change(Candidacy.plain().withAttributes(Map.of("address", "a".repeat(200))));
     pass(100);
-    assertTrue(failure(changed).startsWith("The record elections/ledger is full"));
+    assertThat(failure(changed)).startsWith("The record elections/ledger is full");
     Actor alice = new Actor("alice", "r".repeat(120));
     CompletionStage<?> asked = node.operations().handOver("ledger", "n2", alice);
     pass(100);
-    assertTrue(failure(asked).startsWith("The record elections/ledger is full"));
+    assertThat(failure(asked)).startsWith("The record elections/ledger is full");
     putSession("n2", "closed");
     pass(1_000);
 
-    assertTrue(ledger().leadership().isPresent());
-    assertFalse(text(LEDGER).contains("candidate node=n2"), "a dead candidate stays in the record");
+    assertThat(ledger().leadership()).isPresent();
+    assertThat(text(LEDGER))
+        .as("a dead candidate stays in the record")
+        .doesNotContain("candidate node=n2");
   }
 
   @Test
@@ -632,8 +638,8 @@ class HandDrivenNodeTest extends HandDriven {
     ledger().withdraw();
     pass(100);
 
-    assertFalse(text(LEDGER).contains("holder node=n2"), text(LEDGER));
-    assertFalse(text(LEDGER).contains("holder node=n1"), text(LEDGER));
+    assertThat(text(LEDGER)).doesNotContain("holder node=n2");
+    assertThat(text(LEDGER)).doesNotContain("holder node=n1");
   }
 
   @Test
@@ -649,7 +655,7 @@ class HandDrivenNodeTest extends HandDriven {
     ledger().withdraw();
     pass(100);
 
-    assertTrue(text(LEDGER).contains("holder node=n2"), text(LEDGER));
+    assertThat(text(LEDGER)).contains("holder node=n2");
   }
 
   @Test
@@ -672,7 +678,7 @@ class HandDrivenNodeTest extends HandDriven {
 
       pass(100);
 
-      assertTrue(ledger().leadership().orElseThrow().token().value() > before);
+      assertThat(ledger().leadership().orElseThrow().token().value()).isGreaterThan(before);
       CompletionStage<HandoverOutcome> next = ledger().handOver("n3");
       pass(100);
       assertEquals(HandoverOutcome.TARGET_UNKNOWN, next.toCompletableFuture().getNow(null));
@@ -691,12 +697,12 @@ class HandDrivenNodeTest extends HandDriven {
     pass(20);
     renew("n2");
     pass(1_500);
-    assertTrue(text(LEDGER).contains("holder node=n2"), text(LEDGER));
+    assertThat(text(LEDGER)).contains("holder node=n2");
 
     putSession("n2", "closed");
     pass(500);
 
-    assertTrue(ledger().leadership().isPresent());
+    assertThat(ledger().leadership()).isPresent();
     assertEquals(
         HandoverOutcome.TARGET_DID_NOT_CONFIRM, handover.toCompletableFuture().getNow(null));
   }
@@ -725,6 +731,6 @@ class HandDrivenNodeTest extends HandDriven {
       next = told.poll(1, TimeUnit.SECONDS);
     }
     assertEquals("granted", next);
-    assertTrue(ledger().leadership().isPresent());
+    assertThat(ledger().leadership()).isPresent();
   }
 }

@@ -1,8 +1,8 @@
 package io.primacy.election.core.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.ElectionView;
@@ -29,7 +29,7 @@ class HandoverTest {
   void theLeaderLeads() {
     leader.campaign("ledger", Candidacy.plain());
     run(Simulation.LEASE);
-    assertTrue(leader.election("ledger").leadership().isPresent());
+    assertThat(leader.election("ledger").leadership()).isPresent();
   }
 
   @Test
@@ -44,7 +44,7 @@ class HandoverTest {
     run(2 * Simulation.LEASE);
     assertEquals(
         Optional.of(HandoverOutcome.HANDED_OVER), Optional.ofNullable(outcome.getNow(null)));
-    assertTrue(target.election("ledger").leadership().isPresent());
+    assertThat(target.election("ledger").leadership()).isPresent();
     assertNull(judge.violation());
   }
 
@@ -101,7 +101,7 @@ class HandoverTest {
     leader.election("ledger").handOver(target).thenAccept(outcome::complete);
     run(within);
     assertEquals(Optional.of(expected), Optional.ofNullable(outcome.getNow(null)));
-    assertTrue(leader.election("ledger").leadership().isPresent());
+    assertThat(leader.election("ledger").leadership()).isPresent();
   }
 
   private SimNode node(String name) {

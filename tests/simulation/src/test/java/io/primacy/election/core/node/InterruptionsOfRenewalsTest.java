@@ -1,7 +1,7 @@
 package io.primacy.election.core.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Candidacy;
@@ -18,7 +18,7 @@ class InterruptionsOfRenewalsTest extends HandDriven {
   @Test
   void anInterruptionLastsFromTheTimeOfARenewalUntilOneIsConfirmed() {
     lead();
-    assertTrue(longest().toMillis() <= 20, longest().toString());
+    assertThat(longest().toMillis()).as(longest().toString()).isLessThanOrEqualTo(20);
     store.refusal = new Exception("thrown by a test");
     store.readOnly = store.refusal;
     pass(2_000); // A renewal is due after each second.
@@ -27,7 +27,7 @@ class InterruptionsOfRenewalsTest extends HandDriven {
     pass(3_000);
 
     assertBetween(950, longest(), 2_150);
-    assertTrue(node.election("ledger").leadership().isPresent());
+    assertThat(node.election("ledger").leadership()).isPresent();
   }
 
   @Test
@@ -46,20 +46,20 @@ class InterruptionsOfRenewalsTest extends HandDriven {
     store.put(SESSION, text(SESSION).strip() + " interruptions=900:3600000:0:0:3600000\n");
     lead();
     assertEquals(Duration.ofMillis(900), longest());
-    assertTrue(text(SESSION).contains(" interruptions=900:36"), text(SESSION));
+    assertThat(text(SESSION)).contains(" interruptions=900:36");
 
     Node other = open("n2");
     assertEquals(Interruptions.NONE, other.session().interruptions());
     other.election("ledger").campaign(Candidacy.plain(), nobody);
     pass(3_000);
-    assertFalse(other.election("ledger").leadership().isPresent());
+    assertThat(other.election("ledger").leadership()).isEmpty();
     assertEquals(Duration.ofMillis(900), other.session().interruptions().longest());
   }
 
   private void lead() {
     node.election("ledger").campaign(Candidacy.plain(), nobody);
     pass(10_000);
-    assertTrue(node.election("ledger").leadership().isPresent());
+    assertThat(node.election("ledger").leadership()).isPresent();
   }
 
   private Duration longest() {
@@ -67,6 +67,7 @@ class InterruptionsOfRenewalsTest extends HandDriven {
   }
 
   private static void assertBetween(long least, Duration found, long most) {
-    assertTrue(found.toMillis() >= least && found.toMillis() <= most, found.toString());
+    assertThat(found.toMillis()).as(found.toString()).isGreaterThanOrEqualTo(least);
+    assertThat(found.toMillis()).as(found.toString()).isLessThanOrEqualTo(most);
   }
 }

@@ -1,5 +1,6 @@
 package io.primacy.election.core.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -178,7 +179,10 @@ class LeaseTest {
   /* The uptime is rounded, so the lease can be up to 20 ms shorter after each correction. */
   private static void assertRemaining(long millis, Lease lease) {
     long found = lease.remainingNanos() / 1_000_000;
-    assertTrue(found <= millis && found >= millis - 40, found + " ms instead of " + millis);
+    assertThat(found)
+        .as(found + " ms instead of " + millis)
+        .isLessThanOrEqualTo(millis)
+        .isGreaterThanOrEqualTo(millis - 40);
   }
 
   @Test
@@ -250,7 +254,7 @@ class LeaseTest {
       ended += seenOver.get() ? 1 : 0;
     }
     assertEquals(0, resumed.get());
-    assertTrue(ended > 0, "no lease ended: nothing was shown");
+    assertThat(ended).as("no lease ended: nothing was shown").isGreaterThan(0);
   }
 
   private static void spinUntil(TimeSource time, long end) {
@@ -286,6 +290,6 @@ class LeaseTest {
     }
     assertEquals(5_000_000, held);
     // What the measuring itself may take; one object a call would be sixteen million.
-    assertTrue(least < 10_000, least + " bytes in 1,000,000 calls");
+    assertThat(least).as(least + " bytes in 1,000,000 calls").isLessThan(10_000);
   }
 }

@@ -1,7 +1,7 @@
 package io.primacy.election.core.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.Contender;
@@ -60,7 +60,7 @@ class LoggerFailureTest {
       new World().live();
       messages++;
     } while (messagesLeft < 0);
-    assertTrue(messages > 8, messages + " messages");
+    assertThat(messages).as(messages + " messages").isGreaterThan(8);
   }
 
   private static final class World extends HandDriven {
@@ -93,7 +93,7 @@ class LoggerFailureTest {
       node.election("ledger").eligible(false);
       passThrough(3_000);
       requireTold("revoked");
-      assertTrue(!text(new RecordKey("elections", "ledger")).contains("\nholder"), thrown);
+      assertThat(text(new RecordKey("elections", "ledger"))).as(thrown).doesNotContain("\nholder");
     }
 
     private void passThrough(long millis) {
@@ -108,7 +108,7 @@ class LoggerFailureTest {
     }
 
     private void requireTold(String what) {
-      assertTrue(!told.isEmpty(), thrown);
+      assertThat(told).as(thrown).isNotEmpty();
       assertEquals(what, told.get(told.size() - 1), thrown);
     }
   }

@@ -1,8 +1,8 @@
 package io.primacy.election.core.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.ElectionsConfig;
@@ -55,7 +55,7 @@ class NodeNamesTest extends HandDriven {
   void theFirstProcessCreatesTheFirstName() {
     assertEquals("pay", pod.node());
     pass(100);
-    assertTrue(store.records.isEmpty(), "only candidates need a session");
+    assertThat(store.records).as("only candidates need a session").isEmpty();
     campaign();
     pass(100);
     assertRuns("pay-1");
@@ -70,7 +70,7 @@ class NodeNamesTest extends HandDriven {
     campaign();
     pass(100);
     assertRuns("pay-2");
-    assertTrue(text(session(2)).contains("incarnation=4"), text(session(2)));
+    assertThat(text(session(2))).contains("incarnation=4");
   }
 
   @Test
@@ -96,7 +96,7 @@ class NodeNamesTest extends HandDriven {
     assertEquals(State.OPENING, pod.session().state());
     pass(1_000);
     assertRuns("pay-1");
-    assertFalse(store.records.containsKey(session(2)));
+    assertThat(store.records).doesNotContainKey(session(2));
   }
 
   @Test
@@ -142,7 +142,7 @@ class NodeNamesTest extends HandDriven {
     pass(1_500); // The next renewal finds it.
     assertFalse(held.isHeld());
     assertRuns("pay-2");
-    assertTrue(text(session(1)).contains("run=other1"), text(session(1)));
+    assertThat(text(session(1))).contains("run=other1");
   }
 
   @Test
@@ -151,7 +151,7 @@ class NodeNamesTest extends HandDriven {
     pass(100);
     pod.closeAsync();
     pass(100);
-    assertTrue(text(session(1)).contains("state=closed"), text(session(1)));
+    assertThat(text(session(1))).contains("state=closed");
   }
 
   @Test
@@ -161,6 +161,6 @@ class NodeNamesTest extends HandDriven {
     pass(100);
     pod.closeAsync();
     pass(10_000);
-    assertTrue(text(session(1)).contains("run=other1"), text(session(1)));
+    assertThat(text(session(1))).contains("run=other1");
   }
 }

@@ -1,7 +1,7 @@
 package io.primacy.election.core.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.FencingToken;
@@ -44,7 +44,7 @@ class OldRecordTest extends HandDriven {
 
     store.put(LEDGER, backup);
 
-    assertTrue(lead(open("n2").election("ledger")) > lost);
+    assertThat(lead(open("n2").election("ledger"))).isGreaterThan(lost);
   }
 
   @Test
@@ -59,7 +59,7 @@ class OldRecordTest extends HandDriven {
         LEDGER,
         "primacy/1\nelection epoch=3 reborn=0ms\nholder node=n1 incarnation=3 lease=4000ms\n");
 
-    assertTrue(lead(ledger) > 3);
+    assertThat(lead(ledger)).isGreaterThan(3);
   }
 
   @Test
@@ -79,9 +79,9 @@ class OldRecordTest extends HandDriven {
       log.end();
     }
 
-    assertTrue(token(ledger) > lost);
+    assertThat(token(ledger)).isGreaterThan(lost);
     assertEquals(1, log.lines().size(), log.lines().toString());
-    assertTrue(log.lines().get(0).contains("went back from token " + lost), log.lines().get(0));
+    assertThat(log.lines().get(0)).contains("went back from token " + lost);
   }
 
   @Test
@@ -99,6 +99,6 @@ class OldRecordTest extends HandDriven {
     store.put(LEDGER, backup);
     pass(6_000);
 
-    assertTrue(token(ledger) > lost);
+    assertThat(token(ledger)).isGreaterThan(lost);
   }
 }

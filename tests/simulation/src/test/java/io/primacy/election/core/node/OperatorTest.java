@@ -1,5 +1,6 @@
 package io.primacy.election.core.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -49,7 +50,7 @@ class OperatorTest {
     run(Simulation.LEASE);
     other.campaign("ledger", Candidacy.plain());
     run(Simulation.LEASE);
-    assertTrue(leader.election("ledger").leadership().isPresent());
+    assertThat(leader.election("ledger").leadership()).isPresent();
   }
 
   @Test
@@ -82,7 +83,7 @@ class OperatorTest {
     run(2 * LONG_ENOUGH);
 
     CompletionException failed = assertThrows(CompletionException.class, asked::join);
-    assertTrue(failed.getMessage().contains("may still take effect"), failed.getMessage());
+    assertThat(failed.getMessage()).contains("may still take effect");
   }
 
   @Test
@@ -94,7 +95,7 @@ class OperatorTest {
 
     Throwable failed = assertThrows(CompletionException.class, asked::join).getCause();
     String start = "The store did not answer when asked to read elections/ledger within ";
-    assertTrue(failed.getMessage().startsWith(start), failed.getMessage());
+    assertThat(failed.getMessage()).startsWith(start);
   }
 
   @Test
@@ -114,7 +115,7 @@ class OperatorTest {
     other.machine.pause(20 * Simulation.LEASE);
 
     assertEquals(HandoverOutcome.TARGET_NOT_ALIVE, handOver("n2"));
-    assertTrue(leader.election("ledger").leadership().isPresent());
+    assertThat(leader.election("ledger").leadership()).isPresent();
   }
 
   @Test
@@ -128,7 +129,7 @@ class OperatorTest {
 
     assertEquals(HandoverOutcome.TARGET_DID_NOT_CONFIRM, outcome(asked));
     run(TIMING.worstCaseFailover(0).toNanos());
-    assertTrue(leader.election("ledger").leadership().isPresent());
+    assertThat(leader.election("ledger").leadership()).isPresent();
     assertNull(judge.violation());
   }
 
@@ -140,7 +141,7 @@ class OperatorTest {
     assertEquals(
         HandoverOutcome.NOBODY_ELSE,
         outcome(desk.process.operations().stepDown("ledger", true, Duration.ZERO, ALICE)));
-    assertTrue(leader.election("ledger").leadership().isPresent());
+    assertThat(leader.election("ledger").leadership()).isPresent();
   }
 
   @Test
@@ -148,8 +149,8 @@ class OperatorTest {
     assertEquals(
         HandoverOutcome.HANDED_OVER,
         outcome(desk.process.operations().stepDown("ledger", true, Duration.ZERO, ALICE)));
-    assertTrue(other.election("ledger").leadership().isPresent());
-    assertTrue(candidate("n1").isPresent());
+    assertThat(other.election("ledger").leadership()).isPresent();
+    assertThat(candidate("n1")).isPresent();
   }
 
   @Test
@@ -157,7 +158,7 @@ class OperatorTest {
     assertEquals(
         HandoverOutcome.NOT_LEADER,
         outcome(desk.process.operations().stepDown("ledger", "n2", true, Duration.ZERO, ALICE)));
-    assertTrue(leader.election("ledger").leadership().isPresent());
+    assertThat(leader.election("ledger").leadership()).isPresent();
     assertEquals(
         HandoverOutcome.HANDED_OVER,
         outcome(desk.process.operations().stepDown("ledger", "n1", true, Duration.ZERO, ALICE)));
@@ -174,7 +175,7 @@ class OperatorTest {
     assertEquals(
         HandoverOutcome.HANDED_OVER,
         outcome(desk.process.operations().stepDown("ledger", true, Duration.ZERO, ALICE)));
-    assertTrue(third.election("ledger").leadership().isPresent());
+    assertThat(third.election("ledger").leadership()).isPresent();
   }
 
   @Test
@@ -208,8 +209,8 @@ class OperatorTest {
     run(2 * Simulation.LEASE);
 
     assertEquals(false, fenced.getNow(null).open());
-    assertTrue(other.election("ledger").leadership().isPresent());
-    assertTrue(leader.election("ledger").leadership().isEmpty());
+    assertThat(other.election("ledger").leadership()).isPresent();
+    assertThat(leader.election("ledger").leadership()).isEmpty();
   }
 
   @Test
@@ -283,9 +284,9 @@ class OperatorTest {
     leader.kill();
 
     run(2 * Simulation.LEASE);
-    assertTrue(other.election("ledger").leadership().isEmpty());
+    assertThat(other.election("ledger").leadership()).isEmpty();
     run(4 * Simulation.LEASE);
-    assertTrue(other.election("ledger").leadership().isPresent());
+    assertThat(other.election("ledger").leadership()).isPresent();
   }
 
   @Test
@@ -301,12 +302,11 @@ class OperatorTest {
       run(3 * Simulation.LEASE);
       assertEquals(1, lines.lines().size());
       String line = lines.lines().get(0);
-      assertTrue(
-          line.matches(
+      assertThat(line)
+          .matches(
               "Nobody leads ledger, and no node takes over before \\S+Z, because alice has paused"
                   + " changes from and to node n1 \\(a reason\\)\\. End the pause with 'primacy resume"
-                  + " ledger --node n1'\\."),
-          line);
+                  + " ledger --node n1'\\.");
 
       run(10 * Simulation.LEASE);
       assertEquals(1, lines.lines().size());
@@ -329,7 +329,7 @@ class OperatorTest {
     assertEquals(
         HandoverOutcome.HANDED_OVER,
         outcome(desk.process.operations().stepDown("ledger", true, Duration.ZERO, ALICE)));
-    assertTrue(third.election("ledger").leadership().isPresent());
+    assertThat(third.election("ledger").leadership()).isPresent();
   }
 
   @Test
@@ -338,12 +338,12 @@ class OperatorTest {
     leader.close();
 
     run(3 * Simulation.LEASE);
-    assertTrue(other.election("ledger").leadership().isEmpty());
+    assertThat(other.election("ledger").leadership()).isEmpty();
     run(4 * Simulation.LEASE);
-    assertTrue(other.election("ledger").leadership().isPresent());
+    assertThat(other.election("ledger").leadership()).isPresent();
     ElectionView view = other.election("ledger").view().orElseThrow();
     long gap = view.transitions().get(view.transitions().size() - 1).gapMillis().orElseThrow();
-    assertTrue(gap >= Duration.ofNanos(4 * Simulation.LEASE).toMillis(), gap + " ms");
+    assertThat(gap).isGreaterThanOrEqualTo(Duration.ofNanos(4 * Simulation.LEASE).toMillis());
     assertNull(judge.violation());
   }
 
@@ -363,11 +363,11 @@ class OperatorTest {
     leader.campaign("ledger", Candidacy.plain());
     run(3 * Simulation.LEASE);
 
-    assertTrue(leader.election("ledger").leadership().isPresent());
+    assertThat(leader.election("ledger").leadership()).isPresent();
     ElectionView view = leader.election("ledger").view().orElseThrow();
     long gap = view.transitions().get(view.transitions().size() - 1).gapMillis().orElseThrow();
     long leases = Duration.ofMillis(gap).toNanos() / Simulation.LEASE;
-    assertTrue(leases >= 49 && leases <= 54, leases + " leases");
+    assertThat(leases).as(leases + " leases").isGreaterThanOrEqualTo(49).isLessThanOrEqualTo(54);
   }
 
   @Test
@@ -378,7 +378,9 @@ class OperatorTest {
         NodeView view = node.process.watched(name).orElseThrow();
         assertTrue(view.open(), name);
         long age = node.machine.time().wallMillis() - view.renewedAt().orElseThrow();
-        assertTrue(age >= 0 && age < Duration.ofNanos(Simulation.LEASE).toMillis(), age + " ms");
+        assertThat(age)
+            .isGreaterThanOrEqualTo(0)
+            .isLessThan(Duration.ofNanos(Simulation.LEASE).toMillis());
       }
     }
     assertEquals(Optional.empty(), desk.process.watched("n1"));
@@ -408,7 +410,7 @@ class OperatorTest {
     assertEquals(HandoverOutcome.NO_ANSWER, asked.getNow(null));
 
     run(12 * Simulation.LEASE);
-    assertTrue(patient.election("reports").leadership().isPresent());
+    assertThat(patient.election("reports").leadership()).isPresent();
     assertEquals(
         HandoverOutcome.HANDED_OVER,
         outcome(desk.process.operations().handOver("reports", "n2", ALICE)),
@@ -433,9 +435,9 @@ class OperatorTest {
 
     HandoverOutcome outcome = asked.getNow(null);
     assertEquals(HandoverOutcome.NO_ANSWER, outcome);
-    assertTrue(outcome.sentence().endsWith("may still complete"), outcome.sentence());
+    assertThat(outcome.sentence()).endsWith("may still complete");
     run(8 * Simulation.LEASE);
-    assertTrue(other.election("reports").leadership().isPresent());
+    assertThat(other.election("reports").leadership()).isPresent();
   }
 
   @Test
@@ -449,7 +451,7 @@ class OperatorTest {
     run(8 * Simulation.LEASE);
 
     assertEquals(HandoverOutcome.HANDED_OVER, asked.getNow(null));
-    assertTrue(slow.election("ledger").leadership().isPresent());
+    assertThat(slow.election("ledger").leadership()).isPresent();
   }
 
   @Test

@@ -1,7 +1,7 @@
 package io.primacy.election.core.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.ElectionsConfig;
@@ -112,11 +112,11 @@ class OtherApplicationsTest extends HandDriven {
     Node node = portal();
     node.election("ledger").campaign(Candidacy.plain(), nobody);
     pass(1_000);
-    assertTrue(node.election("ledger").leadership().isPresent());
+    assertThat(node.election("ledger").leadership()).isPresent();
     store.put(LEDGER, text(LEDGER) + candidate("n1", 1));
     renewLeader(of("shop", "north"));
     assertEquals(1, errors.size(), errors::toString);
-    assertTrue(errors.get(0).contains("node n1 belongs to \"shop\""), errors::toString);
+    assertThat(errors.get(0)).as(errors::toString).contains("node n1 belongs to \"shop\"");
   }
 
   @Test
@@ -126,7 +126,7 @@ class OtherApplicationsTest extends HandDriven {
     for (int i = 0; i < 12; i++) {
       pass(1_000); // The leader is dead.
     }
-    assertTrue(node.election("ledger").leadership().isPresent());
+    assertThat(node.election("ledger").leadership()).isPresent();
     assertEquals("", node.session().detail());
   }
 
@@ -156,14 +156,14 @@ class OtherApplicationsTest extends HandDriven {
     assertEquals("", follow(of("shop", "north"), "election.shared").session().detail());
     assertEquals(List.of(), errors);
     String own = text(new RecordKey("sessions", "n2"));
-    assertTrue(!own.contains("application="), own);
+    assertThat(own).doesNotContain("application=");
   }
 
   @Test
   void theSessionNamesTheApplication() {
     follow("");
     String own = text(new RecordKey("sessions", "n2"));
-    assertTrue(own.contains(" application=portal ") && own.contains(" schema=north"), own);
+    assertThat(own).contains(" application=portal ").contains(" schema=north");
   }
 
   @Test
@@ -171,7 +171,7 @@ class OtherApplicationsTest extends HandDriven {
     node.election("ledger").campaign(Candidacy.plain(), nobody);
     pass(1_000);
     String own = text(new RecordKey("sessions", "n1"));
-    assertTrue(!own.contains("application=") && !own.contains("schema="), own);
+    assertThat(own).doesNotContain("application=").doesNotContain("schema=");
   }
 
   @Test

@@ -1,8 +1,8 @@
 package io.primacy.election.core.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Actor;
 import io.primacy.election.Candidacy;
@@ -62,7 +62,7 @@ class PausedLeaderTest {
       store.resume();
       run(1);
       assertEquals(List.of(leader), leaders());
-      assertTrue(token() > before);
+      assertThat(token()).isGreaterThan(before);
     }
   }
 
@@ -176,7 +176,7 @@ class PausedLeaderTest {
     pause(Optional.empty());
     leader.cutOff[0] = true;
     run(3);
-    assertTrue(better.election("orders").leadership().isPresent());
+    assertThat(better.election("orders").leadership()).isPresent();
   }
 
   private void pause(Optional<String> node) {

@@ -1,8 +1,8 @@
 package io.primacy.election.core.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.ReapOutcome;
@@ -27,7 +27,7 @@ class ReapAmongNodesTest {
     run(Simulation.LEASE);
     other.campaign("ledger", Candidacy.plain());
     run(Simulation.LEASE);
-    assertTrue(leader.election("ledger").leadership().isPresent());
+    assertThat(leader.election("ledger").leadership()).isPresent();
   }
 
   @Test
@@ -37,7 +37,7 @@ class ReapAmongNodesTest {
     run(Simulation.LEASE / 10);
 
     assertEquals(ReapOutcome.CLOSED, reaped.getNow(null));
-    assertTrue(other.election("ledger").leadership().isPresent());
+    assertThat(other.election("ledger").leadership()).isPresent();
     assertNull(judge.violation());
   }
 
@@ -47,7 +47,7 @@ class ReapAmongNodesTest {
     run(2 * Simulation.LEASE);
 
     assertEquals(ReapOutcome.ANOTHER_RUN, reaped.getNow(null));
-    assertTrue(leader.election("ledger").leadership().isPresent());
+    assertThat(leader.election("ledger").leadership()).isPresent();
   }
 
   @Test
@@ -64,13 +64,13 @@ class ReapAmongNodesTest {
     CompletableFuture<ReapOutcome> ofOther = reap(other.process.runId());
     run(Simulation.LEASE);
     assertEquals(ReapOutcome.CLOSED, ofOther.getNow(null));
-    assertTrue(leader.election("ledger").leadership().isPresent());
+    assertThat(leader.election("ledger").leadership()).isPresent();
 
     CompletableFuture<ReapOutcome> late = reap(dead);
     run(2 * Simulation.LEASE);
 
     assertEquals(ReapOutcome.ANOTHER_RUN, late.getNow(null));
-    assertTrue(leader.election("ledger").leadership().isPresent());
+    assertThat(leader.election("ledger").leadership()).isPresent();
     assertNull(judge.violation());
   }
 

@@ -1,5 +1,6 @@
 package io.primacy.election.core.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -41,8 +42,8 @@ class ReapTest {
     store.beforeWrites.add(() -> renewed(2));
 
     assertEquals(ReapOutcome.CLOSED, reap("a").join());
-    assertTrue(slot().contains("incarnation=3 floor=2 run=a sequence=2"), slot());
-    assertTrue(slot().contains("state=closed"), slot());
+    assertThat(slot()).contains("incarnation=3 floor=2 run=a sequence=2");
+    assertThat(slot()).contains("state=closed");
   }
 
   @Test
@@ -61,7 +62,7 @@ class ReapTest {
             + " is running. Call this only after the operating system has reported that the process"
             + " has ended.",
         failed.getCause().getMessage());
-    assertTrue(slot().contains("state=open"), slot());
+    assertThat(slot()).contains("state=open");
   }
 
   @Test
@@ -72,7 +73,7 @@ class ReapTest {
     store.stale.put(SLOT, before);
 
     assertEquals(ReapOutcome.CLOSED, reap("a").join());
-    assertTrue(slot().contains("state=closed"), slot());
+    assertThat(slot()).contains("state=closed");
   }
 
   @Test
@@ -99,7 +100,7 @@ class ReapTest {
     CompletableFuture<ReapOutcome> reaped = reap("a");
 
     CompletionException failed = assertThrows(CompletionException.class, reaped::join);
-    assertTrue(failed.getCause().getMessage().contains("did not confirm"), failed.toString());
+    assertThat(failed.getCause().getMessage()).as(failed.toString()).contains("did not confirm");
   }
 
   private void renewed(int sequence) {

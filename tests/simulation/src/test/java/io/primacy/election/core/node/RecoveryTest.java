@@ -2,6 +2,7 @@ package io.primacy.election.core.node;
 
 import static io.primacy.election.core.node.RecoveryWorld.ELECTION;
 import static io.primacy.election.core.node.RecoveryWorld.LEASE;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -59,7 +60,7 @@ class RecoveryTest {
 
   private void assertPending(String... parts) {
     String state = ask(Operations::pendingRecovery).orElseThrow();
-    Arrays.stream(parts).forEach(part -> assertTrue(state.contains(part), state));
+    Arrays.stream(parts).forEach(part -> assertThat(state).contains(part));
   }
 
   @Test
@@ -72,7 +73,7 @@ class RecoveryTest {
     assertPending("it went back in time", "has moved to this server", "waits 4.1 s");
     world.run(LEASE);
 
-    assertTrue(world.leader().isPresent());
+    assertThat(world.leader()).isPresent();
     LastRecovery last = ask(Operations::lastRecovery).orElseThrow();
     assertTrue(before < last.floor() && last.floor() < world.tokens.get(1));
     assertEquals(Optional.empty(), ask(Operations::pendingRecovery));
@@ -106,7 +107,7 @@ class RecoveryTest {
       assertEquals(
           new StoredRecord(floor + 1, new byte[] {42}), promoted.data().records().get(path));
     }
-    assertTrue(promoted.data().records().containsKey("other/recovery/last"));
+    assertThat(promoted.data().records()).containsKey("other/recovery/last");
   }
 
   @Test
@@ -117,7 +118,7 @@ class RecoveryTest {
 
     world.run(5 * LEASE);
     assertPending("serving n1 (namespace default), which did not check in", "primacy accept");
-    assertTrue(world.leader().isEmpty());
+    assertThat(world.leader()).isEmpty();
 
     CompletableFuture<Void> accepted = world.accept(Set.of(old), false);
     world.run(LEASE);
@@ -157,7 +158,7 @@ class RecoveryTest {
     command.machine.kill();
     world.run(2 * LEASE);
 
-    assertTrue(world.leader().isPresent());
+    assertThat(world.leader()).isPresent();
   }
 
   @Test
@@ -170,7 +171,7 @@ class RecoveryTest {
 
     String message =
         assertThrows(CompletionException.class, () -> accepted.getNow(null)).getMessage();
-    assertTrue(message.contains("stop server-0 or make it read-only"), message);
+    assertThat(message).contains("stop server-0 or make it read-only");
     assertEquals(1, promoted.past.size(), "nothing was written");
   }
 
@@ -185,14 +186,14 @@ class RecoveryTest {
     first.unreachable.add(abandoned);
     Server primary = world.servers.promote(old.data());
     world.run(3 * LEASE);
-    assertTrue(world.leader().isPresent());
+    assertThat(world.leader()).isPresent();
 
     second.unreachable.add(primary);
     second.unreachable.remove(abandoned);
     world.run(4 * LEASE);
 
     assertEquals(Optional.of(first), world.leader());
-    assertTrue(abandoned.data().progress().isPresent());
+    assertThat(abandoned.data().progress()).isPresent();
   }
 
   /* The progress on the replica names the old primary already, so only versions show its age. */
@@ -207,14 +208,14 @@ class RecoveryTest {
     world.isolate(abandoned);
     world.living().forEach(process -> process.unreachable.remove(old));
     world.run(3 * LEASE);
-    assertTrue(world.leader().isPresent());
+    assertThat(world.leader()).isPresent();
 
     second.unreachable.add(old);
     second.unreachable.remove(abandoned);
     world.run(4 * LEASE);
 
     assertEquals(Optional.of(first), world.leader());
-    assertTrue(abandoned.data().progress().isPresent());
+    assertThat(abandoned.data().progress()).isPresent();
   }
 
   @Test

@@ -1,7 +1,7 @@
 package io.primacy.election.core.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Candidacy;
@@ -37,7 +37,7 @@ class RenewalBeforeStopTest extends HandDriven {
   private void lead() {
     node.election("ledger").campaign(Candidacy.plain(), working);
     pass(400); // The session was opened longer ago than an orderly end waits.
-    assertTrue(node.election("ledger").leadership().isPresent());
+    assertThat(node.election("ledger").leadership()).isPresent();
   }
 
   private void withdrawWhileTheStoreTakesNoWrite() {
@@ -54,7 +54,7 @@ class RenewalBeforeStopTest extends HandDriven {
     pass(20);
     assertEquals(List.of(EndReason.WITHDRAWN), revoked);
     assertEquals(List.of(renewals + 1), renewalsBefore);
-    assertFalse(node.election("ledger").leadership().isPresent());
+    assertThat(node.election("ledger").leadership()).isEmpty();
   }
 
   @Test

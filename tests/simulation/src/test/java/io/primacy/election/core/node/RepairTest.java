@@ -1,6 +1,7 @@
 package io.primacy.election.core.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -137,8 +138,10 @@ class RepairTest {
       world.run(TIMING.worstCaseFailover(1).toNanos());
 
       assertTrue(world.isLed());
-      assertTrue(world.token() > before, world.token() + " follows " + before);
-      assertTrue(world.token() > version, "above all that the old record may have named");
+      assertThat(world.token()).as(world.token() + " follows " + before).isGreaterThan(before);
+      assertThat(world.token())
+          .as("above all that the old record may have named")
+          .isGreaterThan(version);
       assertNull(world.judge.violation());
       before = world.token();
     }
@@ -158,7 +161,7 @@ class RepairTest {
     world.run(5 * Simulation.LEASE);
     assertTrue(repaired.isDone());
     assertTrue(world.isLed());
-    assertTrue(world.token() > 1_000_000);
+    assertThat(world.token()).isGreaterThan(1_000_000);
   }
 
   @Test
@@ -174,7 +177,7 @@ class RepairTest {
 
     assertTrue(repaired.isDone());
     assertTrue(world.isLed());
-    assertTrue(session().incarnation() > Math.max(before, version));
+    assertThat(session().incarnation()).isGreaterThan(Math.max(before, version));
     assertNull(world.judge.violation());
   }
 
@@ -239,7 +242,7 @@ class RepairTest {
 
     assertTrue(repaired.isDone() && !repaired.isCompletedExceptionally(), repaired.toString());
     assertTrue(world.isLed());
-    assertTrue(world.token() > before);
+    assertThat(world.token()).isGreaterThan(before);
     assertNull(world.judge.violation());
   }
 
@@ -265,7 +268,7 @@ class RepairTest {
     world.run(Simulation.LEASE / 2);
     long later = world.damage(LEDGER, "something else again");
     String why = failure(repaired).getMessage();
-    assertTrue(why.startsWith("The record elections/ledger has changed"), why);
+    assertThat(why).startsWith("The record elections/ledger has changed");
     assertEquals(later, world.store.current(LEDGER).orElseThrow().version());
   }
 

@@ -1,6 +1,7 @@
 package io.primacy.election.core.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -49,7 +50,7 @@ class RevivedCandidateTest {
             .withFailback(new Failback(Duration.ofMillis(HOLD_OFF), Failback.MOST_MOVES));
     node.election("ledger").campaign(candidacy, contender());
     loop.pass(LEASE);
-    assertTrue(node.election("ledger").leadership().isPresent());
+    assertThat(node.election("ledger").leadership()).isPresent();
 
     ElectionRecord election = ElectionRecord.decode(store.records.get(LEDGER).value());
     Candidate better = new Candidate("n2", 1, LEASE, 9, true, 7, Map.of());

@@ -1,8 +1,7 @@
 package io.primacy.election.core.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.SessionView.State;
@@ -108,16 +107,16 @@ class SameNodeTwiceTest extends HandDriven {
   void itTakesOverSoonAfterTheOtherHasClosedItsSession() {
     other("closed");
     pass(1_100); // It looks as often as it would renew.
-    assertTrue(node.election("ledger").leadership().isPresent());
-    assertFalse(text(SESSION).contains(OTHER), text(SESSION));
+    assertThat(node.election("ledger").leadership()).isPresent();
+    assertThat(text(SESSION)).doesNotContain(OTHER);
   }
 
   @Test
   void itTakesOverWhenTheOtherHasBeenSilentForItsLease() {
     pass(LEASE - 1_200);
-    assertTrue(text(SESSION).contains(OTHER), "the other one may still lead");
+    assertThat(text(SESSION)).as("the other one may still lead").contains(OTHER);
     pass(1_500);
-    assertTrue(node.election("ledger").leadership().isPresent());
+    assertThat(node.election("ledger").leadership()).isPresent();
   }
 
   @Test
@@ -125,7 +124,7 @@ class SameNodeTwiceTest extends HandDriven {
     pass(1_000); // It has read the last renewal.
     write(written, "closed");
     pass(2_000);
-    assertTrue(text(SESSION).contains(OTHER), text(SESSION));
+    assertThat(text(SESSION)).contains(OTHER);
     other("open");
     pass(1_000);
     assertEquals(State.REFUSED, node.session().state());
@@ -135,7 +134,7 @@ class SameNodeTwiceTest extends HandDriven {
   void theOtherProcessHasTimeToReturnWhenItsSessionWasDeleted() {
     store.records.remove(SESSION);
     pass(2_000);
-    assertFalse(store.records.containsKey(SESSION));
+    assertThat(store.records).doesNotContainKey(SESSION);
     other("open");
     pass(1_000);
     assertEquals(State.REFUSED, node.session().state());
@@ -147,8 +146,8 @@ class SameNodeTwiceTest extends HandDriven {
     pass(3 * LEASE);
     store.silent = false;
     pass(2_000);
-    assertTrue(text(SESSION).contains(OTHER), "the other one had no chance to renew either");
+    assertThat(text(SESSION)).as("the other one had no chance to renew either").contains(OTHER);
     pass(5_000);
-    assertTrue(node.election("ledger").leadership().isPresent(), "the other one did not return");
+    assertThat(node.election("ledger").leadership()).as("the other one did not return").isPresent();
   }
 }

@@ -1,8 +1,8 @@
 package io.primacy.election.core.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
@@ -127,7 +127,7 @@ class ShardsSimulationTest {
     for (int seed = 1; seed <= 5; seed++) {
       ShardsWorld world = new ShardsWorld(seed, 60, lease, ShardRules.RULES, Mutations.NONE);
       IntStream.rangeClosed(1, 6).forEach(i -> world.join("n" + i));
-      assertTrue(world.runUntil(world::isBalanced, 20 * world.lease).isPresent());
+      assertThat(world.runUntil(world::isBalanced, 20 * world.lease)).isPresent();
       world.runFor(2 * world.lease);
       String planner = world.planner().orElseThrow();
       Set<String> killed = new TreeSet<>(Set.of(planner));
@@ -135,9 +135,9 @@ class ShardsSimulationTest {
       killed.forEach(node -> world.members.get(node).machine.kill());
       Optional<Long> recovery = world.runUntil(world::allOwned, 20 * world.lease);
       long limit = 2 * world.lease + 1_000_000_000L;
-      assertTrue(
-          recovery.filter(nanos -> nanos <= limit).isPresent(),
-          "seed " + seed + ": " + recovery + "\n" + world.describe());
+      assertThat(recovery.filter(nanos -> nanos <= limit))
+          .as("seed " + seed + ": " + recovery + "\n" + world.describe())
+          .isPresent();
       assertEquals(Optional.empty(), world.violation());
     }
   }
@@ -196,7 +196,7 @@ class ShardsSimulationTest {
   @Test
   void aSlowNetworkCausesNoMoreMovesInARollingRestart() {
     int moves = movesInARollingRestart(Duration.ofNanos(500_000));
-    assertTrue(moves <= 45, moves + " moves");
+    assertThat(moves).as(moves + " moves").isLessThanOrEqualTo(45);
     assertEquals(moves, movesInARollingRestart(Duration.ofMillis(50)));
   }
 
@@ -209,7 +209,7 @@ class ShardsSimulationTest {
     Duration lease = Duration.ofSeconds(4);
     ShardsWorld world = new ShardsWorld(seed, shards, lease, ShardRules.RULES, Mutations.NONE);
     IntStream.rangeClosed(1, 5).forEach(i -> world.join("n" + i));
-    assertTrue(world.runUntil(world::isBalanced, 20 * world.lease).isPresent(), world::describe);
+    assertThat(world.runUntil(world::isBalanced, 20 * world.lease)).as(world::describe).isPresent();
     world.runFor(2 * world.quiet.toNanos());
     return world;
   }
@@ -221,11 +221,11 @@ class ShardsSimulationTest {
     int before = world.grants;
     for (Member member : List.copyOf(world.members.values())) {
       member.close();
-      assertTrue(world.runUntil(() -> !member.isAlive(), patience).isPresent(), world::describe);
+      assertThat(world.runUntil(() -> !member.isAlive(), patience)).as(world::describe).isPresent();
       world.join(member.name);
       CompletableFuture<Void> joined =
           world.members.get(member.name).group.joined().toCompletableFuture();
-      assertTrue(world.runUntil(joined::isDone, patience).isPresent(), world::describe);
+      assertThat(world.runUntil(joined::isDone, patience)).as(world::describe).isPresent();
     }
     world.runFor(3 * world.quiet.toNanos());
     assertTrue(world.isBalanced(), world::describe);
@@ -251,10 +251,14 @@ class ShardsSimulationTest {
           return world.isBalanced();
         };
     Optional<Long> time = world.runUntil(hasMoved, patience);
-    assertTrue(time.isPresent(), world::describe);
-    assertTrue(mostWithoutOwner.get() <= 2, mostWithoutOwner + " shards had no owner");
+    assertThat(time).as(world::describe).isPresent();
+    assertThat(mostWithoutOwner.get())
+        .as(mostWithoutOwner + " shards had no owner")
+        .isLessThanOrEqualTo(2);
     long candidacies = candidacies(world, "n6");
-    assertTrue(candidacies <= shards / 6 + 4, "a candidate in " + candidacies + " elections");
+    assertThat(candidacies)
+        .as("a candidate in " + candidacies + " elections")
+        .isLessThanOrEqualTo(shards / 6 + 4);
   }
 
   @Test
@@ -265,7 +269,7 @@ class ShardsSimulationTest {
     world.runFor(world.quiet.toNanos() - world.lease / 2);
     assertEquals(grants, world.grants);
     assertEquals(10, candidacies(world, "n6"));
-    assertTrue(world.runUntil(world::isBalanced, world.lease).isPresent(), world::describe);
+    assertThat(world.runUntil(world::isBalanced, world.lease)).as(world::describe).isPresent();
   }
 
   /** Otherwise the owner would stop, and nobody could take over until the pause ends. */
@@ -295,7 +299,7 @@ class ShardsSimulationTest {
     Set<String> orphaned = world.ownedBy("n3");
     List<Long> before = versions(world);
     world.members.get("n3").machine.kill();
-    assertTrue(world.runUntil(world::allOwned, patience).isPresent(), world::describe);
+    assertThat(world.runUntil(world::allOwned, patience)).as(world::describe).isPresent();
     List<Long> after = versions(world);
     Set<String> written = new TreeSet<>();
     IntStream.range(0, world.shards)
@@ -303,7 +307,7 @@ class ShardsSimulationTest {
         .forEach(shard -> written.add(String.valueOf(shard)));
     assertEquals(orphaned, written);
     world.runFor(world.lease);
-    assertFalse(world.store.describe().contains("candidate node=n3 "), world::describe);
+    assertThat(world.store.describe()).as(world::describe).doesNotContain("candidate node=n3 ");
   }
 
   private static long candidacies(ShardsWorld world, String node) {
@@ -341,9 +345,9 @@ class ShardsSimulationTest {
                     () -> {
                       String broken = promises(mutant.getValue()).orElse("nothing");
                       String expected = mutant.getKey().split(":", 2)[0];
-                      assertTrue(
-                          broken.split(":", 2)[0].matches(expected),
-                          mutant.getKey() + " breaks " + broken);
+                      assertThat(broken.split(":", 2)[0])
+                          .as(mutant.getKey() + " breaks " + broken)
+                          .matches(expected);
                     }));
   }
 

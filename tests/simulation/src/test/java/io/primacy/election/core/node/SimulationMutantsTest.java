@@ -1,6 +1,6 @@
 package io.primacy.election.core.node;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.primacy.election.core.node.Simulation.World;
@@ -154,7 +154,7 @@ class SimulationMutantsTest {
             .or(() -> search(mutant))
             .orElseGet(() -> fail("No seed up to " + SEARCHED_SEEDS + " detects this mutant"));
     String property = violation.replaceFirst(":.*", "");
-    assertTrue(mutant.breaks().contains(property), violation);
+    assertThat(mutant.breaks()).as(violation).contains(property);
   }
 
   private static Optional<String> search(Mutant mutant) {

@@ -1,8 +1,8 @@
 package io.primacy.election.core.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Actor;
 import io.primacy.election.Directives;
@@ -51,7 +51,7 @@ class StaleOperationsTest extends HandDriven {
     ElectionView cleared = clear();
 
     assertEquals(Directives.NONE, cleared.directives());
-    assertFalse(text(ELECTION).contains("\ndrain"), text(ELECTION));
+    assertThat(text(ELECTION)).doesNotContain("\ndrain");
   }
 
   @Test
@@ -61,13 +61,13 @@ class StaleOperationsTest extends HandDriven {
 
     clear();
 
-    assertFalse(text(ELECTION).contains("\ndrain"), text(ELECTION));
+    assertThat(text(ELECTION)).doesNotContain("\ndrain");
   }
 
   @Test
   void nothingIsWrittenIfThereIsNothingToClear() {
     assertFalse(clear().exists());
-    assertFalse(store.records.containsKey(ELECTION));
+    assertThat(store.records).doesNotContainKey(ELECTION);
 
     store.put(ELECTION, HEAD);
     assertEquals(store.versions, clear().version());
@@ -84,7 +84,7 @@ class StaleOperationsTest extends HandDriven {
     pass(100);
 
     assertFalse(fenced.join().open());
-    assertTrue(text(SESSION).contains("state=closed"), text(SESSION));
+    assertThat(text(SESSION)).contains("state=closed");
   }
 
   @Test
@@ -98,7 +98,7 @@ class StaleOperationsTest extends HandDriven {
     pass(100);
 
     assertFalse(asked.isDone());
-    assertTrue(text(ELECTION).contains("\nrequest"), text(ELECTION));
+    assertThat(text(ELECTION)).contains("\nrequest");
   }
 
   @Test
@@ -113,7 +113,7 @@ class StaleOperationsTest extends HandDriven {
     pass(100);
 
     assertFalse(asked.isDone());
-    assertTrue(text(ELECTION).contains("want=handover"), text(ELECTION));
+    assertThat(text(ELECTION)).contains("want=handover");
   }
 
   private void laterReadsShowThePresent(RecordKey key) {

@@ -1,8 +1,8 @@
 package io.primacy.election.core.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.spi.BackendException;
@@ -49,7 +49,9 @@ class StoreWarningsTest extends HandDriven {
     pass(10_000);
     store.frozen = false;
     pass(10_000);
-    assertTrue(node.session().incarnation() > incarnation, "another session is open");
+    assertThat(node.session().incarnation())
+        .as("another session is open")
+        .isGreaterThan(incarnation);
     assertEquals(2, logged.size(), logged.toString());
   }
 
@@ -80,13 +82,13 @@ class StoreWarningsTest extends HandDriven {
   void aFailureIsLoggedOnceAndTheStoreIsAskedUntilItAnswers() {
     store.warnings = () -> CompletableFuture.failedFuture(new BackendException("No answer."));
     campaign();
-    assertTrue(node.election("ledger").leadership().isPresent());
+    assertThat(node.election("ledger").leadership()).isPresent();
     String failure =
         "The request to the store for warnings failed: No answer. This is repeated until it succeeds.";
     assertEquals(List.of(failure), logged);
     store.warnings = CompletableFuture::new; // Never answers, and blocks nothing.
     pass(90_000);
-    assertTrue(node.election("ledger").leadership().isPresent());
+    assertThat(node.election("ledger").leadership()).isPresent();
     assertEquals(List.of(failure), logged);
     store.warnings = () -> CompletableFuture.completedFuture(List.of(OPEN));
     pass(60_000);

@@ -1,5 +1,6 @@
 package io.primacy.election.core.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -97,10 +98,10 @@ class StoredJobsTest extends HandDriven {
     CompletionStage<JobRun> late = jobs.replace(leadership, "report", Optional.empty(), begun);
     pass(50);
     assertEquals("The leadership of 'ledger' ended before the store was changed.", failure(late));
-    assertFalse(text(JOBS).contains("report"), text(JOBS));
+    assertThat(text(JOBS)).doesNotContain("report");
     late = jobs.replace(leadership, "report", Optional.empty(), begun);
     pass(50);
-    assertTrue(failure(late).contains("ended"), failure(late));
+    assertThat(failure(late)).contains("ended");
   }
 
   @Test
@@ -136,7 +137,7 @@ class StoredJobsTest extends HandDriven {
     JobRun next = run("n1", 8, Result.RUNNING);
     changed = jobs.replace(leadership, "report", Optional.of(begun), next);
     pass(20_000);
-    assertTrue(failure(changed).contains("did not confirm"), failure(changed));
+    assertThat(failure(changed)).contains("did not confirm");
   }
 
   @Test
@@ -155,8 +156,8 @@ class StoredJobsTest extends HandDriven {
       CompletionStage<JobRun> changed = jobs.replace(leadership, "report", Optional.empty(), begun);
       pass(50);
       String message = failure(changed);
-      assertTrue(message.startsWith("The record jobs/ledger cannot be read: "), message);
-      assertTrue(message.contains("Delete it in the store."), message);
+      assertThat(message).startsWith("The record jobs/ledger cannot be read: ");
+      assertThat(message).contains("Delete it in the store.");
       assertEquals(text, text(JOBS));
     }
     store.delete(JOBS);
@@ -176,10 +177,10 @@ class StoredJobsTest extends HandDriven {
     assertEquals(Result.OTHER, present.result());
     JobRun begun = run("n1", 6, Result.RUNNING);
     now(jobs.replace(leadership, "other", Optional.empty(), begun));
-    assertTrue(text(JOBS).contains("\n" + later + "\nquota most=3\n"), text(JOBS));
+    assertThat(text(JOBS)).contains("\n" + later + "\nquota most=3\n");
     now(jobs.replace(leadership, "report", Optional.of(present), begun));
-    assertFalse(text(JOBS).contains("shard"), text(JOBS));
-    assertTrue(text(JOBS).contains("quota most=3"), text(JOBS));
+    assertThat(text(JOBS)).doesNotContain("shard");
+    assertThat(text(JOBS)).contains("quota most=3");
   }
 
   @Test
@@ -201,26 +202,26 @@ class StoredJobsTest extends HandDriven {
       text.setLength(text.length() - 1);
     }
     store.put(JOBS, text.append('\n').toString());
-    assertTrue(text.length() < StoredRecord.MAX_BYTES, () -> "" + text.length());
+    assertThat(text.length()).isLessThan(StoredRecord.MAX_BYTES);
     Leadership leadership = lead();
     JobHistory jobs = jobs("report", long1 + 1000);
     now(jobs.replace(leadership, "report", Optional.empty(), run("n1", 6, Result.RUNNING)));
     Set<String> names = jobs.latest().orElseThrow().keySet();
     assertEquals(JobHistory.MOST_JOBS, names.size());
     assertTrue(names.containsAll(Set.of("report", long1 + 1000)));
-    assertFalse(names.contains(long1 + 1001));
+    assertThat(names).doesNotContain(long1 + 1001);
   }
 
   @Test
   void wrongNamesAndTooManyJobsAreRejected() {
     String message = assertThrows(IllegalArgumentException.class, () -> jobs("a b")).getMessage();
-    assertTrue(message.startsWith("'a b' cannot name a job"), message);
+    assertThat(message).startsWith("'a b' cannot name a job");
     String[] many =
         IntStream.rangeClosed(0, JobHistory.MOST_JOBS)
             .mapToObj(i -> "j" + i)
             .toArray(String[]::new);
     message = assertThrows(IllegalArgumentException.class, () -> jobs(many)).getMessage();
-    assertTrue(message.startsWith("151 jobs: "), message);
+    assertThat(message).startsWith("151 jobs: ");
   }
 
   @Test

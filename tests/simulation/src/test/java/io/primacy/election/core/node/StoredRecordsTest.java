@@ -1,8 +1,8 @@
 package io.primacy.election.core.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Actor;
 import io.primacy.election.Candidacy;
@@ -50,7 +50,7 @@ class StoredRecordsTest extends HandDriven {
             .withFailback(Failback.after(Duration.ofMillis(200)));
     node.election("ledger").campaign(candidacy, nobody);
     pass(100);
-    assertTrue(node.election("ledger").leadership().isPresent());
+    assertThat(node.election("ledger").leadership()).isPresent();
     long now = loop.wallMillis();
     set(Directive.pause(Optional.empty(), Duration.ofMinutes(1), ALICE, now));
     set(Directive.prefer("n1", ALICE, now));
@@ -76,9 +76,9 @@ class StoredRecordsTest extends HandDriven {
     pass(20);
     renew("n2");
     pass(1_500);
-    assertTrue(text(LEDGER).contains("confirmed=false"), text(LEDGER));
+    assertThat(text(LEDGER)).contains("confirmed=false");
     pass(6_000); // The session of n2 is not renewed: it is closed, and n1 leads again.
-    assertTrue(node.election("ledger").leadership().isPresent());
+    assertThat(node.election("ledger").leadership()).isPresent();
   }
 
   private void failback() {
@@ -88,11 +88,11 @@ class StoredRecordsTest extends HandDriven {
     for (int i = 0; i < 40; i++) {
       renew("n2");
     }
-    assertTrue(text(LEDGER).contains("cause=failback"), text(LEDGER));
+    assertThat(text(LEDGER)).contains("cause=failback");
     store.put(LEDGER, text(LEDGER).replace(" confirmed=false", ""));
     store.put(N2, text(N2).replace("state=open", "state=closed"));
     pass(200);
-    assertTrue(node.election("ledger").leadership().isPresent());
+    assertThat(node.election("ledger").leadership()).isPresent();
   }
 
   private void stepDownAndWithdraw() {

@@ -1,8 +1,8 @@
 package io.primacy.election.core.rules;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.core.node.Mutations;
 import io.primacy.election.core.record.SessionRecord;
@@ -80,7 +80,7 @@ class ChangingLeasesTest {
       }
       next(state, safety).stream().filter(found::add).forEach(open::add);
     }
-    assertTrue(found.size() > 10_000, found.size() + " states");
+    assertThat(found.size()).as(found.size() + " states").isGreaterThan(10_000);
     return Optional.empty();
   }
 

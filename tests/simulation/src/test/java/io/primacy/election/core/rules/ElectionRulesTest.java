@@ -1,7 +1,7 @@
 package io.primacy.election.core.rules;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.primacy.election.Candidacy;
@@ -54,9 +54,13 @@ class ElectionRulesTest {
   @Test
   void everyDecisionInASmallWorldIsAllowed() {
     walk(Safety.CHECKS);
-    assertTrue(decisions > 1_000_000, () -> "only " + decisions + " decisions were seen");
-    assertTrue(leaderChanges > 1_000, () -> "only " + leaderChanges + " changes of leader");
-    assertTrue(givenWay > 40, () -> "only " + givenWay + " failbacks");
+    assertThat(decisions)
+        .as(() -> "only " + decisions + " decisions were seen")
+        .isGreaterThan(1_000_000);
+    assertThat(leaderChanges)
+        .as(() -> "only " + leaderChanges + " changes of leader")
+        .isGreaterThan(1_000);
+    assertThat(givenWay).as(() -> "only " + givenWay + " failbacks").isGreaterThan(40);
     System.out.println(
         "walk: "
             + decisions

@@ -1,5 +1,6 @@
 package io.primacy.election.core.rules;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -206,7 +207,7 @@ class SessionRulesTest {
         confirmed += proves ? 1 : 0;
       }
     }
-    assertTrue(confirmed > 0, "no session was confirmed");
+    assertThat(confirmed).as("no session was confirmed").isGreaterThan(0);
   }
 
   private static void require(boolean holds, String what, State state, Decision decision) {
