@@ -1,5 +1,6 @@
 package io.primacy.spring;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -111,9 +112,9 @@ final class AnnotationFormsTest {
   void theAnnotationOfAClassGuardsItsMethodsExceptThoseOfItsLifecycle() throws Exception {
     try (Instance leader = Instance.start(store, "n1", Application.class, SETTINGS)) {
       Log first = leader.bean(Log.class);
-      Instance.await(
-          "the jobs", () -> first.lines.containsAll(List.of("granted", "paid", "reported")));
-      Instance.await("the inherited task", () -> first.ticksOfLeader.get() > 0);
+      await("the jobs")
+          .until(() -> first.lines.containsAll(List.of("granted", "paid", "reported")));
+      await("the inherited task").until(() -> first.ticksOfLeader.get() > 0);
       assertThat(leader.bean(Ledger.class).balance()).isEqualTo(7);
       PrimacyLifecycle lifecycle = leader.bean(PrimacyLifecycle.class);
       assertThat(lifecycle.jobs("payments").names()).containsExactly("ledger.pay");
@@ -121,7 +122,7 @@ final class AnnotationFormsTest {
 
       try (Instance standby = Instance.start(store, "n2", Application.class, SETTINGS)) {
         Log second = standby.bean(Log.class);
-        Instance.await("the same method in another bean", () -> second.ticksOfAll.get() > 5);
+        await("the same method in another bean").until(() -> second.ticksOfAll.get() > 5);
         assertThat(second.ticksOfLeader).hasValue(0);
         assertThat(second.lines).containsExactly("prepared", "started");
         assertThrows(NotLeadingException.class, standby.bean(Ledger.class)::balance);

@@ -1,5 +1,6 @@
 package io.primacy.spring;
 
+import static io.primacy.testing.Await.await;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -161,7 +162,7 @@ final class AsynchronousWorkTest {
   private Instance startLeader(String... settings) throws Exception {
     Instance instance = Instance.start(store, "n1", Application.class, settings);
     Jobs jobs = instance.bean(Jobs.class);
-    Instance.await("methods run", () -> runsMethods(jobs));
+    await("methods run").until(() -> runsMethods(jobs));
     return instance;
   }
 
@@ -211,10 +212,14 @@ final class AsynchronousWorkTest {
 
       instance.stop();
 
-      Instance.await("cancelled", 20, future.toCompletableFuture()::isCancelled);
+      await("cancelled")
+          .atMost(Duration.ofSeconds(20))
+          .until(future.toCompletableFuture()::isCancelled);
       assertThat(assertThrows(ExecutionException.class, () -> subscriber.get(20, SECONDS)))
           .hasCauseInstanceOf(NotLeadingException.class);
-      Instance.await("a warning", 20, () -> output.getAll().contains("Cancelled the work of"));
+      await("a warning")
+          .atMost(Duration.ofSeconds(20))
+          .until(() -> output.getAll().contains("Cancelled the work of"));
     }
   }
 
@@ -283,17 +288,17 @@ final class AsynchronousWorkTest {
   @ExtendWith(OutputCaptureExtension.class)
   void aScheduledPublisherRunsOnlyOnTheLeader(CapturedOutput output) throws Exception {
     try (Instance first = Instance.start(store, "n1", WithSchedule.class)) {
-      Instance.await("the job runs", () -> first.bean(Ticks.class).runs() > 0);
-      Instance.await("the daily job runs", () -> first.bean(Ticks.class).dailyRuns() == 1);
+      await("the job runs").until(() -> first.bean(Ticks.class).runs() > 0);
+      await("the daily job runs").until(() -> first.bean(Ticks.class).dailyRuns() == 1);
       try (Instance second = Instance.start(store, "n2", WithSchedule.class)) {
         int before = first.bean(Ticks.class).runs();
-        Instance.await("time passes", () -> first.bean(Ticks.class).runs() > before + 10);
+        await("time passes").until(() -> first.bean(Ticks.class).runs() > before + 10);
         assertEquals(0, second.bean(Ticks.class).runs());
         assertThat(output.getAll()).doesNotContain("NotLeadingException");
 
         first.stop();
 
-        Instance.await("the job continues", () -> second.bean(Ticks.class).runs() > 1);
+        await("the job continues").until(() -> second.bean(Ticks.class).runs() > 1);
         assertEquals(0, second.bean(Ticks.class).dailyRuns());
       }
     }

@@ -1,5 +1,6 @@
 package io.primacy.spring;
 
+import static io.primacy.testing.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +23,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -102,14 +105,12 @@ final class DocumentationTest {
       Path first = start("first");
       awaitPayments(first, 1);
       Path second = start("second");
-      Instance.await(
-          "the second instance runs",
-          START_SECONDS,
-          () -> text(second).contains("Started Payments"));
-      Instance.await(
-          "the second instance is a candidate",
-          START_SECONDS,
-          () -> command("status --json").contains("\"payments-2\""));
+      await("the second instance runs")
+          .atMost(Duration.ofSeconds(START_SECONDS))
+          .until(() -> text(second).contains("Started Payments"));
+      await("the second instance is a candidate")
+          .atMost(Duration.ofSeconds(START_SECONDS))
+          .until(() -> command("status --json").contains("\"payments-2\""));
       assertEquals(0, payments(second));
 
       command("handover payments payments-2 --reason maintenance --yes");
@@ -170,8 +171,10 @@ final class DocumentationTest {
 
   private static void awaitPayments(Path output, long count) throws InterruptedException {
     try {
-      Instance.await("a payment", START_SECONDS, () -> payments(output) >= count);
-    } catch (AssertionError e) {
+      await("a payment")
+          .atMost(Duration.ofSeconds(START_SECONDS))
+          .until(() -> payments(output) >= count);
+    } catch (ConditionTimeoutException e) {
       throw new AssertionError(text(output), e);
     }
   }

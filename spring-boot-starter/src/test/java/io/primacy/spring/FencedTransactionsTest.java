@@ -1,5 +1,6 @@
 package io.primacy.spring;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -141,12 +142,12 @@ final class FencedTransactionsTest {
       Leadership leadership = instance.awaitLeadership();
       Payments payments = instance.bean(Payments.class);
       Bookings bookings = instance.bean(Bookings.class);
-      Instance.await(
-          "methods run",
-          () -> {
-            payments.pay("first", () -> {});
-            return bookings.list().size() == 2;
-          });
+      await("methods run")
+          .until(
+              () -> {
+                payments.pay("first", () -> {});
+                return bookings.list().size() == 2;
+              });
       assertEquals(List.of("first", "first, separate"), payments.list());
 
       // As if this process was suspended: it still believes that it leads.
@@ -244,7 +245,7 @@ final class FencedTransactionsTest {
     try (Instance instance =
         Instance.start(store, "n1", WithDailyPayments.class, "spring.application.name=daily")) {
       JobRunner jobs = instance.bean(PrimacyLifecycle.class).jobs("daily");
-      Instance.await("the end", () -> jobs.status().get(0).result() == JobRun.Result.FAILED);
+      await("the end").until(() -> jobs.status().get(0).result() == JobRun.Result.FAILED);
       assertEquals(
           List.of("in time"), database.queryForList("select name from payment_log", String.class));
     }
@@ -256,12 +257,12 @@ final class FencedTransactionsTest {
     database.execute("create table job (name text)");
     try (Instance instance = Instance.start(store, "n1", JdbcApplication.class)) {
       Jobs jobs = instance.bean(Jobs.class);
-      Instance.await(
-          "methods run",
-          () -> {
-            jobs.nested(() -> {});
-            return count(database) == 1;
-          });
+      await("methods run")
+          .until(
+              () -> {
+                jobs.nested(() -> {});
+                return count(database) == 1;
+              });
       assertThrows(Exception.class, () -> jobs.nested(FencedTransactionsTest::replaceLeader));
       assertEquals(1, count(database));
     }
@@ -294,7 +295,7 @@ final class FencedTransactionsTest {
     try (Instance instance =
         Instance.start(store, "n1", WithSweeper.class, "spring.application.name=sweep")) {
       NodeStatus status = instance.bean(PrimacyLifecycle.class).status();
-      Instance.await("methods run", () -> status.election("sweep").isActive());
+      await("methods run").until(() -> status.election("sweep").isActive());
       Sweeper sweeper = instance.bean(Sweeper.class);
       // An outage is not the work of the fence, and its exception is not replaced.
       assertThrows(
@@ -329,7 +330,7 @@ final class FencedTransactionsTest {
             "spring.datasource.url=" + server.url(),
             "spring.jpa.hibernate.ddl-auto=create")) {
       NodeStatus status = instance.bean(PrimacyLifecycle.class).status();
-      Instance.await("methods run", () -> status.election("jpa").isActive());
+      await("methods run").until(() -> status.election("jpa").isActive());
 
       assertThrows(
           NotLeadingException.class,

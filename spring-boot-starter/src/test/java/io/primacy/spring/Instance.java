@@ -11,7 +11,6 @@ import io.primacy.election.tck.sim.SimulatedStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -64,22 +63,6 @@ record Instance(ConfigurableApplicationContext context, String name) implements 
 
   Leadership awaitLeadership() throws Exception {
     return bean(LeaderElection.class).awaitLeadership(Duration.ofMinutes(2));
-  }
-
-  /** Waits for a result of other threads. */
-  static void await(String what, BooleanSupplier condition) throws InterruptedException {
-    await(what, 120, condition);
-  }
-
-  static void await(String what, int seconds, BooleanSupplier condition)
-      throws InterruptedException {
-    long end = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - end > 0) {
-        throw new AssertionError("After " + seconds + " s still not: " + what);
-      }
-      Thread.sleep(5);
-    }
   }
 
   /** Stops the application before the end of a test. */

@@ -1,6 +1,7 @@
 package io.primacy.spring;
 
 import static io.primacy.spring.LeaderJobsTest.recorded;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
@@ -42,7 +43,7 @@ final class JobEndTest {
     private final CompletableFuture<String> end = new CompletableFuture<>();
 
     CompletableFuture<String> awaitAll() throws InterruptedException {
-      Instance.await("all jobs run", () -> begun.containsAll(JOBS));
+      await("all jobs run").until(() -> begun.containsAll(JOBS));
       return end;
     }
 
@@ -112,7 +113,7 @@ final class JobEndTest {
       CompletableFuture<String> end = instance.bean(Jobs.class).awaitAll();
       assertThat(recorded(instance).values()).allMatch(run -> run.result() == Result.RUNNING);
       end.completeExceptionally(new IllegalStateException("thrown by a test"));
-      Instance.await("the failures", () -> allHave(instance, Result.FAILED));
+      await("the failures").until(() -> allHave(instance, Result.FAILED));
     }
   }
 
@@ -137,7 +138,7 @@ final class JobEndTest {
         CompletableFuture<String> end = second.bean(Jobs.class).awaitAll();
         assertThat(recorded(second).values()).allMatch(run -> run.result() == Result.REPEATING);
         end.complete("done");
-        Instance.await("the ends", () -> allHave(second, Result.SUCCEEDED));
+        await("the ends").until(() -> allHave(second, Result.SUCCEEDED));
       }
     }
   }

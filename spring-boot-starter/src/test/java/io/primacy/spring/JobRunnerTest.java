@@ -1,5 +1,6 @@
 package io.primacy.spring;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -134,7 +135,7 @@ final class JobRunnerTest {
               rules,
               new SpringTask(agenda, JobRunnerTest.this::work, Clock.systemUTC(), null));
       service.start();
-      Instance.await("the first read", () -> runner.situation("daily", 0).isPresent());
+      await("the first read").until(() -> runner.situation("daily", 0).isPresent());
     }
 
     /** Lets the time pass in steps of an hour. */
@@ -144,8 +145,7 @@ final class JobRunnerTest {
         for (Runnable task = agenda.entries.poll(); task != null; task = agenda.entries.poll()) {
           task.run();
         }
-        Instance.await(
-            "the end", () -> runner.status("daily").result() != Result.RUNNING || damaged);
+        await("the end").until(() -> runner.status("daily").result() != Result.RUNNING || damaged);
         if (!agenda.now.isBefore(end)) {
           return;
         }

@@ -1,5 +1,6 @@
 package io.primacy.spring;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -113,22 +114,22 @@ final class LeaderJobsTest {
   /** Two later runs of a short job on the same thread: a job that was due has run by then. */
   private static void awaitLeaderWorks(Reports reports) throws InterruptedException {
     int before = reports.countOften();
-    Instance.await("the leader works", () -> reports.countOften() > before + 5);
+    await("the leader works").until(() -> reports.countOften() > before + 5);
   }
 
   @Test
   void aDailyJobRunsAtTheFirstStartAndNotAgainOnTheNextLeaderOfTheSameDay() throws Exception {
     try (Instance first = Instance.start(store, "n1", Application.class)) {
       Reports reports = first.bean(Reports.class);
-      Instance.await("the first run", () -> reports.count() == 1);
+      await("the first run").until(() -> reports.count() == 1);
       assertThat(reports.threads().get(0))
           .as(reports.threads()::toString)
           .startsWith("scheduling-");
-      Instance.await(
-          "its end is recorded",
-          () ->
-              recorded(first).containsKey("reports.daily")
-                  && recorded(first).get("reports.daily").result() == Result.SUCCEEDED);
+      await("its end is recorded")
+          .until(
+              () ->
+                  recorded(first).containsKey("reports.daily")
+                      && recorded(first).get("reports.daily").result() == Result.SUCCEEDED);
       assertEquals(Set.of("reports.daily"), recorded(first).keySet(), "short periods are not kept");
       try (Instance second = Instance.start(store, "n2", Application.class)) {
         Reports others = second.bean(Reports.class);
@@ -198,13 +199,13 @@ final class LeaderJobsTest {
       Payments payments = first.bean(Payments.class);
       assertTrue(payments.awaitBegin());
       CompletableFuture<Void> closed = CompletableFuture.runAsync(first::close);
-      Instance.await("it stops", () -> first.bean(LeaderElection.class).view().isPresent());
+      await("it stops").until(() -> first.bean(LeaderElection.class).view().isPresent());
       Thread.sleep(200); // The job ends while the instance waits for it, also if that begins later.
       payments.end();
       closed.get(60, TimeUnit.SECONDS);
       second.awaitLeadership();
-      Instance.await(
-          "the result", () -> recorded(second).get("payments.pay").result() == Result.SUCCEEDED);
+      await("the result")
+          .until(() -> recorded(second).get("payments.pay").result() == Result.SUCCEEDED);
       assertEquals(0, second.bean(Payments.class).count());
     }
   }
@@ -228,9 +229,9 @@ final class LeaderJobsTest {
   void aRunWhoseInstanceFailedIsReportedAndNotRepeated(CapturedOutput output) throws Exception {
     leaveUnfinished("payments.pay");
     try (Instance instance = Instance.start(store, "n1", WithPayments.class)) {
-      Instance.await("a report", () -> output.getAll().contains("n0 did not end"));
-      Instance.await(
-          "the result", () -> recorded(instance).get("payments.pay").result() == Result.UNFINISHED);
+      await("a report").until(() -> output.getAll().contains("n0 did not end"));
+      await("the result")
+          .until(() -> recorded(instance).get("payments.pay").result() == Result.UNFINISHED);
       assertEquals(0, instance.bean(Payments.class).count());
     }
   }
@@ -317,23 +318,23 @@ final class LeaderJobsTest {
     String elections = "primacy.elections=payments,cleaning";
     try (Instance instance = Instance.start(store, "n1", WithManyJobs.class, elections)) {
       Plain plain = instance.bean(Plain.class);
-      Instance.await("both schedules", () -> plain.count() == 2);
-      Instance.await("the renamed job", () -> instance.bean(Renamed.class).count() == 1);
+      await("both schedules").until(() -> plain.count() == 2);
+      await("the renamed job").until(() -> instance.bean(Renamed.class).count() == 1);
       Set<String> expected = new TreeSet<>();
       for (String bean : List.of("north", "south")) {
         Cleaner cleaner = (Cleaner) instance.context().getBean(bean);
-        Instance.await("short periods stay", () -> cleaner.count() > 5);
+        await("short periods stay").until(() -> cleaner.count() > 5);
         expected.addAll(List.of(bean + ".clean", bean + ".clean-2", bean + ".clean-4"));
       }
       PrimacyLifecycle lifecycle = instance.bean(PrimacyLifecycle.class);
-      Instance.await(
-          "all runs are recorded",
-          () ->
-              lifecycle.jobs("cleaning").status().stream()
-                  .filter(job -> job.last().isPresent())
-                  .map(JobRunner.Status::job)
-                  .toList()
-                  .containsAll(expected));
+      await("all runs are recorded")
+          .until(
+              () ->
+                  lifecycle.jobs("cleaning").status().stream()
+                      .filter(job -> job.last().isPresent())
+                      .map(JobRunner.Status::job)
+                      .toList()
+                      .containsAll(expected));
       assertEquals(8, lifecycle.jobs("cleaning").status().size());
       assertEquals(Set.of("old-name", "plain.scheduledByCode"), recorded(instance).keySet());
     }
@@ -371,7 +372,7 @@ final class LeaderJobsTest {
             "primacy.elections=cleaning",
             "spring.aop.proxy-target-class=false")) {
       OtherCleaner everywhere = (OtherCleaner) instance.context().getBean("everywhere");
-      Instance.await("the task of all instances", () -> everywhere.count() == 1);
+      await("the task of all instances").until(() -> everywhere.count() == 1);
       assertThat(instance.bean(PrimacyLifecycle.class).jobs("cleaning").names())
           .containsExactlyInAnyOrder(
               "leaderOnly.clean", "leaderOnly.clean-2", "leaderOnly.clean-3", "leaderOnly.clean-4");
@@ -440,7 +441,7 @@ final class LeaderJobsTest {
     try (Instance instance =
         Instance.start(store, "n1", Application.class, "reports.period=PT0.1S")) {
       Reports reports = instance.bean(Reports.class);
-      Instance.await("runs", () -> reports.count() > 5);
+      await("runs").until(() -> reports.count() > 5);
       assertThat(recorded(instance)).doesNotContainKey("reports.daily");
       assertEquals(List.of(), instance.bean(PrimacyLifecycle.class).jobs("payments").status());
     }

@@ -1,5 +1,6 @@
 package io.primacy.spring;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -144,7 +145,7 @@ final class LeaderOnlyTest {
       first.awaitLeadership();
       Jobs jobs = first.bean(Jobs.class);
       Trace trace = first.bean(Trace.class);
-      Instance.await("the job runs", () -> trace.ticks.get() > 2);
+      await("the job runs").until(() -> trace.ticks.get() > 2);
       try (Instance second = Instance.start(store, "n2", Application.class)) {
         Jobs others = second.bean(Jobs.class);
         Trace traceOfSecond = second.bean(Trace.class);
@@ -153,14 +154,13 @@ final class LeaderOnlyTest {
         assertEquals(0, traceOfSecond.ticks.get());
         assertThrows(NotLeadingException.class, others::count);
         assertEquals(42, jobs.count());
-        Instance.await(
-            "a sentence for people",
-            () -> output.getAll().contains("n1 leads payments. This instance stands by"));
+        await("a sentence for people")
+            .until(() -> output.getAll().contains("n1 leads payments. This instance stands by"));
 
         first.stop();
 
         second.awaitLeadership();
-        Instance.await("the job continues", () -> traceOfSecond.ticks.get() > 2);
+        await("the job continues").until(() -> traceOfSecond.ticks.get() > 2);
         assertEquals(List.of("granted", "revoked CLOSED"), trace.log);
         assertThat(traceOfSecond.log).contains("granted");
       }
@@ -174,7 +174,7 @@ final class LeaderOnlyTest {
       Jobs jobs = first.bean(Jobs.class);
       Trace trace = first.bean(Trace.class);
       Pool pool = first.bean(Pool.class);
-      Instance.await("methods run", () -> trace.ticks.get() > 0);
+      await("methods run").until(() -> trace.ticks.get() > 0);
       CompletableFuture<Void> job = CompletableFuture.runAsync(jobs::longJob);
       assertTrue(trace.begun.await(120, TimeUnit.SECONDS));
       try (Instance second = Instance.start(store, "n2", Application.class)) {
@@ -198,18 +198,18 @@ final class LeaderOnlyTest {
   /* After the application begins to close, no method begins any more. */
   private static int awaitStandstill(Trace trace) throws InterruptedException {
     int[] ticks = {-1};
-    Instance.await(
-        "no method begins",
-        () -> {
-          int before = ticks[0];
-          ticks[0] = trace.ticks.get();
-          try {
-            Thread.sleep(100);
-          } catch (InterruptedException e) {
-            throw new AssertionError(e);
-          }
-          return before == ticks[0];
-        });
+    await("no method begins")
+        .until(
+            () -> {
+              int before = ticks[0];
+              ticks[0] = trace.ticks.get();
+              try {
+                Thread.sleep(100);
+              } catch (InterruptedException e) {
+                throw new AssertionError(e);
+              }
+              return before == ticks[0];
+            });
     return ticks[0];
   }
 
@@ -219,7 +219,7 @@ final class LeaderOnlyTest {
       Leadership leadership = instance.awaitLeadership();
       Jobs jobs = instance.bean(Jobs.class);
       Trace trace = instance.bean(Trace.class);
-      Instance.await("methods run", () -> trace.ticks.get() > 0);
+      await("methods run").until(() -> trace.ticks.get() > 0);
       CompletableFuture<Boolean> job =
           CompletableFuture.supplyAsync(
               () -> {
@@ -232,7 +232,7 @@ final class LeaderOnlyTest {
 
       assertFalse(job.get(120, TimeUnit.SECONDS), "the thread stays interrupted");
       assertEquals(EndReason.LEASE_EXPIRED, leadership.ended().toCompletableFuture().get());
-      Instance.await("events", () -> trace.log.contains("revoked LEASE_EXPIRED"));
+      await("events").until(() -> trace.log.contains("revoked LEASE_EXPIRED"));
       assertThat(trace.log).contains("interrupted");
     }
   }
@@ -243,7 +243,7 @@ final class LeaderOnlyTest {
       instance.awaitLeadership();
       Jobs jobs = instance.bean(Jobs.class);
       Trace trace = instance.bean(Trace.class);
-      Instance.await("methods run", () -> trace.ticks.get() > 0);
+      await("methods run").until(() -> trace.ticks.get() > 0);
       assertThat(jobs.thread().get()).startsWith("task-");
     }
   }
@@ -287,7 +287,7 @@ final class LeaderOnlyTest {
   void aListenerThatFailsEndsTheLeadership() throws Exception {
     try (Instance instance = Instance.start(store, "n1", WithFailingListener.class)) {
       Listeners listeners = instance.bean(Listeners.class);
-      Instance.await("both events", () -> listeners.log.size() >= 2);
+      await("both events").until(() -> listeners.log.size() >= 2);
       assertEquals(List.of("granted", "revoked CONTENDER_FAILED"), listeners.log.subList(0, 2));
     }
   }
@@ -361,7 +361,7 @@ final class LeaderOnlyTest {
       instance.context().publishEvent("a text");
       store.releaseRequests();
       instance.awaitLeadership();
-      Instance.await("a report", () -> output.getAll().contains("$AtStart.granted("));
+      await("a report").until(() -> output.getAll().contains("$AtStart.granted("));
       for (String method : List.of("run", "ready", "granted")) {
         assertThat(output.getAll())
             .as(method)

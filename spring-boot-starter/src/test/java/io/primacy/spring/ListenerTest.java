@@ -1,5 +1,6 @@
 package io.primacy.spring;
 
+import static io.primacy.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -108,7 +109,7 @@ final class ListenerTest {
   void onlyTheLeaderReceivesMessages() throws Exception {
     try (Instance first = Instance.start(store, "n1", Application.class)) {
       Payouts leader = first.bean(Payouts.class);
-      Instance.await("the leader receives a message", () -> !leader.paid.isEmpty());
+      await("the leader receives a message").until(() -> !leader.paid.isEmpty());
       try (Instance second = Instance.start(store, "n2", Application.class)) {
         Payouts standby = second.bean(Payouts.class);
         assertFalse(standby.listens());
@@ -116,7 +117,7 @@ final class ListenerTest {
         first.stop();
 
         assertFalse(leader.listens());
-        Instance.await("the next leader receives a message", () -> !standby.paid.isEmpty());
+        await("the next leader receives a message").until(() -> !standby.paid.isEmpty());
         assertEquals(List.of("first"), leader.paid);
       }
     }

@@ -1,5 +1,6 @@
 package io.primacy.spring;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -157,12 +158,12 @@ final class MonitoringTest {
     SimulatedStore empty = SimulatedStore.in(Environment.system());
     try (Instance unnamed = Instance.start(empty, "", WithOwnMeter.class)) {
       MeterRegistry registry = unnamed.bean(MeterRegistry.class);
-      Instance.await(
-          "active",
-          () -> {
-            Gauge active = registry.find("primacy.active").tag("node", "payments-1").gauge();
-            return active != null && active.value() == 1;
-          });
+      await("active")
+          .until(
+              () -> {
+                Gauge active = registry.find("primacy.active").tag("node", "payments-1").gauge();
+                return active != null && active.value() == 1;
+              });
       assertEquals(
           1, registry.get("primacy.leaderships.begun").tag("node", "payments-1").counter().count());
       assertEquals(3, registry.get("primacy.shards.owned").gauge().value());
@@ -196,7 +197,7 @@ final class MonitoringTest {
   @Test
   void theEndpointShowsTheElections() throws Exception {
     PrimacyEndpoint endpoint = instance.bean(PrimacyEndpoint.class);
-    Instance.await("active", () -> thisNode(endpoint).get("active").equals(true));
+    await("active").until(() -> thisNode(endpoint).get("active").equals(true));
     assertEquals("n1", endpoint.status().get("node"));
     assertEquals("active", thisNode(endpoint).get("state"));
     Map<?, ?> election = (Map<?, ?>) ((List<?>) endpoint.status().get("elections")).get(0);
@@ -224,8 +225,8 @@ final class MonitoringTest {
   void allInstancesShowTheLastAndTheNextRunOfEachJob() throws Exception {
     String exposed = "management.endpoints.web.exposure.include=*";
     try (Instance standby = Instance.start(store, "", Application.class, exposed)) {
-      Instance.await("the end of the run", () -> "succeeded".equals(job(instance).get("result")));
-      Instance.await("the same on a standby", () -> job(standby).equals(job(instance)));
+      await("the end of the run").until(() -> "succeeded".equals(job(instance).get("result")));
+      await("the same on a standby").until(() -> job(standby).equals(job(instance)));
       Map<?, ?> job = job(standby);
       assertEquals(
           List.of("job", "result", "last_run", "node", "took_ms", "next_run", "missed_runs"),
@@ -243,9 +244,8 @@ final class MonitoringTest {
 
       String node = standby.bean(Elections.class).node(); // It has taken a free name.
       MeterRegistry registry = standby.bean(MeterRegistry.class);
-      Instance.await(
-          "meters with its name",
-          () -> registry.find("primacy.job.result").tag("node", node).gauge() != null);
+      await("meters with its name")
+          .until(() -> registry.find("primacy.job.result").tag("node", node).gauge() != null);
       assertEquals(1, gauge(registry, "result", "result", "succeeded"));
       assertEquals(0, gauge(registry, "result", "result", "failed"));
       double remaining = gauge(registry, "next.run.remaining", "job", "reports.daily");
@@ -264,7 +264,7 @@ final class MonitoringTest {
   void aSecondProcessWithTheSameNameIsUnhealthy() throws Exception {
     assertThat(health(instance)).startsWith("UP");
     try (Instance second = Instance.start(store, "n1", Application.class)) {
-      Instance.await("unhealthy", () -> health(second).startsWith("DOWN"));
+      await("unhealthy").until(() -> health(second).startsWith("DOWN"));
       assertThat(health(second)).contains("problem=");
       assertThat(health(instance)).startsWith("UP");
     }
@@ -276,14 +276,14 @@ final class MonitoringTest {
     try (Instance one = Instance.start(store, "", Application.class, name + "order flow");
         Instance same = Instance.start(store, "", Application.class, name + "order flow")) {
       one.awaitLeadership();
-      Instance.await("node 2", () -> same.bean(Elections.class).node().equals("order-flow-2"));
+      await("node 2").until(() -> same.bean(Elections.class).node().equals("order-flow-2"));
       try (Instance other = Instance.start(store, "", Application.class, name + "order-flow")) {
-        Instance.await("a warning", () -> health(other).contains("warning="));
+        await("a warning").until(() -> health(other).contains("warning="));
         assertThat(health(other))
             .contains("belongs to \"order flow\", this node to \"order-flow\"");
         assertThat(health(other)).contains("primacy.election.namespace");
         assertThat(health(other)).startsWith("UP");
-        Instance.await("a warning of the leader", () -> health(one).contains("warning="));
+        await("a warning of the leader").until(() -> health(one).contains("warning="));
         assertThat(health(same)).doesNotContain("warning=");
       }
     }

@@ -1,5 +1,6 @@
 package io.primacy.spring;
 
+import static io.primacy.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -68,14 +69,14 @@ final class MysqlApplicationTest {
       try (ConfigurableApplicationContext first = start(url);
           ConfigurableApplicationContext second = start(url)) {
         List<ConfigurableApplicationContext> both = List.of(first, second);
-        Instance.await("a payment", () -> both.stream().anyMatch(each -> paid(each) > 0));
-        Instance.await("the daily job", () -> daily(database) == 1);
+        await("a payment").until(() -> both.stream().anyMatch(each -> paid(each) > 0));
+        await("the daily job").until(() -> daily(database) == 1);
         ConfigurableApplicationContext leader = paid(first) > 0 ? first : second;
         ConfigurableApplicationContext other = leader == first ? second : first;
         assertTrue(leader.getBean(Leadership.class).isHeld());
         assertEquals(0, paid(other));
         leader.close();
-        Instance.await("a payment of the other one", () -> paid(other) > 0);
+        await("a payment of the other one").until(() -> paid(other) > 0);
         assertEquals(1, daily(database));
       }
     }

@@ -1,5 +1,6 @@
 package io.primacy.spring;
 
+import static io.primacy.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -112,12 +113,12 @@ final class MysqlTransactionsTest {
     Instance instance =
         Instance.start(store, "n1", Application.class, settings.toArray(String[]::new));
     instance.awaitLeadership();
-    Instance.await(
-        "methods run",
-        () -> {
-          instance.bean(Payments.class).payEach(() -> {});
-          return !instance.bean(Bookings.class).list().isEmpty();
-        });
+    await("methods run")
+        .until(
+            () -> {
+              instance.bean(Payments.class).payEach(() -> {});
+              return !instance.bean(Bookings.class).list().isEmpty();
+            });
     database.execute("delete from payment");
     return instance;
   }

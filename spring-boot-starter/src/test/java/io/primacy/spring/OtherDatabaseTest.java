@@ -1,5 +1,6 @@
 package io.primacy.spring;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -107,7 +108,7 @@ class OtherDatabaseTest {
                 .run(),
             "")) {
       NodeStatus status = instance.bean(PrimacyLifecycle.class).status();
-      Instance.await("methods run", () -> status.election("payments").isActive());
+      await("methods run").until(() -> status.election("payments").isActive());
       assertEquals("paid", instance.bean(Payments.class).pay());
       assertThat(output.getAll()).contains(MemoryStore.WARNING);
     }

@@ -1,5 +1,6 @@
 package io.primacy.spring;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
@@ -576,12 +577,12 @@ final class ProxyLimitsTest {
     assertEquals(0, runs.get());
 
     store.releaseRequests();
-    Instance.await(
-        "methods run",
-        () -> {
-          context.getBean(Subclass.class).inherited(work);
-          return runs.getAndSet(0) > 0;
-        });
+    await("methods run")
+        .until(
+            () -> {
+              context.getBean(Subclass.class).inherited(work);
+              return runs.getAndSet(0) > 0;
+            });
     callAll.run();
     assertEquals(proxyTargetClass ? 12 : 11, runs.get());
   }

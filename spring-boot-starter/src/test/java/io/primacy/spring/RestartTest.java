@@ -1,5 +1,6 @@
 package io.primacy.spring;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.MeterRegistry;
@@ -39,7 +40,7 @@ final class RestartTest {
     try (Instance instance = Instance.start(store, "n1", Application.class)) {
       Reports reports = instance.bean(Reports.class);
       LeaderElection injected = instance.bean(LeaderElection.class);
-      Instance.await("the job", () -> reports.count() == 1);
+      await("the job").until(() -> reports.count() == 1);
       FencingToken first = instance.awaitLeadership().token();
       String run = instance.bean(Elections.class).runId();
 
@@ -54,10 +55,10 @@ final class RestartTest {
       assertThat(injected.awaitLeadership(Duration.ofMinutes(2)).token()).isGreaterThan(first);
       assertThat(instance.bean(Elections.class).runId()).isNotEqualTo(run);
       int ticks = reports.countOften();
-      Instance.await("the short job", () -> reports.countOften() > ticks + 5);
+      await("the short job").until(() -> reports.countOften() > ticks + 5);
       assertThat(reports.count()).isOne();
       store.machine("n1").stepWallClock(Duration.ofDays(1));
-      Instance.await("the next run", () -> reports.count() == 2);
+      await("the next run").until(() -> reports.count() == 2);
       assertThat(instance.bean(MeterRegistry.class).get("primacy.job.last.run.age").gauge().value())
           .isLessThan(3_600);
     }

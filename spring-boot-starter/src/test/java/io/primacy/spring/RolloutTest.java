@@ -1,5 +1,6 @@
 package io.primacy.spring;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -94,7 +95,7 @@ final class RolloutTest {
       KubernetesServer server = kubernetes.server();
       Files.writeString(directory.resolve("pod.yaml"), server.kubeconfig(server.address()));
       start();
-      Instance.await("a payment", () -> !pods.get(0).payments().isEmpty());
+      await("a payment").until(() -> !pods.get(0).payments().isEmpty());
       start();
 
       // With maxSurge: 1 and maxUnavailable: 0, each old pod ends after a new one is ready. In the
@@ -108,7 +109,7 @@ final class RolloutTest {
       System.out.println("Milliseconds without a leader during a rollout: " + gaps);
       assertThat(gaps).allMatch(gap -> gap < LEASE_MILLIS * 8 / 10);
       // At most three pods ran at once, so the fourth one leaves no record of its own.
-      Instance.await("a name", () -> pods.get(3).text().contains("This process is node"));
+      await("a name").until(() -> pods.get(3).text().contains("This process is node"));
       String paths =
           server.shell("kubectl get leases -o 'jsonpath={..annotations.primacy\\.io/path}'");
       assertThat(paths).contains("/sessions/payments-2");
@@ -133,7 +134,7 @@ final class RolloutTest {
     builder.environment().put("KUBECONFIG", directory.resolve("pod.yaml").toString());
     Pod pod = new Pod(builder.redirectOutput(log.toFile()).start(), log);
     pods.add(pod);
-    Instance.await("the application is ready", () -> pod.text().contains("Started "));
+    await("the application is ready").until(() -> pod.text().contains("Started "));
   }
 
   /* Without the object mapper of another test, and without a web server. */
@@ -158,7 +159,7 @@ final class RolloutTest {
             .flatMap(other -> other.payments().stream())
             .noneMatch(at -> at >= all.get(0) && at <= last),
         "Two pods have paid at the same time");
-    Instance.await("a payment of another pod", () -> firstAfter(last).isPresent());
+    await("a payment of another pod").until(() -> firstAfter(last).isPresent());
     return firstAfter(last).orElseThrow() - last;
   }
 

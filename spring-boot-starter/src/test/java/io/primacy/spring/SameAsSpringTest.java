@@ -1,5 +1,6 @@
 package io.primacy.spring;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.observation.Observation;
@@ -212,17 +213,17 @@ final class SameAsSpringTest {
     try (Instance instance =
         Instance.start(store, node, application, "primacy.election.namespace=" + node)) {
       Seen seen = instance.bean(Seen.class);
-      Instance.await(
-          "the runs", () -> seen.runs.keySet().equals(RUN_SOON) && seen.observed.equals(RUN_SOON));
+      await("the runs")
+          .until(() -> seen.runs.keySet().equals(RUN_SOON) && seen.observed.equals(RUN_SOON));
       Map<String, ScheduledTask> tasks = tasks(instance);
       Set<String> frequent = Set.of("often", "value");
       Set<String> facts = new TreeSet<>();
       for (String name : tasks.keySet()) {
         ScheduledTask task = tasks.get(name);
         if (!frequent.contains(name)) {
-          Instance.await(
-              "the next run of " + name, () -> name.equals("once") || task.nextExecution() != null);
-          Instance.await("the end of " + name, () -> !status(task).equals("STARTED"));
+          await("the next run of " + name)
+              .until(() -> name.equals("once") || task.nextExecution() != null);
+          await("the end of " + name).until(() -> !status(task).equals("STARTED"));
           facts.add(
               name
                   + " ran "
@@ -253,7 +254,7 @@ final class SameAsSpringTest {
 
   private static void awaitTicks(Seen seen) throws InterruptedException {
     int before = seen.count("value");
-    Instance.await("time passes", () -> seen.count("value") > before + 3);
+    await("time passes").until(() -> seen.count("value") > before + 3);
   }
 
   private static String status(ScheduledTask task) {
@@ -290,18 +291,18 @@ final class SameAsSpringTest {
       throws Exception {
     try (Instance leader = Instance.start(store, "n1", Guarded.class)) {
       Seen first = leader.bean(Seen.class);
-      Instance.await("the runs", () -> first.observed.equals(RUN_SOON));
+      await("the runs").until(() -> first.observed.equals(RUN_SOON));
       try (Instance standby = Instance.start(store, "n2", Guarded.class)) {
         Seen second = standby.bean(Seen.class);
-        Instance.await("the report", () -> output.getAll().contains("once is due, but this"));
+        await("the report").until(() -> output.getAll().contains("once is due, but this"));
         awaitTicks(first);
-        Instance.await("the next run", () -> next(tasks(standby).get("rate")).equals("in 24 h"));
+        await("the next run").until(() -> next(tasks(standby).get("rate")).equals("in 24 h"));
         assertThat(second.facts).isEmpty();
         assertThat(tasks(standby).values()).allMatch(task -> status(task).equals("NONE"));
 
         leader.stop();
 
-        Instance.await("the one-time task", () -> second.count("once") == 1);
+        await("the one-time task").until(() -> second.count("once") == 1);
         awaitTicks(second);
         assertThat(second.runs).containsOnlyKeys("once", "often", "value");
         assertThat(second.count("once")).isOne();
@@ -362,7 +363,7 @@ final class SameAsSpringTest {
       Seen seen = instance.bean(Seen.class);
       JobRunner jobs = instance.bean(PrimacyLifecycle.class).jobs("payments");
       instance.bean(Refreshed.class).create();
-      Instance.await("the run", () -> seen.observed.contains("pay"));
+      await("the run").until(() -> seen.observed.contains("pay"));
 
       ((RefreshScope) instance.context().getBeanFactory().getRegisteredScope("refresh")).refresh();
       store.machine("n1").stepWallClock(Duration.ofHours(25));
@@ -379,7 +380,7 @@ final class SameAsSpringTest {
       assertThat(jobs.names()).containsExactly("invoices.pay");
       assertThat(seen.count("pay")).isOne();
       store.machine("n1").stepWallClock(Duration.ofDays(2));
-      Instance.await("the next run", () -> seen.count("pay") == 2);
+      await("the next run").until(() -> seen.count("pay") == 2);
       assertThat(LeaderJobsTest.recorded(instance).get("invoices.pay").schedule())
           .isEqualTo("rate-259200000ms");
     }

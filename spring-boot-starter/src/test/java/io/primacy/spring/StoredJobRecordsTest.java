@@ -1,6 +1,7 @@
 package io.primacy.spring;
 
 import static io.primacy.spring.LeaderJobsTest.recorded;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -136,10 +137,10 @@ final class StoredJobRecordsTest {
   void onTheSameDayNoJobRunsAgainAndTheInterruptedRunIsUnfinished() throws Exception {
     try (Instance next = startAfter(Duration.ofHours(1))) {
       Payments payments = next.bean(Payments.class);
-      Instance.await("the result", () -> has(next, "payments.pay", Result.UNFINISHED));
+      await("the result").until(() -> has(next, "payments.pay", Result.UNFINISHED));
       // All jobs share one thread, so a job that was due has run after some more ticks.
       int ticks = payments.ticks();
-      Instance.await("the leader works", () -> payments.ticks() > ticks + 5);
+      await("the leader works").until(() -> payments.ticks() > ticks + 5);
 
       assertEquals(List.of(), payments.runs());
       JobRun pay = stored.get("payments.pay");
@@ -156,9 +157,11 @@ final class StoredJobRecordsTest {
     try (Instance next = startAfter(Duration.ofHours(49))) {
       for (Map.Entry<String, JobRun> before : stored.entrySet()) {
         String job = before.getKey();
-        Instance.await(
-            "a run of " + job,
-            () -> has(next, job, Result.SUCCEEDED) && recorded(next).get(job).node().equals("n2"));
+        await("a run of " + job)
+            .until(
+                () ->
+                    has(next, job, Result.SUCCEEDED)
+                        && recorded(next).get(job).node().equals("n2"));
 
         JobRun run = recorded(next).get(job);
         assertEquals(1, run.missed(), job);

@@ -1,5 +1,6 @@
 package io.primacy.spring;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -7,6 +8,7 @@ import io.primacy.postgres.PostgresServer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -55,11 +57,13 @@ final class TenantsTest {
     try (ConfigurableApplicationContext north = start(name + settings, "north");
         ConfigurableApplicationContext same = start(name + settings, "north");
         ConfigurableApplicationContext south = start(name + settings, "south")) {
-      Instance.await("a warning", 60, () -> warning(south).isPresent());
+      await("a warning").atMost(Duration.ofSeconds(60)).until(() -> warning(south).isPresent());
       String warning = warning(south).orElseThrow();
       assertThat(warning).contains("(schema \"north\"), this node to");
       assertThat(warning).contains("(schema \"south\")");
-      Instance.await("a warning of the leader", 60, () -> warning(north).isPresent());
+      await("a warning of the leader")
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> warning(north).isPresent());
       assertEquals(Optional.empty(), warning(same).filter(text -> !text.contains("south")));
     }
   }

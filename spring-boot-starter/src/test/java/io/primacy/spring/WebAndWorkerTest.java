@@ -1,5 +1,6 @@
 package io.primacy.spring;
 
+import static io.primacy.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -89,11 +90,11 @@ class WebAndWorkerTest {
     String both = "primacy.elections=payments,reports";
     try (Instance payer = start("payer", "jobs,scheduling", both)) {
       LeaderElection reports = payer.bean(Elections.class).election("reports");
-      Instance.await("a leader", () -> reports.leadership().isPresent());
+      await("a leader").until(() -> reports.leadership().isPresent());
       try (Instance writer = start("writer", "reports", both)) {
         LeaderElection taken = writer.bean(Elections.class).election("reports");
-        Instance.await("the handover", () -> taken.leadership().isPresent());
-        Instance.await("the other election", payer::leads);
+        await("the handover").until(() -> taken.leadership().isPresent());
+        await("the other election").until(payer::leads);
       }
     }
   }

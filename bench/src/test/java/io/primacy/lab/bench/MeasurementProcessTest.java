@@ -1,5 +1,6 @@
 package io.primacy.lab.bench;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -14,7 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -64,13 +64,11 @@ class MeasurementProcessTest {
 
     bench.destroyForcibly();
 
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(120);
-    while (started.stream().anyMatch(ProcessHandle::isAlive) && System.nanoTime() < deadline) {
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
+    try {
+      await().until(() -> started.stream().filter(ProcessHandle::isAlive).toList(), List::isEmpty);
+    } finally {
+      started.forEach(ProcessHandle::destroyForcibly);
     }
-    List<ProcessHandle> alive = started.stream().filter(ProcessHandle::isAlive).toList();
-    started.forEach(ProcessHandle::destroyForcibly);
-    assertEquals(List.of(), alive);
   }
 
   private void start(String... arguments) throws IOException {
@@ -92,12 +90,11 @@ class MeasurementProcessTest {
   }
 
   private List<ProcessHandle> awaitDescendants(int count) {
-    long deadline = System.nanoTime() + LIMIT.toNanos();
-    List<ProcessHandle> found = List.of();
-    while (found.size() < count && System.nanoTime() < deadline) {
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
-      found = bench.descendants().toList();
-    }
+    List<ProcessHandle> found =
+        await()
+            .atMost(LIMIT)
+            .pollInterval(Duration.ofMillis(50))
+            .until(() -> bench.descendants().toList(), all -> all.size() >= count);
     assertEquals(count, found.size());
     return found;
   }

@@ -1,5 +1,6 @@
 package io.primacy.election.spi;
 
+import static io.primacy.testing.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -246,16 +247,13 @@ class BlockingBackendTest {
   }
 
   private static void awaitThreads(String name, int count) throws InterruptedException {
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(120);
-    long found;
-    do {
-      assertTrue(System.nanoTime() < end, "Expected " + count + " threads " + name);
-      TimeUnit.MILLISECONDS.sleep(5);
-      found =
-          Thread.getAllStackTraces().keySet().stream()
-              .filter(thread -> thread.getName().equals(name))
-              .count();
-    } while (found != count);
+    await(count + " threads " + name)
+        .until(
+            () ->
+                Thread.getAllStackTraces().keySet().stream()
+                    .filter(thread -> thread.getName().equals(name))
+                    .count(),
+            found -> found == count);
   }
 
   /* A connector names the store in a refusal, because callers get that as it is. */

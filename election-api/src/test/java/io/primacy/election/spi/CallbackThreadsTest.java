@@ -1,5 +1,6 @@
 package io.primacy.election.spi;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -11,7 +12,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -42,7 +42,7 @@ class CallbackThreadsTest {
   void leaveNothing() {
     release.countDown();
     threads.close();
-    eventually("no thread is left", () -> alive() == 0);
+    await("no thread is left").until(() -> alive() == 0);
   }
 
   private Stream<Thread> all() {
@@ -54,27 +54,19 @@ class CallbackThreadsTest {
     return all().count();
   }
 
-  private static void eventually(String what, BooleanSupplier condition) {
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(120);
-    while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() - end < 0, what);
-      Thread.onSpinWait();
-    }
-  }
-
-  private void block(int tasks) {
+  private void waitFor(int tasks) {
     CountDownLatch blocked = new CountDownLatch(tasks);
     for (int i = 0; i < tasks; i++) {
       threads.execute(
           () -> {
             blocked.countDown();
-            await(release);
+            waitFor(release);
           });
     }
-    await(blocked);
+    waitFor(blocked);
   }
 
-  private static void await(CountDownLatch latch) {
+  private static void waitFor(CountDownLatch latch) {
     try {
       assertTrue(latch.await(120, TimeUnit.SECONDS));
     } catch (InterruptedException e) {
@@ -92,23 +84,24 @@ class CallbackThreadsTest {
         most.accumulateAndGet((int) alive(), Math::max);
       }
     }
-    eventually("all tasks run", () -> ran.get() == 10_000);
+    await("all tasks run").until(() -> ran.get() == 10_000);
     assertThat(most.get()).as(most + " threads").isLessThanOrEqualTo(8);
   }
 
   @Test
   void aTaskThatAWaitingWorkerTakesDoesNotWakeTheWatcher() {
-    block(2);
+    waitFor(2);
     release.countDown();
-    eventually("the usual number is left", () -> alive() <= 3);
+    await("the usual number is left").until(() -> alive() <= 3);
     Thread watcher = all().filter(t -> t.getName().endsWith("-watch")).findAny().orElseThrow();
     long before = ThreadLoopTest.sleeps(watcher);
 
     for (int i = 0; i < 100; i++) {
-      eventually("all wait", () -> all().allMatch(t -> t.getState() == Thread.State.TIMED_WAITING));
+      await("all wait")
+          .until(() -> all().allMatch(t -> t.getState() == Thread.State.TIMED_WAITING));
       CountDownLatch ran = new CountDownLatch(1);
       threads.execute(ran::countDown);
-      await(ran);
+      waitFor(ran);
     }
 
     long wakeUps = ThreadLoopTest.sleeps(watcher) - before;
@@ -117,11 +110,11 @@ class CallbackThreadsTest {
 
   @Test
   void tasksThatDoNotReturnDelayLaterOnesByABlinkOnly() {
-    block(20);
+    waitFor(20);
     CountDownLatch ran = new CountDownLatch(1);
     long begun = System.nanoTime();
     threads.execute(ran::countDown);
-    await(ran);
+    waitFor(ran);
     assertTrue(System.nanoTime() - begun < TimeUnit.SECONDS.toNanos(2));
     assertThat(alive()).as(alive() + " threads").isLessThanOrEqualTo(23);
   }
@@ -130,11 +123,11 @@ class CallbackThreadsTest {
   void tasksBeginInTheOrderGiven() {
     ConcurrentLinkedQueue<Integer> begun = new ConcurrentLinkedQueue<>();
     CountDownLatch first = new CountDownLatch(1);
-    threads.execute(() -> await(release));
-    threads.execute(() -> await(first));
+    threads.execute(() -> waitFor(release));
+    threads.execute(() -> waitFor(first));
     IntStream.range(0, 50).forEach(i -> threads.execute(() -> begun.add(i)));
     first.countDown();
-    eventually("all ran", () -> begun.size() == 50);
+    await("all ran").until(() -> begun.size() == 50);
     List<Integer> order = List.copyOf(begun);
     // A thread can be interrupted between taking its task and telling, each time for one task.
     long overtaken =
@@ -154,11 +147,11 @@ class CallbackThreadsTest {
             throw new StackOverflowError("thrown by a test");
           });
     }
-    await(thrown);
-    eventually("few threads are left", () -> alive() <= 3);
+    waitFor(thrown);
+    await("few threads are left").until(() -> alive() <= 3);
     CountDownLatch ran = new CountDownLatch(1);
     threads.execute(ran::countDown);
-    await(ran);
+    waitFor(ran);
   }
 
   @Test
@@ -175,7 +168,7 @@ class CallbackThreadsTest {
             done.countDown();
           });
     }
-    await(done);
+    waitFor(done);
     assertEquals(0, interrupted.get());
   }
 
@@ -186,48 +179,48 @@ class CallbackThreadsTest {
     for (int i = 0; i < 3; i++) {
       threads.execute(ran::countDown);
     }
-    await(ran);
+    waitFor(ran);
   }
 
   @Test
   void tasksRunWhileAllWorkersAreStuckAndNoOtherCanBeCreated() {
-    block(2);
+    waitFor(2);
     noMoreThreads = true;
     CountDownLatch ran = new CountDownLatch(3);
     for (int i = 0; i < 3; i++) {
       threads.execute(ran::countDown);
     }
-    await(ran);
+    waitFor(ran);
     noMoreThreads = false;
-    block(5);
+    waitFor(5);
   }
 
   @Test
   void threadsStartedForTasksThatBlockedEndWhenTheyReturn() {
-    block(20);
+    waitFor(20);
     release.countDown();
-    eventually("the usual number is left", () -> alive() <= 3);
+    await("the usual number is left").until(() -> alive() <= 3);
   }
 
   @Test
   void closeForgetsNoTaskAndLeavesNoThread() {
-    block(2);
+    waitFor(2);
     AtomicInteger ran = new AtomicInteger();
     for (int i = 0; i < 10; i++) {
       threads.execute(ran::incrementAndGet);
     }
     threads.close();
     threads.close();
-    eventually("what was given before runs", () -> ran.get() == 10);
+    await("what was given before runs").until(() -> ran.get() == 10);
     threads.execute(ran::incrementAndGet);
-    eventually("what belongs to it runs too", () -> ran.get() == 11);
+    await("what belongs to it runs too").until(() -> ran.get() == 11);
     release.countDown();
-    eventually("no thread is left", () -> alive() == 0);
+    await("no thread is left").until(() -> alive() == 0);
   }
 
   @Test
   void threadsAreDaemons() {
-    block(1);
+    waitFor(1);
     assertFalse(all().anyMatch(thread -> !thread.isDaemon()));
   }
 }

@@ -1,5 +1,6 @@
 package io.primacy.election.atomix;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -43,7 +44,7 @@ final class ClientReconnectTest {
 
   private void assertConnectsRarely(ElectionBackend client) {
     var unused = client.read(TestVoters.key("x"));
-    TestVoters.await("it connects", () -> refusing.connections() > 0);
+    await("it connects").until(() -> refusing.connections() > 0);
     LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(8));
     int before = refusing.connections();
     LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(10));

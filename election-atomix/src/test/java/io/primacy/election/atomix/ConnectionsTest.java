@@ -1,5 +1,6 @@
 package io.primacy.election.atomix;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -153,7 +154,7 @@ final class ConnectionsTest {
 
       assertThat(refused).contains("cannot listen at " + at);
       assertThat(refused).contains("Address already in use");
-      TestVoters.await("its threads end", () -> before.containsAll(own()));
+      await("its threads end").until(() -> before.containsAll(own()));
     }
   }
 

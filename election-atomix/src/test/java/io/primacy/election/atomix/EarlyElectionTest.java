@@ -1,5 +1,6 @@
 package io.primacy.election.atomix;
 
+import static io.primacy.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.atomix.cluster.MemberId;
@@ -29,7 +30,7 @@ final class EarlyElectionTest {
       voters.stop("n2");
       voters.stop("w");
       RaftContext alone = voters.raft("n1");
-      TestVoters.await("n1 follows nobody", () -> isFollower(alone) && alone.getLeader() == null);
+      await("n1 follows nobody").until(() -> isFollower(alone) && alone.getLeader() == null);
       Duration longestSilence = alone.getElectionTimeout().multipliedBy(2);
       MemberId next = MemberId.from("n2");
       voters.voter("n1").voter().watch().close(); // It would notice that n2 has ended.

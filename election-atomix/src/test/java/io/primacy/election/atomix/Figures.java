@@ -1,5 +1,7 @@
 package io.primacy.election.atomix;
 
+import static io.primacy.testing.Await.await;
+
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Locale;
@@ -45,7 +47,7 @@ final class Figures {
     Thread stopping = new Thread(() -> voters.voter(lost).close());
     long start = System.nanoTime();
     stopping.start();
-    TestVoters.await("the leader stopped", () -> !voters.raft(lost).isLeader());
+    await("the leader stopped").until(() -> !voters.raft(lost).isLeader());
     TestVoters.commit(voters.voter(left), "x", versions.get("x"), "after");
     say("the leader of the voters stops, to the next write", millis(start));
     try {

@@ -1,5 +1,6 @@
 package io.primacy.election.atomix;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -51,8 +52,8 @@ final class FullDiskTest {
     run("prlimit", "--pid", Long.toString(voters.pid(full)), "--fsize=" + LIMIT + ":");
     try (ElectionBackend client = voters.client()) {
       long version = fill(client, 2 * LIMIT);
-      TestVoters.await(
-          "it says what happened", () -> voters.state(full).contains("could not be written"));
+      await("it says what happened")
+          .until(() -> voters.state(full).contains("could not be written"));
       assertThat(voters.state(full)).contains("File too large");
 
       voters.kill(full);
@@ -86,8 +87,8 @@ final class FullDiskTest {
           // All but some kilobytes.
           run("bash", "-c", "head -c 30m /dev/zero > " + other + "; truncate -s -40K " + other);
           long version = fill(client, 2 * LIMIT);
-          TestVoters.await(
-              "it says what happened", () -> voters.state(full).contains("could not be written"));
+          await("it says what happened")
+              .until(() -> voters.state(full).contains("could not be written"));
 
           voters.kill(full);
           Files.delete(other);
@@ -124,19 +125,19 @@ final class FullDiskTest {
   /* Tries until the outcome is known: the voter whose disk is full may lead at first. */
   private static long write(ElectionBackend client, long expected, String value) {
     long[] version = {expected};
-    TestVoters.await(
-        "a write is committed",
-        () -> {
-          WriteOutcome outcome = TestVoters.write(client, "x", version[0], value);
-          if (outcome instanceof WriteOutcome.Conflict conflict) {
-            version[0] = conflict.current().map(current -> current.version()).orElse(0L);
-          }
-          if (outcome instanceof WriteOutcome.Committed committed) {
-            version[0] = committed.version();
-            return true;
-          }
-          return false;
-        });
+    await("a write is committed")
+        .until(
+            () -> {
+              WriteOutcome outcome = TestVoters.write(client, "x", version[0], value);
+              if (outcome instanceof WriteOutcome.Conflict conflict) {
+                version[0] = conflict.current().map(current -> current.version()).orElse(0L);
+              }
+              if (outcome instanceof WriteOutcome.Committed committed) {
+                version[0] = committed.version();
+                return true;
+              }
+              return false;
+            });
     assertArrayEquals(TestVoters.bytes(value), TestVoters.read(client, "x").orElseThrow().value());
     return version[0];
   }

@@ -1,5 +1,6 @@
 package io.primacy.election.atomix;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -105,12 +106,12 @@ final class LeaderWatchTest {
     String leader = voters.awaitLeader();
     Duration heartbeats = voters.raft(leader).getElectionTimeout();
     voters.ids().forEach(id -> voters.raft(id).setElectionTimeout(SILENCE));
-    TestVoters.await(
-        "all keep an eye on " + leader,
-        () ->
-            voters.ids().stream()
-                .filter(id -> !id.equals(leader))
-                .allMatch(id -> voters.voter(id).voter().watch().isHeld()));
+    await("all keep an eye on " + leader)
+        .until(
+            () ->
+                voters.ids().stream()
+                    .filter(id -> !id.equals(leader))
+                    .allMatch(id -> voters.voter(id).voter().watch().isHeld()));
     TimeUnit.MILLISECONDS.sleep(heartbeats.toMillis());
     assertEquals(leader, voters.awaitLeader());
     // A voter that was asked for its vote in the meantime would leave the next election to others.

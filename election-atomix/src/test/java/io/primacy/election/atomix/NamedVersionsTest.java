@@ -1,5 +1,7 @@
 package io.primacy.election.atomix;
 
+import static io.primacy.testing.Await.await;
+
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
@@ -21,8 +23,8 @@ final class NamedVersionsTest {
 
       long second = TestVoters.commit(voters.voter("a"), "x", first, "second");
 
-      TestVoters.await("its own at the writer", () -> own.contains(second));
-      TestVoters.await("another's at the other", () -> others.contains(second));
+      await("its own at the writer").until(() -> own.contains(second));
+      await("another's at the other").until(() -> others.contains(second));
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.primacy.election.atomix;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -59,11 +60,11 @@ final class ProcessesTest {
       others.forEach(voters::kill);
 
       assertInstanceOf(WriteOutcome.Unknown.class, TestVoters.write(client, "x", first, "unknown"));
-      TestVoters.await("reads end", () -> fails(client));
+      await("reads end").until(() -> fails(client));
       voters.kill(leader);
       voters.ids().forEach(voters::start);
 
-      TestVoters.await("the record", () -> version(client) >= first);
+      await("the record").until(() -> version(client) >= first);
       assertThat(commit(client, version(client), "second")).isGreaterThan(first);
     }
   }

@@ -1,5 +1,6 @@
 package io.primacy.election.atomix;
 
+import static io.primacy.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -36,9 +37,7 @@ final class ReadmissionTest {
   void aNewVoterUsesTheStoreOnlyWhenItVotes() throws Exception {
     try (TestVoters voters = TestVoters.started("n1", "n2", "w")) {
       TestVoters.commit(voters.voter("n1"), "a", 0, "one");
-      voters
-          .ids()
-          .forEach(id -> TestVoters.await(id + " votes", voters.voter(id).voter()::mayVote));
+      voters.ids().forEach(id -> await(id + " votes").until(voters.voter(id).voter()::mayVote));
       voters.ids().forEach(voters::stop);
       TestVoters.delete(voters.directory("w"));
       AtomixBackend witness = voters.start("w");

@@ -1,5 +1,6 @@
 package io.primacy.election.atomix;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -37,9 +38,8 @@ final class RecordMapTest {
       long second = TestVoters.commit(voters.voter(left), "x", first, "second");
 
       voters.start(lost);
-      TestVoters.await(
-          "the lost one takes part",
-          () -> TestVoters.readAtLast(voters.voter(lost), "x").version() == second);
+      await("the lost one takes part")
+          .until(() -> TestVoters.readAtLast(voters.voter(lost), "x").version() == second);
     }
   }
 }

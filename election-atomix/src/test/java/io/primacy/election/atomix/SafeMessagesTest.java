@@ -1,5 +1,6 @@
 package io.primacy.election.atomix;
 
+import static io.primacy.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -64,7 +65,7 @@ final class SafeMessagesTest {
     voters.stop("n2");
     voters.stop("w");
     voter = voters.raft("n1");
-    TestVoters.await("n1 is alone", () -> voter.getLeader() == null);
+    await("n1 is alone").until(() -> voter.getLeader() == null);
     network =
         Network.open(
             "primacy",
@@ -120,7 +121,7 @@ final class SafeMessagesTest {
     assertTrue(vote(N2, term));
     var last = voter.getLogWriter().getLastEntry();
     append(N2, term, last.index(), last.entry().term(), List.of(), voter.getCommitIndex());
-    TestVoters.await("n1 gave n2 up", () -> voter.getLeader() == null);
+    await("n1 gave n2 up").until(() -> voter.getLeader() == null);
 
     assertFalse(vote(W, term));
     assertTrue(vote(W, term + 1));
@@ -129,7 +130,7 @@ final class SafeMessagesTest {
   @Test
   void aVoterThatAsksForVotesIsNotOvertaken() {
     ElectionStagger stagger = voters.voter("n1").voter().watch().stagger();
-    TestVoters.await("a turn", () -> stagger.take(System.nanoTime(), Duration.ZERO));
+    await("a turn").until(() -> stagger.take(System.nanoTime(), Duration.ZERO));
     voter.setElectionTimeout(Duration.ofHours(1));
 
     assertTrue(poll(N2));
@@ -146,12 +147,12 @@ final class SafeMessagesTest {
     List<RaftLogEntry> three = List.of(entry(term), entry(term), entry(term));
     append(N2, term, last.index(), last.entry().term(), three, voter.getCommitIndex());
     append(N2, term, first + 2, term, List.of(), first);
-    TestVoters.await("the first is applied", () -> voter.getLastApplied() == first);
+    await("the first is applied").until(() -> voter.getLastApplied() == first);
 
     long next = term + 1;
     append(W, next, first + 1, term, List.of(longer(next), entry(next)), first + 3);
 
-    TestVoters.await("all are applied", () -> voter.getLastApplied() == first + 3);
+    await("all are applied").until(() -> voter.getLastApplied() == first + 3);
   }
 
   /* Otherwise, a power failure could take it back although the leader has committed it. */
@@ -167,8 +168,8 @@ final class SafeMessagesTest {
     Future<?> stuck = disk.submit(() -> repaired.await(1, TimeUnit.MINUTES));
     CompletableFuture<AppendResponse> appended =
         send(N2, term, last.index(), last.entry().term(), List.of(entry(term)), committed);
-    TestVoters.await(
-        "the entry is in the log", () -> voter.getLogWriter().getLastIndex() == last.index() + 1);
+    await("the entry is in the log")
+        .until(() -> voter.getLogWriter().getLastIndex() == last.index() + 1);
 
     AppendResponse early = append(N2, term, last.index() + 1, term, List.of(), committed);
     repaired.countDown();

@@ -1,5 +1,6 @@
 package io.primacy.election.atomix;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -76,8 +77,8 @@ final class SnapshotTest {
 
       voters.start("w");
 
-      TestVoters.await("w caught up", () -> voters.raft("w").getLogWriter().getLastIndex() > last);
-      TestVoters.await("w votes again", () -> voters.voter("w").voter().mayVote());
+      await("w caught up").until(() -> voters.raft("w").getLogWriter().getLastIndex() > last);
+      await("w votes again").until(() -> voters.voter("w").voter().mayVote());
       requireReplica(voters, "w", versions);
       voters.stop(voters.awaitLeader());
       voters.awaitLeader();
@@ -92,9 +93,8 @@ final class SnapshotTest {
       each.get(LONGEST.toSeconds(), TimeUnit.SECONDS);
     }
     for (String id : voters.ids()) {
-      TestVoters.await(
-          "the first segment of " + id + " is gone",
-          () -> !Files.exists(voters.directory(id).resolve("log/election-1.log")));
+      await("the first segment of " + id + " is gone")
+          .until(() -> !Files.exists(voters.directory(id).resolve("log/election-1.log")));
     }
   }
 
@@ -128,6 +128,6 @@ final class SnapshotTest {
   /* What this voter itself has applied, whoever leads. */
   private static void requireReplica(TestVoters voters, String id, Map<String, Long> versions) {
     long highest = versions.values().stream().mapToLong(Long::longValue).max().orElseThrow();
-    TestVoters.await(id + " applied " + highest, () -> voters.raft(id).getLastApplied() >= highest);
+    await(id + " applied " + highest).until(() -> voters.raft(id).getLastApplied() >= highest);
   }
 }

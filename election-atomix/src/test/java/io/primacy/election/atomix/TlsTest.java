@@ -1,5 +1,6 @@
 package io.primacy.election.atomix;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -86,7 +87,7 @@ final class TlsTest {
       alice.put("members", voters.members());
       try (ElectionBackend client = TestVoters.open("alice", alice)) {
         requireRefusal(client, "The certificate in " + file("alice") + " expired on ");
-        TestVoters.await("log", () -> log.contains("its certificate CN=alice expired on "));
+        await("log").until(() -> log.contains("its certificate CN=alice expired on "));
 
         Files.copy(
             Path.of(file("n1")), Path.of(file("alice")), StandardCopyOption.REPLACE_EXISTING);
@@ -109,13 +110,14 @@ final class TlsTest {
 
   /* With the reason. The first calls can end before there is one. */
   private static void requireRefusal(ElectionBackend client, String reason) {
-    TestVoters.await(
-        reason,
-        () ->
-            assertThrows(CompletionException.class, () -> TestVoters.read(client, "x")).getCause()
-                    instanceof BackendException e
-                && e.isRefusal()
-                && e.getMessage().contains(reason));
+    await(reason)
+        .until(
+            () ->
+                assertThrows(CompletionException.class, () -> TestVoters.read(client, "x"))
+                            .getCause()
+                        instanceof BackendException e
+                    && e.isRefusal()
+                    && e.getMessage().contains(reason));
     assertTrue(
         TestVoters.write(client, "x", 0, "value") instanceof WriteOutcome.Unknown write
             && write.cause() instanceof BackendException e

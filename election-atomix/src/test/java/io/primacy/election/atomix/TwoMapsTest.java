@@ -1,5 +1,6 @@
 package io.primacy.election.atomix;
 
+import static io.primacy.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -53,15 +54,15 @@ final class TwoMapsTest {
         CompletableFuture<Void> compacted = voters.raft("n1").compact();
         // The library ends with a snapshot only when each map was used after it.
         int[] use = new int[1];
-        TestVoters.await(
-            "a snapshot",
-            Duration.ofSeconds(60),
-            () -> {
-              use[0]++;
-              first.write("first-" + use[0], "1");
-              second.write("second-" + use[0], "2");
-              return compacted.isDone();
-            });
+        await("a snapshot")
+            .atMost(Duration.ofSeconds(60))
+            .until(
+                () -> {
+                  use[0]++;
+                  first.write("first-" + use[0], "1");
+                  second.write("second-" + use[0], "2");
+                  return compacted.isDone();
+                });
 
         voters.stop("n1");
         voters.start("n1");

@@ -1,5 +1,6 @@
 package io.primacy.election.atomix;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -80,12 +81,12 @@ final class UnknownCommandTest {
       String behind =
           voters.ids().stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
 
-      TestVoters.await(
-          behind + " has left",
-          () -> {
-            sendLaterCommand(voters.raft(leader), behind);
-            return voters.voter(behind).voter().found().contains(LATER);
-          });
+      await(behind + " has left")
+          .until(
+              () -> {
+                sendLaterCommand(voters.raft(leader), behind);
+                return voters.voter(behind).voter().found().contains(LATER);
+              });
 
       assertThat(voters.voter(behind).voter().found())
           .endsWith(
@@ -94,7 +95,7 @@ final class UnknownCommandTest {
       assertThat(TestVoters.commit(voters.voter(leader), "x", version, "2")).isGreaterThan(version);
       voters.stop(behind);
       voters.start(behind); // Its log does not contain the command.
-      TestVoters.await("it has returned", () -> voters.voter(behind).voter().mayVote());
+      await("it has returned").until(() -> voters.voter(behind).voter().mayVote());
     }
   }
 
@@ -120,18 +121,18 @@ final class UnknownCommandTest {
               .build();
       var unused = from.getProtocol().install(MemberId.from(behind), request);
 
-      TestVoters.await(
-          behind + " has left",
-          () ->
-              voters
-                  .voter(behind)
-                  .voter()
-                  .found()
-                  .contains("the snapshot of entry " + (version + 1000) + " cannot be read"));
+      await(behind + " has left")
+          .until(
+              () ->
+                  voters
+                      .voter(behind)
+                      .voter()
+                      .found()
+                      .contains("the snapshot of entry " + (version + 1000) + " cannot be read"));
       assertThat(TestVoters.commit(voters.voter(leader), "x", version, "2")).isGreaterThan(version);
       voters.stop(behind);
       voters.start(behind); // The snapshot was not stored.
-      TestVoters.await("it has returned", () -> voters.voter(behind).voter().mayVote());
+      await("it has returned").until(() -> voters.voter(behind).voter().mayVote());
     }
   }
 

@@ -1,6 +1,6 @@
 package io.primacy.election.atomix;
 
-import static io.primacy.election.atomix.TestVoters.await;
+import static io.primacy.testing.Await.await;
 
 import io.atomix.protocols.raft.session.RaftSession;
 import io.primacy.election.spi.ElectionBackend;
@@ -33,7 +33,7 @@ final class UnreachableClientTest {
       TestVoters.commit(client, "x", 0, "the client has a session");
       long version = TestVoters.commit(voters.voter("n1"), "y", 0, "an event");
       for (String voter : voters.ids()) {
-        await(voter + " forgets the event", () -> hasForgotten(voters, voter, version));
+        await(voter + " forgets the event").until(() -> hasForgotten(voters, voter, version));
       }
     }
   }

@@ -91,9 +91,8 @@ final class FailuresTest {
     server.revoke("first");
     processes.stop();
     processes.start();
-    Stores.await(
-        "refusal",
-        () -> cause(write(store, version, "wrong")).getMessage().contains("answered 401"));
+    Stores.await("refusal")
+        .until(() -> cause(write(store, version, "wrong")).getMessage().contains("answered 401"));
     assertTrue(cause(write(store, version, "wrong")).isRefusal());
 
     Files.writeString(directory.resolve("token"), token);
@@ -109,7 +108,7 @@ final class FailuresTest {
     long raw = LeaseObject.resourceVersion(LeaseObject.JSON.readTree(lease));
     Registration watch = store.watch(LEDGER, hints::add);
     try (watch) {
-      Stores.await("hint", () -> !hints.isEmpty());
+      Stores.await("hint").until(() -> !hints.isEmpty());
       server.shell("kubectl create configmap other && kubectl delete configmap other");
       server.compact();
       processes.stop();
@@ -118,11 +117,12 @@ final class FailuresTest {
 
       String continued = server.shell("kubectl get --raw '" + WATCH + raw + "'");
       assertThat(continued).contains("\"code\":410");
-      Stores.await("hint that changes may be missing", () -> hints.contains(0L));
+      Stores.await("hint that changes may be missing").until(() -> hints.contains(0L));
       hints.clear();
-      Stores.await("answer", () -> text(tryRead()).equals("one"));
+      Stores.await("answer").until(() -> text(tryRead()).equals("one"));
       long next = commit(store, version, "two");
-      Stores.await("hint after the restart", () -> hints.contains(next) || hints.contains(0L));
+      Stores.await("hint after the restart")
+          .until(() -> hints.contains(next) || hints.contains(0L));
     }
   }
 
@@ -140,13 +140,13 @@ final class FailuresTest {
     processes.signalEtcd("STOP");
 
     // On a busy machine, this process can give up before the answer arrives.
-    Stores.await(
-        "answer 504",
-        () -> {
-          BackendException cause = cause(write(store, version, "two"));
-          assertFalse(cause.isRefusal(), cause.getMessage());
-          return cause.getMessage().contains("answered 504");
-        });
+    Stores.await("answer 504")
+        .until(
+            () -> {
+              BackendException cause = cause(write(store, version, "two"));
+              assertFalse(cause.isRefusal(), cause.getMessage());
+              return cause.getMessage().contains("answered 504");
+            });
 
     processes.signalEtcd("CONT");
     // Whatever has happened to it: from now on, only the version that was read counts.
@@ -171,13 +171,12 @@ final class FailuresTest {
       writes.add(store.write(LEDGER, version, new byte[] {(byte) ('a' + i)}).toCompletableFuture());
     }
 
-    Stores.await(
-        "refused request",
-        () -> writes.stream().anyMatch(write -> write.isDone() && isBusy(write.join())));
+    Stores.await("refused request")
+        .until(() -> writes.stream().anyMatch(write -> write.isDone() && isBusy(write.join())));
     processes.signalEtcd("CONT");
     writes.forEach(CompletableFuture::join);
 
-    Stores.await("answer", () -> tryRead().isPresent());
+    Stores.await("answer").until(() -> tryRead().isPresent());
     Duration waited = Duration.ofNanos(System.nanoTime() - begun);
     assertThat(waited.toSeconds())
         .as("Retry-After asks for 1 s, not " + waited)
@@ -212,13 +211,13 @@ final class FailuresTest {
     server.allow(List.of("get", "watch", "create", "patch"));
     Registration watch = store.watch(LEDGER, hints::add);
     try (watch) {
-      Stores.await("warning", () -> !warnings().isEmpty());
+      Stores.await("warning").until(() -> !warnings().isEmpty());
       server.allow(List.of("get", "list", "watch", "create", "patch"));
-      Stores.await("first hint", () -> !hints.isEmpty());
+      Stores.await("first hint").until(() -> !hints.isEmpty());
 
       long next = commit(store, version, "two");
 
-      Stores.await("hint for the change", () -> hints.contains(next));
+      Stores.await("hint for the change").until(() -> hints.contains(next));
       assertEquals(List.of(), warnings());
     }
   }
@@ -233,22 +232,22 @@ final class FailuresTest {
     processes.stop();
     copy(server.data(), directory.resolve("backup"));
     processes.start();
-    Stores.await("answer", () -> tryRead().isPresent());
+    Stores.await("answer").until(() -> tryRead().isPresent());
     Queue<Long> hints = new ConcurrentLinkedQueue<>();
     Registration unused = store.watch(LEDGER, hints::add); // Ends with the store.
-    Stores.await("first hint", () -> !hints.isEmpty());
+    Stores.await("first hint").until(() -> !hints.isEmpty());
     long version = first;
     for (int i = 0; i < 50; i++) { // More versions than a start of the server uses.
       version = commit(store, version, "lost");
     }
     long last = version;
-    Stores.await("last hint", () -> hints.contains(last));
+    Stores.await("last hint").until(() -> hints.contains(last));
     processes.stop();
     Files.move(server.data(), directory.resolve("lost"));
     Files.move(directory.resolve("backup"), server.data());
     processes.start();
 
-    Stores.await("refusal", () -> refusedRead().isRefusal());
+    Stores.await("refusal").until(() -> refusedRead().isRefusal());
     String message = refusedRead().getMessage();
     assertThat(message).contains("restored from a backup");
     assertTrue(cause(write(store, first, "wrong")).isRefusal());
@@ -262,10 +261,10 @@ final class FailuresTest {
     long next = commit(store, 0, "new");
     assertThat(next).isGreaterThan(last);
     // The server is silent about all versions before the one at which a watch continues.
-    Stores.await("hint after the restoration", () -> !hints.isEmpty());
+    Stores.await("hint after the restoration").until(() -> !hints.isEmpty());
     long newer = commit(store, next, "newer");
     assertThat(newer).isGreaterThan(next);
-    Stores.await("hint for a new version", () -> hints.contains(newer));
+    Stores.await("hint for a new version").until(() -> hints.contains(newer));
   }
 
   /* What earlier releases print, with the Role for that. No leader runs, so it need not wait. */

@@ -161,16 +161,16 @@ final class KubernetesBackendTest {
     long version = commit(store, 0, "one");
     Registration watch = store.watch(LEDGER, hints::add);
     try (watch) {
-      Stores.await("first hint", () -> hints.contains(Hint.UNKNOWN));
+      Stores.await("first hint").until(() -> hints.contains(Hint.UNKNOWN));
       long second = commit(store, version, "two");
-      Stores.await("hint for the change", () -> hints.contains(second));
+      Stores.await("hint for the change").until(() -> hints.contains(second));
       hints.clear();
 
       kubernetes.compact();
 
-      Stores.await("hint after the compaction", () -> hints.contains(Hint.UNKNOWN));
+      Stores.await("hint after the compaction").until(() -> hints.contains(Hint.UNKNOWN));
       long third = commit(store, second, "three");
-      Stores.await("hint for the last change", () -> hints.contains(third));
+      Stores.await("hint for the last change").until(() -> hints.contains(third));
     }
   }
 
@@ -180,7 +180,7 @@ final class KubernetesBackendTest {
     long first = commit(store, 0, "one");
     Registration watch = store.watch(LEDGER, hints::add);
     try (watch) {
-      Stores.await("watch", () -> kubernetes.requests.contains("WATCH"));
+      Stores.await("watch").until(() -> kubernetes.requests.contains("WATCH"));
       long second = commit(store, first, "two");
       kubernetes.requests.clear();
       commit(store, second, "three");
@@ -191,7 +191,7 @@ final class KubernetesBackendTest {
       }
       kubernetes.annotate(NAME, "changed", "after the marker");
       long changed = LeaseObject.added(kubernetes.backup().get(NAME)) + kubernetes.version();
-      Stores.await("hint", () -> hints.contains(changed));
+      Stores.await("hint").until(() -> hints.contains(changed));
 
       assertTrue(cause(write(store, second, "four")).isRefusal());
     }

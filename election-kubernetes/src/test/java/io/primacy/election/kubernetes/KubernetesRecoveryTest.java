@@ -155,7 +155,7 @@ final class KubernetesRecoveryTest {
     var backup = kubernetes.backup();
     int atBackup = kubernetes.version();
     kubernetes.skip(1000);
-    Stores.await("renewals", () -> kubernetes.version() > atBackup + 1001);
+    Stores.await("renewals").until(() -> kubernetes.version() > atBackup + 1001);
 
     kubernetes.restore(backup, atBackup);
 

@@ -129,7 +129,7 @@ final class LeaderServiceTest {
   }
 
   private static void awaitTarget(int pod) {
-    Stores.await("address of n" + pod, () -> target().equals("192.0.2." + pod));
+    Stores.await("address of n" + pod).until(() -> target().equals("192.0.2." + pod));
   }
 
   private static void put(ElectionBackend store, RecordKey key, String lines) {
@@ -222,11 +222,12 @@ final class LeaderServiceTest {
     try (ElectionBackend store = storeThatChecksOften("mistyped")) {
       put(store, new RecordKey("sessions", "n1"), "session incarnation=1 state=open");
 
-      Stores.await("warning", () -> warnings(store).contains("election 'ledger' does not exist"));
+      Stores.await("warning")
+          .until(() -> warnings(store).contains("election 'ledger' does not exist"));
 
       lead(store, 1);
       awaitTarget(1);
-      Stores.await("end of the warning", () -> warnings(store).isEmpty());
+      Stores.await("end of the warning").until(() -> warnings(store).isEmpty());
     }
   }
 
@@ -239,7 +240,8 @@ final class LeaderServiceTest {
     try (ElectionBackend store = store(config("refused", 1, "other"))) {
       lead(store, 1);
 
-      Stores.await("warning", () -> !store.warnings("n1").toCompletableFuture().join().isEmpty());
+      Stores.await("warning")
+          .until(() -> !store.warnings("n1").toCompletableFuture().join().isEmpty());
 
       String warning = store.warnings("n1").toCompletableFuture().join().get(0);
       assertThat(warning).contains("resourceNames: [other], verbs: [get, patch]");

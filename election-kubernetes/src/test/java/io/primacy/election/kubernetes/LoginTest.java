@@ -144,7 +144,7 @@ final class LoginTest {
     String problem = assertThrows(IOException.class, plugin::token).getMessage();
 
     assertThat(problem).contains("'sleep' for the login did not finish");
-    Stores.await("end of the program", () -> !sleeps("601"));
+    Stores.await("end of the program").until(() -> !sleeps("601"));
   }
 
   @Test
@@ -160,7 +160,7 @@ final class LoginTest {
       try (ElectionBackend store =
           new KubernetesBackend(Stores.context(Map.of(), Duration.ofMillis(300)), () -> access)) {
         CompletableFuture<?> first = store.read(Stores.LEDGER).toCompletableFuture();
-        Stores.await("program", () -> sleeps("602"));
+        Stores.await("program").until(() -> sleeps("602"));
 
         access.credentials().rejected(); // The event loop calls this.
         String problem = assertThrows(CompletionException.class, () -> read(store)).getMessage();
@@ -169,7 +169,7 @@ final class LoginTest {
         assertThat(problem).contains("for the login is still running");
         assertFalse(kubernetes.requests.iterator().hasNext());
       }
-      Stores.await("end of the program", () -> !sleeps("602"));
+      Stores.await("end of the program").until(() -> !sleeps("602"));
     }
   }
 

@@ -126,12 +126,12 @@ final class OffsetTest {
     Queue<Long> hints = new ConcurrentLinkedQueue<>();
     Registration watch = store.watch(LEDGER, hints::add);
     try (watch) {
-      Stores.await("first hint", () -> !hints.isEmpty());
+      Stores.await("first hint").until(() -> !hints.isEmpty());
       hints.clear();
 
       kubernetes.create(old);
 
-      Stores.await("hint", () -> !hints.isEmpty());
+      Stores.await("hint").until(() -> !hints.isEmpty());
       assertEquals(Hint.UNKNOWN, hints.peek());
     }
     assertThat(read(store).orElseThrow().version()).isGreaterThan(later);
@@ -185,7 +185,7 @@ final class OffsetTest {
     Queue<Long> hints = new ConcurrentLinkedQueue<>();
     Registration watch = store.watch(LEDGER, hints::add);
     try (watch) {
-      Stores.await("hint after the list", () -> hints.contains(Hint.UNKNOWN));
+      Stores.await("hint after the list").until(() -> hints.contains(Hint.UNKNOWN));
 
       assertThat(commit(store, version, "two")).isGreaterThan(version);
     }

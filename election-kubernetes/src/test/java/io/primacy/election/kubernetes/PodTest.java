@@ -107,7 +107,7 @@ final class PodTest {
       long version = commit(store, 0, "one");
       Registration watch = store.watch(LEDGER, hints::add);
       try (watch) {
-        Stores.await("hint", () -> !hints.isEmpty());
+        Stores.await("hint").until(() -> !hints.isEmpty());
         mount("new");
         server.revoke("old");
         processes.stop();
@@ -116,7 +116,7 @@ final class PodTest {
         assertEquals("one", text(read(store)));
         hints.clear();
         commit(store, version, "two");
-        Stores.await("hint after the restart", () -> !hints.isEmpty());
+        Stores.await("hint after the restart").until(() -> !hints.isEmpty());
       }
     }
   }
@@ -141,7 +141,7 @@ final class PodTest {
       long version = read(store).orElseThrow().version();
       Registration watch = store.watch(LEDGER, hints::add);
       try (watch) {
-        Stores.await("hint", () -> !hints.isEmpty());
+        Stores.await("hint").until(() -> !hints.isEmpty());
       }
       assertThat(problem(write(store, version, "two"))).contains("cannot patch resource");
     }
@@ -175,7 +175,7 @@ final class PodTest {
               default -> {
                 Registration watch = store.watch(LEDGER, hint -> {});
                 try (watch) {
-                  Stores.await("warning", () -> !warnings(store).isEmpty());
+                  Stores.await("warning").until(() -> !warnings(store).isEmpty());
                   yield warnings(store).get(0);
                 }
               }

@@ -10,6 +10,7 @@ import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.Settings;
 import io.primacy.election.spi.StoreRecovery.Inspection;
+import io.primacy.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,8 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
+import org.awaitility.core.ConditionFactory;
 
 /** Opens stores, and waits for the results of their calls. */
 final class Stores {
@@ -96,13 +96,7 @@ final class Stores {
     return record.map(found -> new String(found.value(), UTF_8)).orElse("none");
   }
 
-  static void await(String what, BooleanSupplier condition) {
-    long end = System.nanoTime() + PATIENCE.toNanos();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - end > 0) {
-        throw new AssertionError("There is no " + what + " after " + PATIENCE);
-      }
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
-    }
+  static ConditionFactory await(String expected) {
+    return Await.await(expected).atMost(PATIENCE);
   }
 }

@@ -1,11 +1,11 @@
 package io.primacy.election.mysql;
 
-import static io.primacy.election.mysql.Nodes.await;
 import static io.primacy.election.mysql.Nodes.committed;
 import static io.primacy.election.mysql.Nodes.read;
 import static io.primacy.election.mysql.Nodes.sql;
 import static io.primacy.election.mysql.Nodes.unknown;
 import static io.primacy.election.mysql.Nodes.write;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -36,29 +36,32 @@ final class FailoverTest {
         MysqlServer replica = primary.replica(MysqlServer.semiSynchronous());
         ElectionBackend running = Nodes.open("n1", Nodes.url(primary, replica))) {
       long first = committed(write(running, "ledger", 0, "1"));
-      await(
-          "the replica has the record",
-          () -> has(replica, "SELECT COUNT(*) FROM app.primacy_record WHERE path LIKE '%/ledger'"));
-      await("commits wait", () -> !sql(primary.administratorUrl(), WAITING).isEmpty());
-      await(
-          "doctor warns",
-          () -> Nodes.get(running.warnings("n1")).toString().contains("MySQL has replicas"));
+      await("the replica has the record")
+          .until(
+              () ->
+                  has(
+                      replica,
+                      "SELECT COUNT(*) FROM app.primacy_record WHERE path LIKE '%/ledger'"));
+      await("commits wait").until(() -> !sql(primary.administratorUrl(), WAITING).isEmpty());
+      await("doctor warns")
+          .until(() -> Nodes.get(running.warnings("n1")).toString().contains("MySQL has replicas"));
       sql(replica.administratorUrl(), "STOP REPLICA");
       long lost = committed(write(running, "ledger", first, "lost"));
       assertEquals("", sql(primary.administratorUrl(), WAITING));
 
       promote(primary, replica);
-      await("a running node", () -> read(running, "ledger").contains("may lack commits"));
+      await("a running node").until(() -> read(running, "ledger").contains("may lack commits"));
       try (ElectionBackend later = Nodes.open("n2", Nodes.url(primary, replica))) {
-        await("a new node", () -> read(later, "ledger").contains("its tables belong to server "));
+        await("a new node")
+            .until(() -> read(later, "ledger").contains("its tables belong to server "));
         assertThat(unknown(write(later, "ledger", first, "2"))).contains("may lack commits");
 
         Nodes.accept(Nodes.url(primary, replica));
-        await("it is accepted", () -> read(later, "ledger").equals("1"));
+        await("it is accepted").until(() -> read(later, "ledger").equals("1"));
         long raised = Nodes.get(later.read(LEDGER)).orElseThrow().version();
         assertThat(raised).isGreaterThan(lost);
         committed(write(later, "ledger", raised, "3"));
-        await("also by a running node", () -> read(running, "ledger").equals("3"));
+        await("also by a running node").until(() -> read(running, "ledger").equals("3"));
       }
     }
   }
@@ -71,13 +74,14 @@ final class FailoverTest {
       committed(write(backend, "ledger", 0, "1"));
       server.crash();
       server.restart();
-      await("an answer", () -> read(backend, "ledger").matches("(?s)1|.*may lack commits.*"));
+      await("an answer").until(() -> read(backend, "ledger").matches("(?s)1|.*may lack commits.*"));
       assertEquals("1", read(backend, "ledger"));
 
       long last = committed(write(backend, "last", 0, "1")) / Origins.PER_ORIGIN;
       sql(server.url(), "DELETE FROM primacy_record WHERE path LIKE '%/last'");
       sql(server.url(), "ALTER TABLE primacy_record AUTO_INCREMENT = " + last);
-      await("the server is refused", () -> read(backend, "ledger").contains("has not created all"));
+      await("the server is refused")
+          .until(() -> read(backend, "ledger").contains("has not created all"));
     }
   }
 
@@ -91,7 +95,7 @@ final class FailoverTest {
         committed(write(managed, "ledger", 0, "1"));
       }
       sql(server.administratorUrl(), "SET GLOBAL sync_binlog = 1");
-      await("it is accepted", () -> read(backend, "ledger").equals("1"));
+      await("it is accepted").until(() -> read(backend, "ledger").equals("1"));
     }
   }
 
@@ -106,9 +110,9 @@ final class FailoverTest {
       assertInstanceOf(WriteOutcome.Unknown.class, write(backend, "other", 0, "2"));
       assertEquals(
           "1", sql(server.url(), "SELECT value FROM primacy_record WHERE path LIKE 'test/%'"));
-      await("the reason", () -> read(backend, "ledger").contains("The server only reads"));
+      await("the reason").until(() -> read(backend, "ledger").contains("The server only reads"));
       sql(server.administratorUrl(), "SET GLOBAL read_only = 0");
-      await("it writes again", () -> read(backend, "ledger").equals("1"));
+      await("it writes again").until(() -> read(backend, "ledger").equals("1"));
     }
   }
 

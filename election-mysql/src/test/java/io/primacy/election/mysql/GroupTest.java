@@ -5,6 +5,7 @@ import static io.primacy.election.mysql.Nodes.read;
 import static io.primacy.election.mysql.Nodes.sql;
 import static io.primacy.election.mysql.Nodes.unknown;
 import static io.primacy.election.mysql.Nodes.write;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -54,7 +55,7 @@ final class GroupTest {
       String message = unknown(write(backend, "ledger", 0, "1"));
       assertThat(message).contains(SEVERAL);
       sql(server.administratorUrl(), "SET GLOBAL group_replication_single_primary_mode = ON");
-      Nodes.await("it is accepted", () -> read(backend, "ledger").equals("nothing"));
+      await("it is accepted").until(() -> read(backend, "ledger").equals("nothing"));
     }
   }
 
@@ -68,18 +69,17 @@ final class GroupTest {
         MysqlServer second = member(addresses, 1);
         MysqlServer third = member(addresses, 2);
         ElectionBackend backend = Nodes.open("n1", Nodes.url(first, second, third))) {
-      Nodes.await("the primary", () -> read(backend, "ledger").equals("nothing"));
+      await("the primary").until(() -> read(backend, "ledger").equals("nothing"));
       long version = committed(write(backend, "ledger", 0, "1"));
       first.crash();
-      Nodes.await("another primary", () -> read(backend, "ledger").equals("1"));
+      await("another primary").until(() -> read(backend, "ledger").equals("1"));
       assertThat(committed(write(backend, "ledger", version, "2"))).isGreaterThan(version);
 
       first.restart(); // As if it had never belonged to a group: it accepts writes.
       sql(first.administratorUrl(), "SET GLOBAL read_only = 0");
       try (ElectionBackend later = Nodes.open("n2", Nodes.url(first))) {
-        Nodes.await(
-            "a refusal",
-            () -> read(later, "ledger").contains("its tables belong to group " + GROUP));
+        await("a refusal")
+            .until(() -> read(later, "ledger").contains("its tables belong to group " + GROUP));
       }
     }
   }
@@ -119,14 +119,14 @@ final class GroupTest {
               "SET GLOBAL group_replication_bootstrap_group = OFF")) {
         sql(server.administratorUrl(), statement);
       }
-      Nodes.await(
-          "the member is online",
-          () ->
-              sql(
-                      server.administratorUrl(),
-                      "SELECT COUNT(*) FROM performance_schema.replication_group_members"
-                          + " WHERE MEMBER_STATE = 'ONLINE'")
-                  .equals(Integer.toString(number + 1)));
+      await("the member is online")
+          .until(
+              () ->
+                  sql(
+                          server.administratorUrl(),
+                          "SELECT COUNT(*) FROM performance_schema.replication_group_members"
+                              + " WHERE MEMBER_STATE = 'ONLINE'")
+                      .equals(Integer.toString(number + 1)));
       return server;
     } catch (Exception | AssertionError e) {
       server.close();

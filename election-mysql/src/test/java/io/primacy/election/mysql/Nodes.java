@@ -1,5 +1,6 @@
 package io.primacy.election.mysql;
 
+import static io.primacy.testing.Await.await;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.primacy.election.Actor;
@@ -25,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.locks.LockSupport;
 
 /** Opens backends as a node does, and makes their calls. */
 final class Nodes {
@@ -109,7 +109,7 @@ final class Nodes {
   /** Writes a record as soon as there is a connection, which a busy machine can delay. */
   static WriteOutcome write(ElectionBackend backend, String name, long expected, String value)
       throws Exception {
-    await("a connection", () -> !read(backend, name).contains("no connection yet"));
+    await("a connection").until(() -> !read(backend, name).contains("no connection yet"));
     return get(
         backend.write(
             new RecordKey("elections", name), expected, value.getBytes(StandardCharsets.UTF_8)));
@@ -141,20 +141,6 @@ final class Nodes {
       try (ResultSet rows = statement.getResultSet()) {
         return rows.next() ? String.valueOf(rows.getString(1)) : "";
       }
-    }
-  }
-
-  interface Condition {
-    boolean isTrue() throws Exception;
-  }
-
-  static void await(String what, Condition condition) throws Exception {
-    long end = System.nanoTime() + SECONDS.toNanos(120);
-    while (!condition.isTrue()) {
-      if (System.nanoTime() - end > 0) {
-        throw new AssertionError("Expected within 120 s: " + what);
-      }
-      LockSupport.parkNanos(20_000_000);
     }
   }
 }

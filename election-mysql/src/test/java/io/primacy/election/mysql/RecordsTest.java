@@ -4,6 +4,7 @@ import static io.primacy.election.mysql.Nodes.committed;
 import static io.primacy.election.mysql.Nodes.read;
 import static io.primacy.election.mysql.Nodes.sql;
 import static io.primacy.election.mysql.Nodes.write;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -130,10 +131,10 @@ final class RecordsTest {
         ElectionBackend node = Nodes.open("n2", Nodes.url(server), "user", "application")) {
       long version = committed(write(owner, "rights", 0, "1"));
       sql(administrator, "CREATE USER application; GRANT SELECT ON primacy_server TO application");
-      Nodes.await("the SQL", () -> read(node, "rights").contains("Let an administrator execute"));
+      await("the SQL").until(() -> read(node, "rights").contains("Let an administrator execute"));
 
       sql(administrator, "GRANT SELECT ON primacy_record TO application");
-      Nodes.await("a command that only reads", () -> read(reader, "rights").equals("1"));
+      await("a command that only reads").until(() -> read(reader, "rights").equals("1"));
       String message = Nodes.unknown(write(node, "rights", version, "2"));
       assertThat(message).contains("command denied");
 

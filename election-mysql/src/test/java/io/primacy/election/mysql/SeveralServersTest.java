@@ -1,10 +1,10 @@
 package io.primacy.election.mysql;
 
-import static io.primacy.election.mysql.Nodes.await;
 import static io.primacy.election.mysql.Nodes.committed;
 import static io.primacy.election.mysql.Nodes.read;
 import static io.primacy.election.mysql.Nodes.sql;
 import static io.primacy.election.mysql.Nodes.write;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -203,8 +203,8 @@ final class SeveralServersTest {
   private static void awaitReplica() throws Exception {
     String marker = "marker" + System.nanoTime();
     sql(primary.administratorUrl(), "CREATE TABLE " + marker + " (id INT PRIMARY KEY)");
-    await(
-        "the replica has caught up",
-        () -> !sql(replica.administratorUrl(), "SHOW TABLES LIKE '" + marker + "'").isEmpty());
+    await("the replica has caught up")
+        .until(
+            () -> !sql(replica.administratorUrl(), "SHOW TABLES LIKE '" + marker + "'").isEmpty());
   }
 }

@@ -1,6 +1,7 @@
 package io.primacy.election.postgres;
 
 import static io.primacy.election.postgres.Nodes.sql;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -114,8 +115,8 @@ final class ApplicationSchemaTest {
       try (Elections north = portal(server, "north");
           Elections south = portal(server, "south")) {
         for (Elections node : List.of(north, south)) {
-          Nodes.await(
-              "a report", () -> node.session().detail().contains("is shared by two applications"));
+          await("a report")
+              .until(() -> node.session().detail().contains("is shared by two applications"));
         }
         String report = south.session().detail();
         assertThat(report).contains("belongs to \"portal\" (schema \"north\")");
@@ -185,7 +186,7 @@ final class ApplicationSchemaTest {
   private static Set<String> schemas(PostgresProvider provider, Map<String, String> settings)
       throws Exception {
     try (ElectionBackend backend = open(provider, settings)) {
-      Nodes.await("an answer", () -> Nodes.read(backend, "none").equals("nothing"));
+      await("an answer").until(() -> Nodes.read(backend, "none").equals("nothing"));
       return backend.applicationSchemas();
     }
   }
@@ -193,7 +194,7 @@ final class ApplicationSchemaTest {
   private static void awaitSchema(
       String schema, PostgresProvider provider, Map<String, String> settings) throws Exception {
     try (ElectionBackend backend = open(provider, settings)) {
-      Nodes.await(schema, () -> backend.applicationSchemas().equals(Set.of(schema)));
+      await(schema).until(() -> backend.applicationSchemas().equals(Set.of(schema)));
     }
   }
 

@@ -4,6 +4,7 @@ import static io.primacy.election.postgres.Nodes.committed;
 import static io.primacy.election.postgres.Nodes.read;
 import static io.primacy.election.postgres.Nodes.sql;
 import static io.primacy.election.postgres.Nodes.write;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -163,17 +164,17 @@ final class ConnectionsTest {
   void aProcessBesideTheNodeThatWatchesNothingKeepsOneConnection() throws Exception {
     try (PostgresServer server = PostgresServer.start();
         ElectionBackend backend = Nodes.openBesideNode("n1", Nodes.url(server))) {
-      Nodes.await("an answer", () -> read(backend, "none").equals("nothing"));
+      await("an answer").until(() -> read(backend, "none").equals("nothing"));
       String count =
           "SELECT count(*) FROM pg_stat_activity WHERE application_name LIKE 'primacy %'";
-      Nodes.await("one connection", () -> sql(server, count).equals("1"));
+      await("one connection").until(() -> sql(server, count).equals("1"));
       BlockingQueue<Long> hints = new LinkedBlockingQueue<>();
       Registration watch = backend.watch(new RecordKey("elections", "ledger"), hints::add);
       long version = committed(write(backend, "ledger", 0, "1"));
-      Nodes.await("a hint", () -> hints.contains(version));
+      await("a hint").until(() -> hints.contains(version));
       assertEquals("2", sql(server, count));
       watch.close();
-      Nodes.await("one connection", () -> sql(server, count).equals("1"));
+      await("one connection").until(() -> sql(server, count).equals("1"));
     }
   }
 

@@ -5,6 +5,7 @@ import static io.primacy.election.postgres.Nodes.read;
 import static io.primacy.election.postgres.Nodes.sql;
 import static io.primacy.election.postgres.Nodes.unknown;
 import static io.primacy.election.postgres.Nodes.write;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -89,7 +90,7 @@ final class ErrorMessagesTest {
       long version = committed(write(backend, "ledger", 0, "1"));
       assertEquals("1", read(other, "ledger"));
       long last = committed(write(backend, "ledger", version, "2"));
-      Nodes.await("a hint", () -> hints.contains(last));
+      await("a hint").until(() -> hints.contains(last));
     }
   }
 
@@ -252,7 +253,7 @@ final class ErrorMessagesTest {
       long version = committed(write(backend, "queue", 0, "1"));
       long last = committed(write(backend, "queue", version, "2"));
       assertEquals(before, sql(server, connection));
-      Nodes.await("a hint", () -> hints.contains(last));
+      await("a hint").until(() -> hints.contains(last));
     }
   }
 
@@ -362,12 +363,12 @@ final class ErrorMessagesTest {
   private static String message(String url, String... settings) throws Exception {
     try (ElectionBackend backend = Nodes.open("n1", url, settings)) {
       String[] message = {""};
-      Nodes.await(
-          "PostgreSQL answers",
-          () -> {
-            message[0] = unknown(write(backend, "ledger", 0, "1"));
-            return !message[0].contains("did not answer yet");
-          });
+      await("PostgreSQL answers")
+          .until(
+              () -> {
+                message[0] = unknown(write(backend, "ledger", 0, "1"));
+                return !message[0].contains("did not answer yet");
+              });
       return message[0];
     }
   }

@@ -4,6 +4,7 @@ import static io.primacy.election.postgres.Nodes.committed;
 import static io.primacy.election.postgres.Nodes.read;
 import static io.primacy.election.postgres.Nodes.sql;
 import static io.primacy.election.postgres.Nodes.write;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -126,12 +127,11 @@ final class FailoverTest {
     open(Nodes.url(primary, standby));
     long first = awaitLeader();
     // The tables must say that commits wait for a standby before the primary fails.
-    Nodes.await(
-        "the tables know the standby",
-        () -> sql(primary, "SELECT replicated FROM primacy.server").equals("t"));
+    await("the tables know the standby")
+        .until(() -> sql(primary, "SELECT replicated FROM primacy.server").equals("t"));
 
     resume = Nodes.freeze(primary);
-    Nodes.await("no node leads", () -> nodes.stream().noneMatch(Node::leads));
+    await("no node leads").until(() -> nodes.stream().noneMatch(Node::leads));
     sql(standby, "SELECT pg_promote()");
     long second = awaitLeader();
     assertThat(second).isGreaterThan(first);
@@ -168,11 +168,11 @@ final class FailoverTest {
     open(Nodes.url(primary));
     awaitLeader();
     resume = Nodes.freeze(primary);
-    Nodes.await("no node leads", () -> nodes.stream().noneMatch(Node::leads));
+    await("no node leads").until(() -> nodes.stream().noneMatch(Node::leads));
     resume.run();
     awaitLeader();
     primary.crash();
-    Nodes.await("no node leads", () -> nodes.stream().noneMatch(Node::leads));
+    await("no node leads").until(() -> nodes.stream().noneMatch(Node::leads));
     primary.restart();
     awaitLeader();
   }
@@ -200,12 +200,12 @@ final class FailoverTest {
       run("rm", "-r", data.toString());
       run("mv", backup.toString(), data.toString());
       primary.restart();
-      Nodes.await("no node leads", () -> nodes.stream().noneMatch(Node::leads));
+      await("no node leads").until(() -> nodes.stream().noneMatch(Node::leads));
       LockSupport.parkNanos(LEASE.multipliedBy(3).toNanos());
       assertThat(nodes).noneMatch(Node::leads);
 
-      Nodes.await(
-          "the backup is refused", () -> read(client, "client").contains("may lack commits"));
+      await("the backup is refused")
+          .until(() -> read(client, "client").contains("may lack commits"));
       Nodes.accept(Nodes.url(primary));
     }
     assertThat(awaitLeader()).isGreaterThan(highest);
@@ -220,7 +220,7 @@ final class FailoverTest {
     awaitReplay(standby);
     primary.crash();
     sql(standby, "SELECT pg_promote()");
-    Nodes.await("no node leads", () -> nodes.stream().noneMatch(Node::leads));
+    await("no node leads").until(() -> nodes.stream().noneMatch(Node::leads));
     open(Nodes.url(primary, standby), "n3", "n4"); // Nodes without a memory of earlier versions.
     LockSupport.parkNanos(LEASE.multipliedBy(3).toNanos());
     assertThat(nodes).noneMatch(Node::leads);
@@ -240,10 +240,10 @@ final class FailoverTest {
       open(Nodes.url(standby), "n2");
       primary.crash();
       sql(standby, "SELECT pg_promote()");
-      Nodes.await("the server is refused", () -> read(client, "any").contains("may lack commits"));
+      await("the server is refused").until(() -> read(client, "any").contains("may lack commits"));
       Nodes.accept(Nodes.url(standby));
     }
-    Nodes.await("the next node leads", () -> nodes.get(1).leads());
+    await("the next node leads").until(() -> nodes.get(1).leads());
     assertThat(awaitLeader()).isGreaterThan(first);
   }
 
@@ -252,9 +252,8 @@ final class FailoverTest {
     PostgresServer standby = standby();
     open(Nodes.url(primary, standby));
     awaitLeader();
-    Nodes.await(
-        "the tables know the standby",
-        () -> sql(primary, "SELECT replicated FROM primacy.server").equals("t"));
+    await("the tables know the standby")
+        .until(() -> sql(primary, "SELECT replicated FROM primacy.server").equals("t"));
     resume = Nodes.freeze(primary);
     sql(standby, "SELECT pg_promote()");
     long second = awaitLeader();
@@ -267,15 +266,15 @@ final class FailoverTest {
     }
     assertThat(awaitLeader()).isGreaterThan(second);
     for (Node node : nodes) {
-      Nodes.await(
-          node.name + " reaches the new primary",
-          () ->
-              sql(
-                      standby,
-                      "SELECT count(*) FROM primacy.record WHERE path LIKE '%/sessions/"
-                          + node.name
-                          + "'")
-                  .equals("1"));
+      await(node.name + " reaches the new primary")
+          .until(
+              () ->
+                  sql(
+                          standby,
+                          "SELECT count(*) FROM primacy.record WHERE path LIKE '%/sessions/"
+                              + node.name
+                              + "'")
+                      .equals("1"));
     }
   }
 
@@ -286,19 +285,19 @@ final class FailoverTest {
     long first = awaitLeader();
     PostgresServer standby = standby();
     String replicated = "SELECT replicated FROM primacy.server";
-    Nodes.await("commits wait", () -> sql(primary, replicated).equals("t"));
+    await("commits wait").until(() -> sql(primary, replicated).equals("t"));
 
     sql(primary, "ALTER SYSTEM SET synchronous_standby_names = ''");
     sql(primary, "SELECT pg_reload_conf()");
-    Nodes.await("commits do not wait", () -> sql(primary, replicated).equals("f"));
-    Nodes.await("the standby has this", () -> sql(standby, replicated).equals("f"));
+    await("commits do not wait").until(() -> sql(primary, replicated).equals("f"));
+    await("the standby has this").until(() -> sql(standby, replicated).equals("f"));
     leadsOn(first);
   }
 
   private void awaitReplay(PostgresServer standby) throws Exception {
     String position = sql(primary, "SELECT pg_current_wal_lsn()");
     String hasIt = "SELECT pg_last_wal_replay_lsn() >= '" + position + "'";
-    Nodes.await("the standby has the records", () -> sql(standby, hasIt).equals("t"));
+    await("the standby has the records").until(() -> sql(standby, hasIt).equals("t"));
   }
 
   private static void run(String... command) throws IOException {
@@ -329,7 +328,7 @@ final class FailoverTest {
 
   /** Returns the token of the leader. */
   private long awaitLeader() throws Exception {
-    Nodes.await("a node leads", () -> nodes.stream().anyMatch(Node::leads));
+    await("a node leads").until(() -> nodes.stream().anyMatch(Node::leads));
     return nodes.stream()
         .flatMap(node -> node.leaderships.stream())
         .mapToLong(leadership -> leadership.token().value())

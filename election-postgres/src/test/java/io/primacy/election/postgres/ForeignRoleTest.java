@@ -4,6 +4,7 @@ import static io.primacy.election.postgres.Nodes.committed;
 import static io.primacy.election.postgres.Nodes.read;
 import static io.primacy.election.postgres.Nodes.sql;
 import static io.primacy.election.postgres.Nodes.write;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -54,7 +55,7 @@ final class ForeignRoleTest {
                 + " AND application_name = '"
                 + name
                 + "'");
-        Nodes.await("the node reads again", () -> read(node, "ledger").equals("before"));
+        await("the node reads again").until(() -> read(node, "ledger").equals("before"));
       }
     }
   }
@@ -69,7 +70,7 @@ final class ForeignRoleTest {
       try (requests) {
         name = nameOf("requests");
       }
-      Nodes.await("the connection has ended", () -> nameOf("requests").isEmpty());
+      await("the connection has ended").until(() -> nameOf("requests").isEmpty());
       try (Connection copy = connect("other", name)) {
         assertTrue(copy.isValid(5));
         assertThat(changes.waitEventOf(requests)).isEmpty();
@@ -86,12 +87,12 @@ final class ForeignRoleTest {
       Queue<Long> hints = new ConcurrentLinkedQueue<>();
       Registration watch = node.watch(new RecordKey("elections", "ledger"), hints::add);
       long first = committed(write(writer, "ledger", 0, "1"));
-      Nodes.await("the first change is seen", () -> hints.contains(first));
+      await("the first change is seen").until(() -> hints.contains(first));
       long second = first;
       for (int i = 0; i < 5; i++) {
         statement.execute("NOTIFY primacy, 'test/elections/ledger 999999'");
         long last = committed(write(writer, "ledger", second, "2"));
-        Nodes.await("the next change is seen", () -> hints.contains(last));
+        await("the next change is seen").until(() -> hints.contains(last));
         second = last;
       }
       assertThat(hints).doesNotContain(999_999L);

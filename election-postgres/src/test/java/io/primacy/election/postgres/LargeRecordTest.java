@@ -4,6 +4,7 @@ import static io.primacy.election.postgres.Nodes.committed;
 import static io.primacy.election.postgres.Nodes.read;
 import static io.primacy.election.postgres.Nodes.sql;
 import static io.primacy.election.postgres.Nodes.write;
+import static io.primacy.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.primacy.election.spi.ElectionBackend;
@@ -28,12 +29,12 @@ final class LargeRecordTest {
               + " version = nextval('primacy.version') WHERE path = 'test/elections/ledger'");
 
       String beginning = "x".repeat(StoredRecord.MAX_BYTES + 1);
-      Nodes.await("the beginning is read", () -> read(node, "ledger").equals(beginning));
-      Nodes.await(
-          "a conflict shows the beginning",
-          () ->
-              write(node, "ledger", before, "lost") instanceof WriteOutcome.Conflict conflict
-                  && conflict.current().orElseThrow().value().length == beginning.length());
+      await("the beginning is read").until(() -> read(node, "ledger").equals(beginning));
+      await("a conflict shows the beginning")
+          .until(
+              () ->
+                  write(node, "ledger", before, "lost") instanceof WriteOutcome.Conflict conflict
+                      && conflict.current().orElseThrow().value().length == beginning.length());
 
       long version = Long.parseLong(sql(server, "SELECT max(version) FROM primacy.record"));
       committed(write(node, "ledger", version, "after"));

@@ -1,5 +1,6 @@
 package io.primacy.election.postgres;
 
+import static io.primacy.testing.Await.await;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.primacy.election.Actor;
@@ -29,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /** Opens backends as a node does, and makes their calls. */
@@ -116,9 +116,9 @@ final class Nodes {
   static ElectionBackend connected(String node, String url, String... settings) throws Exception {
     ElectionBackend backend = open(node, url, settings);
     RecordKey none = new RecordKey("elections", "none");
-    await(
-        "an answer",
-        () -> get(backend.read(none).thenApply(found -> true).exceptionally(failure -> false)));
+    await("an answer")
+        .until(
+            () -> get(backend.read(none).thenApply(found -> true).exceptionally(failure -> false)));
     return backend;
   }
 
@@ -220,20 +220,6 @@ final class Nodes {
       new ProcessBuilder(command).start().onExit().join();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    }
-  }
-
-  interface Condition {
-    boolean isTrue() throws Exception;
-  }
-
-  static void await(String what, Condition condition) throws Exception {
-    long end = System.nanoTime() + SECONDS.toNanos(120);
-    while (!condition.isTrue()) {
-      if (System.nanoTime() - end > 0) {
-        throw new AssertionError("Expected within 120 s: " + what);
-      }
-      LockSupport.parkNanos(20_000_000);
     }
   }
 }

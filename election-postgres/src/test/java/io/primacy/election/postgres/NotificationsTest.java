@@ -1,9 +1,9 @@
 package io.primacy.election.postgres;
 
-import static io.primacy.election.postgres.Nodes.await;
 import static io.primacy.election.postgres.Nodes.committed;
 import static io.primacy.election.postgres.Nodes.connected;
 import static io.primacy.election.postgres.Nodes.get;
+import static io.primacy.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -49,7 +49,7 @@ final class NotificationsTest {
 
       long opened = write(n1, 0);
       long renewed = write(n1, write(n1, opened));
-      await("the renewal is seen", () -> seen.get() == renewed);
+      await("the renewal is seen").until(() -> seen.get() == renewed);
       long closedByAnother = write(n2, renewed);
       long openedAgain = write(n1, closedByAnother);
 
@@ -67,11 +67,11 @@ final class NotificationsTest {
       AtomicLong seen = new AtomicLong();
       Registration watch = standby.watch(SESSION, seen::set);
       long opened = write(leader, 0);
-      await("the session is seen", () -> seen.get() == opened);
+      await("the session is seen").until(() -> seen.get() == opened);
 
       long renewed = write(leader, write(leader, opened));
 
-      await("the renewal is seen", () -> seen.get() == renewed);
+      await("the renewal is seen").until(() -> seen.get() == renewed);
       watch.close();
     }
   }
@@ -87,7 +87,7 @@ final class NotificationsTest {
       AtomicLong seen = new AtomicLong();
       Registration watch = standby.watch(SESSION, seen::set);
       long version = write(leader, 0);
-      await("the session is seen", () -> seen.get() > 0);
+      await("the session is seen").until(() -> seen.get() > 0);
 
       Set<String> comparisons = new HashSet<>();
       long begun = System.nanoTime();
@@ -102,7 +102,7 @@ final class NotificationsTest {
           !comparisons.isEmpty() && comparisons.size() <= 18 * leases + 3,
           comparisons.size() + " comparisons in " + leases + " leases");
       long last = version;
-      await("the last renewal is seen", () -> seen.get() == last);
+      await("the last renewal is seen").until(() -> seen.get() == last);
       watch.close();
     }
   }

@@ -1,6 +1,7 @@
 package io.primacy.election.postgres;
 
 import static io.primacy.election.postgres.Nodes.sql;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -43,7 +44,7 @@ final class PauseTest {
       assertThat(logins).as(logins + " logins in 10 s").isGreaterThan(0).isLessThanOrEqualTo(10);
 
       sql(server, "ALTER ROLE shop CONNECTION LIMIT -1");
-      Nodes.await("an answer", () -> Nodes.read(backend, "ledger").equals("nothing"));
+      await("an answer").until(() -> Nodes.read(backend, "ledger").equals("nothing"));
     }
   }
 
@@ -54,7 +55,7 @@ final class PauseTest {
       sql(server, "ALTER ROLE shop CONNECTION LIMIT -1");
       try (ElectionBackend backend =
           Nodes.open("n1", Duration.ofMinutes(5), Nodes.url(server), "user", "shop")) {
-        Nodes.await("an answer", () -> Nodes.read(backend, "ledger").equals("nothing"));
+        await("an answer").until(() -> Nodes.read(backend, "ledger").equals("nothing"));
         Nodes.committed(
             Nodes.get(backend.write(new RecordKey("sessions", "n1"), 0, new byte[] {'x'})));
         sql(server, "ALTER ROLE shop CONNECTION LIMIT 0");
@@ -62,12 +63,12 @@ final class PauseTest {
             server,
             "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'shop'");
         // With growing pauses, two connections are refused at most 26 times in that time.
-        Nodes.await(
-            "40 logins",
-            () -> {
-              Nodes.read(backend, "ledger");
-              return refusals(server) >= 40;
-            });
+        await("40 logins")
+            .until(
+                () -> {
+                  Nodes.read(backend, "ledger");
+                  return refusals(server) >= 40;
+                });
       }
     }
   }

@@ -2,6 +2,7 @@ package io.primacy.election.postgres;
 
 import static io.primacy.election.postgres.Nodes.unknown;
 import static io.primacy.election.postgres.Nodes.write;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.spi.ElectionBackend;
@@ -50,7 +51,7 @@ final class PgBouncerTest {
       }
       Process pgBouncer = new ProcessBuilder(command).inheritIO().start();
       try {
-        Nodes.await("PgBouncer listens", () -> accepts(port));
+        await("PgBouncer listens").until(() -> accepts(port));
         String url = "jdbc:postgresql://127.0.0.1:" + port + "/postgres";
         try (ElectionBackend backend = Nodes.open("n1", url)) {
           String message = unknown(write(backend, "ledger", 0, "1"));

@@ -1,6 +1,7 @@
 package io.primacy.election.postgres;
 
 import static io.primacy.election.postgres.Nodes.sql;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -93,7 +94,7 @@ final class ProblemsTest {
       sql(server, "ALTER SYSTEM SET fsync = off");
       sql(server, "ALTER SYSTEM SET synchronous_commit = off");
       sql(server, "SELECT pg_reload_conf()");
-      Nodes.await("two warnings", () -> Nodes.get(backend.warnings("n1")).size() == 2);
+      await("two warnings").until(() -> Nodes.get(backend.warnings("n1")).size() == 2);
       List<String> warnings = Nodes.get(backend.warnings("n1"));
       assertThat(warnings.get(0)).startsWith("PostgreSQL runs with fsync or full_page_writes off");
       assertThat(warnings.get(1)).startsWith("The default of synchronous_commit is off");
@@ -102,7 +103,7 @@ final class ProblemsTest {
       sql(server, "SELECT pg_reload_conf()");
       PostgresServer standby = server.standby();
       try (standby) {
-        Nodes.await("one warning", () -> Nodes.get(backend.warnings("n1")).size() == 1);
+        await("one warning").until(() -> Nodes.get(backend.warnings("n1")).size() == 1);
         String warning = Nodes.get(backend.warnings("n1")).get(0);
         assertThat(warning).startsWith("PostgreSQL has standbys");
         assertEquals(List.of(), Nodes.get(managed.warnings("n1")));
@@ -129,22 +130,24 @@ final class ProblemsTest {
         streams(log).physical().withSlotName("pg_basebackup_7").withStartPosition(start).start();
         Thread backup = new Thread(() -> copySlowly(files), "backup");
         backup.start();
-        Nodes.await(
-            "three connections for replication",
-            () ->
-                sql(server, "SELECT string_agg(state, ' ' ORDER BY state) FROM pg_stat_replication")
-                    .equals("backup streaming streaming"));
+        await("three connections for replication")
+            .until(
+                () ->
+                    sql(
+                            server,
+                            "SELECT string_agg(state, ' ' ORDER BY state) FROM pg_stat_replication")
+                        .equals("backup streaming streaming"));
         assertEquals(List.of(), Nodes.get(backend.warnings("n1")));
 
         sql(server, "ALTER SYSTEM SET synchronous_standby_names = '*'");
         sql(server, "SELECT pg_reload_conf()");
-        Nodes.await(
-            "a warning", () -> reports(backend, "no standbys: \"PostgreSQL JDBC Driver\"."));
+        await("a warning")
+            .until(() -> reports(backend, "no standbys: \"PostgreSQL JDBC Driver\"."));
         assertTrue(reports(backend, "Commits of PostgreSQL wait for 1 of 0 synchronous standbys"));
 
         sql(server, "SELECT pg_terminate_backend(pid) FROM pg_stat_replication");
         backup.join();
-        Nodes.await("its slot", () -> reports(backend, "\"subscriber\""));
+        await("its slot").until(() -> reports(backend, "\"subscriber\""));
       }
     }
   }

@@ -4,6 +4,7 @@ import static io.primacy.election.postgres.Nodes.committed;
 import static io.primacy.election.postgres.Nodes.read;
 import static io.primacy.election.postgres.Nodes.sql;
 import static io.primacy.election.postgres.Nodes.write;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -78,12 +79,12 @@ final class PublicationTest {
 
         backup.commit();
 
-        Nodes.await(
-            "the key",
-            () -> {
-              assertEquals("1", read(backend, "ledger"));
-              return sql(server, KEYS.formatted("locked")).equals("1");
-            });
+        await("the key")
+            .until(
+                () -> {
+                  assertEquals("1", read(backend, "ledger"));
+                  return sql(server, KEYS.formatted("locked")).equals("1");
+                });
         assertEquals(before, sql(server, connection));
       }
     }
@@ -105,9 +106,9 @@ final class PublicationTest {
 
       sql(server, PROMOTE.formatted("foreign_tables"));
       try (ElectionBackend next = Nodes.open("n2", Nodes.url(server), settings)) {
-        Nodes.await("the statement", () -> read(next, "ledger").contains(warnings.get(0)));
+        await("the statement").until(() -> read(next, "ledger").contains(warnings.get(0)));
         sql(server, warnings.get(0).substring(warnings.get(0).indexOf("ALTER TABLE")));
-        Nodes.await("an answer", () -> read(next, "ledger").equals("1"));
+        await("an answer").until(() -> read(next, "ledger").equals("1"));
       }
       assertEquals(List.of(), Nodes.get(backend.warnings("n1")));
     }
@@ -118,11 +119,11 @@ final class PublicationTest {
     createEarlierTables("refused");
     sql(server, PROMOTE.formatted("refused").replace("replicated = true", "system = 7"));
     try (ElectionBackend backend = Nodes.open("n1", Nodes.url(server), "schema", "refused")) {
-      Nodes.await("a refusal", () -> read(backend, "ledger").contains("may lack commits"));
+      await("a refusal").until(() -> read(backend, "ledger").contains("may lack commits"));
       assertEquals("0", sql(server, KEYS.formatted("refused")));
       Nodes.accept(Nodes.url(server), "schema", "refused");
       assertEquals("1", sql(server, KEYS.formatted("refused")));
-      Nodes.await("an answer", () -> read(backend, "ledger").equals("nothing"));
+      await("an answer").until(() -> read(backend, "ledger").equals("nothing"));
       assertThat(committed(write(backend, "ledger", 0, "1"))).isGreaterThan(1_000_000_000);
     }
   }

@@ -1,5 +1,6 @@
 package io.primacy.election.postgres;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -62,7 +63,7 @@ final class RevokedRightTest {
 
   private static void campaign(Elections elections) throws Exception {
     var unused = elections.election("ledger").campaign(Candidacy.plain(), NOTHING);
-    Nodes.await("a session", () -> elections.session().state() == SessionView.State.OPEN);
+    await("a session").until(() -> elections.session().state() == SessionView.State.OPEN);
   }
 
   @Test
@@ -88,22 +89,23 @@ final class RevokedRightTest {
       assertTrue(System.nanoTime() - begun < limit, "it did not wait for the limit");
 
       for (Elections each : new Elections[] {first, second}) {
-        Nodes.await(
-            "the remedy",
-            () ->
-                each.session()
-                    .refusal()
-                    .filter(
-                        why ->
-                            why.contains("GRANT SELECT, INSERT, UPDATE ON primacy.record TO shop"))
-                    .isPresent());
+        await("the remedy")
+            .until(
+                () ->
+                    each.session()
+                        .refusal()
+                        .filter(
+                            why ->
+                                why.contains(
+                                    "GRANT SELECT, INSERT, UPDATE ON primacy.record TO shop"))
+                        .isPresent());
       }
       Nodes.sql(server, "GRANT INSERT, UPDATE ON primacy.record TO shop");
-      Nodes.await(
-          "a leader",
-          () ->
-              first.election("ledger").leadership().isPresent()
-                  || second.election("ledger").leadership().isPresent());
+      await("a leader")
+          .until(
+              () ->
+                  first.election("ledger").leadership().isPresent()
+                      || second.election("ledger").leadership().isPresent());
       assertEquals(SessionView.State.OPEN, first.session().state());
     }
   }

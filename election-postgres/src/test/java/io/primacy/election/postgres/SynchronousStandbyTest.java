@@ -5,6 +5,7 @@ import static io.primacy.election.postgres.Nodes.read;
 import static io.primacy.election.postgres.Nodes.sql;
 import static io.primacy.election.postgres.Nodes.unknown;
 import static io.primacy.election.postgres.Nodes.write;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -93,7 +94,7 @@ final class SynchronousStandbyTest {
     }
     reporter.publishEntry("samples by number of connections", samples.toString());
     up();
-    Nodes.await("writes succeed again", () -> read(a, "outage").equals("during"));
+    await("writes succeed again").until(() -> read(a, "outage").equals("during"));
     committed(write(a, "after", 0, "after"));
   }
 
@@ -107,7 +108,7 @@ final class SynchronousStandbyTest {
             new io.primacy.election.spi.ElectionBackend.RecordKey("elections", "cancelled"),
             version,
             new byte[] {'x'});
-    Nodes.await("the write waits", () -> !sql(primary, WAITING).equals("0"));
+    await("the write waits").until(() -> !sql(primary, WAITING).equals("0"));
     sql(
         primary,
         "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'");
@@ -119,7 +120,7 @@ final class SynchronousStandbyTest {
             "SELECT convert_from(value, 'UTF8') FROM primacy.record WHERE path = 'test/elections/cancelled'"));
     assertThat(read(b, "cancelled")).contains("standby");
     up();
-    Nodes.await("the write is shown", () -> read(b, "cancelled").equals("x"));
+    await("the write is shown").until(() -> read(b, "cancelled").equals("x"));
   }
 
   /*
@@ -135,14 +136,14 @@ final class SynchronousStandbyTest {
     Thread other = new Thread(SynchronousStandbyTest::notifyAndWait);
     other.start();
     try {
-      Nodes.await("the notification waits", () -> !sql(primary, WAITING).equals("0"));
+      await("the notification waits").until(() -> !sql(primary, WAITING).equals("0"));
       for (int i = 0; i < 3; i++) {
         String record = "notified" + i;
-        Nodes.await(
-            "a write is confirmed",
-            () ->
-                write(a, record, 0, "x") instanceof WriteOutcome.Committed
-                    || read(a, record).equals("x"));
+        await("a write is confirmed")
+            .until(
+                () ->
+                    write(a, record, 0, "x") instanceof WriteOutcome.Committed
+                        || read(a, record).equals("x"));
       }
       assertEquals(before, sql(primary, connection));
     } finally {

@@ -5,6 +5,7 @@ import static io.primacy.election.postgres.Nodes.read;
 import static io.primacy.election.postgres.Nodes.sql;
 import static io.primacy.election.postgres.Nodes.unknown;
 import static io.primacy.election.postgres.Nodes.write;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -36,10 +37,10 @@ final class TablesTest {
     sql(server, "CREATE ROLE \"less-trusted\" LOGIN");
     String[] settings = {"user", "less-trusted", "schema", "other"};
     try (ElectionBackend node = Nodes.open("n1", Nodes.url(server), settings)) {
-      Nodes.await(
-          "the advice", () -> unknown(write(node, "ledger", 0, "1")).contains("CREATE TABLE"));
+      await("the advice")
+          .until(() -> unknown(write(node, "ledger", 0, "1")).contains("CREATE TABLE"));
       paste(unknown(write(node, "ledger", 0, "1")));
-      Nodes.await("an answer", () -> read(node, "ledger").equals("nothing"));
+      await("an answer").until(() -> read(node, "ledger").equals("nothing"));
       committed(write(node, "ledger", committed(write(node, "ledger", 0, "1")), "2"));
     }
   }
@@ -49,7 +50,7 @@ final class TablesTest {
     sql(server, "CREATE ROLE first LOGIN; GRANT CREATE ON DATABASE postgres TO first");
     String[] settings = {"user", "first", "schema", "unused"};
     try (ElectionBackend command = Nodes.openBesideNode("n1", Nodes.url(server), settings)) {
-      Nodes.await("an answer", () -> read(command, "ledger").equals("nothing"));
+      await("an answer").until(() -> read(command, "ledger").equals("nothing"));
       assertEquals(List.of(), Nodes.get(command.warnings("n1")));
       assertEquals("0", sql(server, "SELECT count(*) FROM pg_namespace WHERE nspname = 'unused'"));
       // A command that changes an election may come before the first node.
@@ -66,12 +67,12 @@ final class TablesTest {
             + " LOGIN");
     String[] settings = {"user", "dashboard", "schema", "shared"};
     try (ElectionBackend reader = Nodes.openBesideNode("n1", Nodes.url(server), settings)) {
-      Nodes.await("the advice", () -> read(reader, "ledger").contains("GRANT"));
+      await("the advice").until(() -> read(reader, "ledger").contains("GRANT"));
       String advice = read(reader, "ledger");
       assertThat(advice).contains("GRANT SELECT ON \"shared\".record");
       assertThat(advice).doesNotContain("UPDATE");
       paste(advice);
-      Nodes.await("an answer", () -> read(reader, "ledger").equals("nothing"));
+      await("an answer").until(() -> read(reader, "ledger").equals("nothing"));
       assertEquals("record server version", sql(server, TABLES.formatted("shared")));
 
       // The administrator has taken nothing from the owner of the schema.
@@ -96,7 +97,7 @@ final class TablesTest {
     grant("late", "moved", READER);
     try (ElectionBackend reader =
         Nodes.openBesideNode("n1", Nodes.url(server), "user", "late", "schema", "moved")) {
-      Nodes.await("an answer", () -> read(reader, "ledger").equals("1"));
+      await("an answer").until(() -> read(reader, "ledger").equals("1"));
     }
     assertEquals("0", sql(server, "SELECT timeline FROM moved.server"));
   }
@@ -120,7 +121,7 @@ final class TablesTest {
         ElectionBackend reader =
             Nodes.openBesideNode("n1", url, "user", "documented_reader", "schema", "documented")) {
       committed(write(node, "ledger", committed(write(node, "ledger", 0, "1")), "2"));
-      Nodes.await("an answer", () -> read(reader, "ledger").equals("2"));
+      await("an answer").until(() -> read(reader, "ledger").equals("2"));
     }
   }
 
@@ -188,12 +189,12 @@ final class TablesTest {
 
   private static void awaitAnswer(boolean isPermitted, Question question) throws Exception {
     String[] answer = {""};
-    Nodes.await(
-        "an answer of PostgreSQL",
-        () -> {
-          answer[0] = question.ask();
-          return !answer[0].contains("did not answer yet");
-        });
+    await("an answer of PostgreSQL")
+        .until(
+            () -> {
+              answer[0] = question.ask();
+              return !answer[0].contains("did not answer yet");
+            });
     assertEquals(isPermitted, !answer[0].contains("permission denied"), answer[0]);
   }
 

@@ -1,5 +1,7 @@
 package io.primacy.election.raft;
 
+import static io.primacy.testing.Await.await;
+
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.Environment;
@@ -34,7 +36,7 @@ final class AfterErrorTest {
                     throw new OutOfMemoryError("thrown by a test");
                   }
                 });
-        TestVoters.await("another hint", () -> hints.get() > 1);
+        await("another hint").until(() -> hints.get() > 1);
 
         TestVoters.commit(client, "x", 0, "value");
       }
@@ -59,14 +61,14 @@ final class AfterErrorTest {
 
       var unused = TestVoters.write(voters.voter(voter), "x", version, "second");
 
-      TestVoters.await(
-          "it takes part with another channel",
-          () -> TestVoters.isOpen(voters.voter(voter)) && voters.channel(voter) != before);
-      TestVoters.await("the hint", () -> hints.get() > 1);
+      await("it takes part with another channel")
+          .until(() -> TestVoters.isOpen(voters.voter(voter)) && voters.channel(voter) != before);
+      await("the hint").until(() -> hints.get() > 1);
       for (String id : voters.ids()) {
-        TestVoters.await(
-            id + " has the same record",
-            () -> TestVoters.read(voters.voter(id), "x").orElseThrow().version() == version + 1);
+        await(id + " has the same record")
+            .until(
+                () ->
+                    TestVoters.read(voters.voter(id), "x").orElseThrow().version() == version + 1);
       }
     }
   }
@@ -81,14 +83,14 @@ final class AfterErrorTest {
       BackendContext context =
           new BackendContext("test", "a", settings, TestVoters.LEASE, TestVoters.LEASE, memory);
       try (ElectionBackend voter = new RaftProvider().open(context)) {
-        TestVoters.await("its regular work", () -> memory.tasks.get() > 1);
+        await("its regular work").until(() -> memory.tasks.get() > 1);
         memory.isFull = true;
         int before = memory.errors.get();
-        TestVoters.await("an error", () -> memory.errors.get() > before);
+        await("an error").until(() -> memory.errors.get() > before);
         memory.isFull = false;
 
         int after = memory.tasks.get();
-        TestVoters.await("its regular work goes on: " + voter, () -> memory.tasks.get() > after);
+        await("its regular work goes on: " + voter).until(() -> memory.tasks.get() > after);
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -100,8 +101,7 @@ final class BadInputTest extends RefusedVoters<TestVoters> {
       voters.startAll();
       voters.awaitLeader();
       write(voters);
-      TestVoters.await(
-          "a snapshot", () -> Files.exists(voters.directory("n1").resolve("log/snapshot")));
+      await("a snapshot").until(() -> Files.exists(voters.directory("n1").resolve("log/snapshot")));
       voters.stop("n1");
       damage(voters.directory("n1").resolve("log/snapshot"), 20);
 
@@ -120,7 +120,7 @@ final class BadInputTest extends RefusedVoters<TestVoters> {
 
       voters.start("n1");
 
-      TestVoters.await("it takes part", () -> TestVoters.isOpen(voters.voter("n1")));
+      await("it takes part").until(() -> TestVoters.isOpen(voters.voter("n1")));
     }
   }
 

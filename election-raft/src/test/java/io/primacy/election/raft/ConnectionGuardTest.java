@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -51,7 +52,7 @@ final class ConnectionGuardTest {
         },
         new CountDownLatch(1));
 
-    TestVoters.await("another attempt", () -> attempts.get() > 1);
+    await("another attempt").until(() -> attempts.get() > 1);
     Thread.sleep(500);
     assertThat(attempts.get()).as(attempts + " attempts").isLessThan(100);
   }

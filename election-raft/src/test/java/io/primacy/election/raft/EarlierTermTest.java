@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import static io.primacy.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
@@ -27,14 +28,12 @@ final class EarlierTermTest {
       String third = other(List.of("a", "b", "c"), first, second);
 
       voters.start(first);
-      TestVoters.await(
-          "a majority has applied the entry", () -> voters.applied(third).contains("two"));
+      await("a majority has applied the entry").until(() -> voters.applied(third).contains("two"));
       voters.kill(first);
       voters.start(second);
 
-      TestVoters.await(
-          "the last has applied another in its place",
-          () -> voters.applied(second).contains("three"));
+      await("the last has applied another in its place")
+          .until(() -> voters.applied(second).contains("three"));
       assertNotEquals(voters.applied(third).get(0), voters.applied(second).get(0));
     }
   }
@@ -71,16 +70,14 @@ final class EarlierTermTest {
     TestVoters.isolate(voters.channel(leader));
     long before = voters.raft(leader).lastAppended();
     var unused = voters.set(leader, entry);
-    TestVoters.await(
-        leader + " has it in its log", () -> voters.raft(leader).lastAppended() > before);
+    await(leader + " has it in its log").until(() -> voters.raft(leader).lastAppended() > before);
   }
 
   private static void appendAlone(TestVoters voters, String leader, String value) {
     voters.isolate(leader);
     long before = voters.raft(leader).lastAppended();
     var unused = voters.voter(leader).write(TestVoters.key("x"), 0, TestVoters.bytes(value));
-    TestVoters.await(
-        leader + " has it in its log", () -> voters.raft(leader).lastAppended() > before);
+    await(leader + " has it in its log").until(() -> voters.raft(leader).lastAppended() > before);
   }
 
   private static String other(List<String> all, String... but) {

@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -42,7 +43,7 @@ final class FastRestartTest {
 
       voters.start(other);
 
-      TestVoters.await("it takes part", () -> TestVoters.isOpen(voters.voter(other)));
+      await("it takes part").until(() -> TestVoters.isOpen(voters.voter(other)));
       List<String> ids =
           voters.channel(leader).getView().getMembers().stream()
               .map(Utils::extractRaftId)

@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -105,9 +106,8 @@ final class FullDiskTest {
         List<String> well = voters.ids().stream().filter(id -> !id.equals(full)).toList();
         try (ElectionBackend client = voters.client(well.toArray(String[]::new))) {
           long version = fill(client, 300);
-          TestVoters.await(
-              "it says what happened",
-              () -> voters.state(full).contains("No space left on device"));
+          await("it says what happened")
+              .until(() -> voters.state(full).contains("No space left on device"));
 
           voters.kill(full);
           Files.delete(other);
@@ -147,8 +147,8 @@ final class FullDiskTest {
       try (ElectionBackend client = voters.client(well.toArray(String[]::new))) {
         long version = fill(client, 2 * KILOBYTES);
 
-        TestVoters.await(
-            "it says what happened", () -> voters.state(full).contains("could not be written"));
+        await("it says what happened")
+            .until(() -> voters.state(full).contains("could not be written"));
         assertThat(voters.state(full)).contains("Free or repair the disk");
         long after = write(client, version, "after");
         assertThat(after).isGreaterThan(version);
@@ -157,9 +157,9 @@ final class FullDiskTest {
         voters.start(full);
         voters.awaitServing(full);
         try (ElectionBackend mended = voters.client(full)) {
-          TestVoters.await(
-              "it has caught up, its log is whole",
-              () -> TestVoters.read(mended, "x").filter(x -> x.version() >= after).isPresent());
+          await("it has caught up, its log is whole")
+              .until(
+                  () -> TestVoters.read(mended, "x").filter(x -> x.version() >= after).isPresent());
         }
       }
     }
@@ -231,19 +231,19 @@ final class FullDiskTest {
   /* Tries until the outcome is known: the voter whose disk is full may lead at first. */
   private static long write(ElectionBackend client, long expected, String value) {
     long[] version = {expected};
-    TestVoters.await(
-        "a write is committed",
-        () -> {
-          WriteOutcome outcome = TestVoters.write(client, "x", version[0], value);
-          if (outcome instanceof WriteOutcome.Conflict conflict) {
-            version[0] = conflict.current().orElseThrow().version();
-          }
-          if (outcome instanceof WriteOutcome.Committed committed) {
-            version[0] = committed.version();
-            return true;
-          }
-          return false;
-        });
+    await("a write is committed")
+        .until(
+            () -> {
+              WriteOutcome outcome = TestVoters.write(client, "x", version[0], value);
+              if (outcome instanceof WriteOutcome.Conflict conflict) {
+                version[0] = conflict.current().orElseThrow().version();
+              }
+              if (outcome instanceof WriteOutcome.Committed committed) {
+                version[0] = committed.version();
+                return true;
+              }
+              return false;
+            });
     return version[0];
   }
 }

@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import static io.primacy.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -286,16 +287,17 @@ final class HostileClientsTest {
   }
 
   private static void write(ElectionBackend client, String name, String value) {
-    TestVoters.await(
-        name + " is written",
-        () -> {
-          try {
-            Optional<StoredRecord> found = TestVoters.read(client, name);
-            long version = found.map(StoredRecord::version).orElse(0L);
-            return TestVoters.write(client, name, version, value) instanceof WriteOutcome.Committed;
-          } catch (CompletionException e) {
-            return false;
-          }
-        });
+    await(name + " is written")
+        .until(
+            () -> {
+              try {
+                Optional<StoredRecord> found = TestVoters.read(client, name);
+                long version = found.map(StoredRecord::version).orElse(0L);
+                return TestVoters.write(client, name, version, value)
+                    instanceof WriteOutcome.Committed;
+              } catch (CompletionException e) {
+                return false;
+              }
+            });
   }
 }

@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -30,7 +31,7 @@ final class IsolatedLeaderTest {
       TestVoters.isolate(voters.channel(leader));
 
       CompletableFuture<byte[]> write = voters.set(leader, "lost");
-      TestVoters.await("it is in the leader's log", () -> raft.lastAppended() == 1);
+      await("it is in the leader's log").until(() -> raft.lastAppended() == 1);
       assertFalse(write.isDone());
       raft.getAsync(new byte[] {1}, 0, 1).get(120, TimeUnit.SECONDS);
 
@@ -69,9 +70,8 @@ final class IsolatedLeaderTest {
       assertInstanceOf(WriteOutcome.Unknown.class, lost.toCompletableFuture().join());
       voters.heal(old);
 
-      TestVoters.await(
-          "all are back",
-          () -> voters.ids().stream().allMatch(id -> TestVoters.isOpen(voters.voter(id))));
+      await("all are back")
+          .until(() -> voters.ids().stream().allMatch(id -> TestVoters.isOpen(voters.voter(id))));
       StoredRecord found = TestVoters.read(voters.voter(old), "x").orElseThrow();
       assertEquals(new StoredRecord(found.version(), TestVoters.bytes("second")), found);
     }

@@ -1,5 +1,7 @@
 package io.primacy.election.raft;
 
+import static io.primacy.testing.Await.await;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +26,7 @@ final class LateNamesTest {
     List<String> options = List.of("-Djdk.net.hosts.file=" + directory.resolve("hosts-ID"));
     try (ProcessVoters voters = new ProcessVoters(TestVoters.LEASE, "ID.test", options)) {
       for (String voter : VOTERS) {
-        TestVoters.await(voter + " runs", () -> voters.state(voter).equals("waits"));
+        await(voter + " runs").until(() -> voters.state(voter).equals("waits"));
       }
 
       for (String voter : VOTERS) {

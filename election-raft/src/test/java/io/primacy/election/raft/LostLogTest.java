@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -73,10 +74,10 @@ final class LostLogTest {
       TestVoters.delete(voters.directory("n2"));
       voters.start("n2");
       voters.start("w");
-      TestVoters.await("the two vote", () -> votingThreads() > 0);
+      await("the two vote").until(() -> votingThreads() > 0);
     }
 
-    TestVoters.await("nobody votes any more", () -> votingThreads() == 0);
+    await("nobody votes any more").until(() -> votingThreads() == 0);
   }
 
   private static long votingThreads() {

@@ -1,5 +1,7 @@
 package io.primacy.election.raft;
 
+import static io.primacy.testing.Await.await;
+
 import io.primacy.election.spi.ElectionBackend;
 import java.util.List;
 import java.util.Map;
@@ -21,13 +23,13 @@ final class NamedVersionsTest {
         List<Long> atClient = new CopyOnWriteArrayList<>();
         voters.voter("a").watch(TestVoters.key("x"), atVoter::add);
         client.watch(TestVoters.key("x"), atClient::add);
-        TestVoters.await("the client's watch", () -> !atClient.isEmpty());
+        await("the client's watch").until(() -> !atClient.isEmpty());
 
         long first = TestVoters.commit(client, "x", 0, "first");
         long second = TestVoters.commit(voters.voter("a"), "x", first, "second");
 
-        TestVoters.await("both at the voter", () -> atVoter.containsAll(List.of(first, second)));
-        TestVoters.await("both at the client", () -> atClient.containsAll(List.of(first, second)));
+        await("both at the voter").until(() -> atVoter.containsAll(List.of(first, second)));
+        await("both at the client").until(() -> atClient.containsAll(List.of(first, second)));
       }
     }
   }

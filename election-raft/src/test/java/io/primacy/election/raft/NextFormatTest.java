@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -87,8 +88,8 @@ final class NextFormatTest {
         voters.start("w");
 
         String found = snapshot ? "the leader's snapshot has format 3" : "of the leader's log has";
-        TestVoters.await(
-            "w stops because " + found, () -> voters.voter("w").store().found().contains(found));
+        await("w stops because " + found)
+            .until(() -> voters.voter("w").store().found().contains(found));
         voters.stop("w");
         DurableLog log = DurableLog.open(voters.directory("w").resolve("log"), NEXT);
         for (long index = 1; index <= log.lastAppended(); index++) {
@@ -144,11 +145,11 @@ final class NextFormatTest {
     }
     for (String id : voters.ids()) {
       if (voters.isStarted(id)) {
-        TestVoters.await(
-            id + " has applied all writes",
-            () ->
-                TestVoters.read(voters.voter(id), "x").map(StoredRecord::version).orElse(0L)
-                    == version);
+        await(id + " has applied all writes")
+            .until(
+                () ->
+                    TestVoters.read(voters.voter(id), "x").map(StoredRecord::version).orElse(0L)
+                        == version);
       }
     }
   }

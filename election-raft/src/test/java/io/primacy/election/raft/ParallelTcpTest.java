@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import static io.primacy.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -55,9 +56,8 @@ final class ParallelTcpTest {
 
       before.getProtocolStack().getTransport().getThreadFactory().newThread(noMemory, "x").start();
 
-      TestVoters.await(
-          "it takes part with another channel",
-          () -> TestVoters.isOpen(voters.voter(voter)) && voters.channel(voter) != before);
+      await("it takes part with another channel")
+          .until(() -> TestVoters.isOpen(voters.voter(voter)) && voters.channel(voter) != before);
     }
   }
 
@@ -180,7 +180,7 @@ final class ParallelTcpTest {
         Socket connection = new Socket()) {
       channel.connect("test");
       connection.connect(new InetSocketAddress(host, tcp.getBindPort()));
-      TestVoters.await("it is being checked", ParallelTcpTest::isGreeting);
+      await("it is being checked").until(ParallelTcpTest::isGreeting);
       tcp.down(new Event(Event.DISCONNECT));
 
       DataOutputStream out = new DataOutputStream(connection.getOutputStream());
@@ -212,7 +212,7 @@ final class ParallelTcpTest {
       fillQueue(silent);
       channel.connect("test");
       send(tcp, silent);
-      TestVoters.await("it is connecting", ParallelTcpTest::isConnecting);
+      await("it is connecting").until(ParallelTcpTest::isConnecting);
       send(tcp, other);
 
       other.setSoTimeout(withinMillis);

@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import static io.primacy.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -273,17 +274,18 @@ final class RaftFuzzTest {
   }
 
   private static void requireWrite(ElectionBackend client) {
-    TestVoters.await(
-        "a client can write",
-        () -> {
-          try {
-            long version = TestVoters.read(client, "good").map(StoredRecord::version).orElse(0L);
-            WriteOutcome outcome = TestVoters.write(client, "good", version, "works");
-            return outcome instanceof WriteOutcome.Committed;
-          } catch (CompletionException e) {
-            return false;
-          }
-        });
+    await("a client can write")
+        .until(
+            () -> {
+              try {
+                long version =
+                    TestVoters.read(client, "good").map(StoredRecord::version).orElse(0L);
+                WriteOutcome outcome = TestVoters.write(client, "good", version, "works");
+                return outcome instanceof WriteOutcome.Committed;
+              } catch (CompletionException e) {
+                return false;
+              }
+            });
   }
 
   private static void correctChecksum(byte[] entry) {

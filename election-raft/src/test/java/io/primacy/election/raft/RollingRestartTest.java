@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -45,15 +46,15 @@ final class RollingRestartTest {
       AtomicLong version = new AtomicLong();
       Thread writing = new Thread(() -> write(writer, version));
       writing.start();
-      TestVoters.await("somebody leads", this::somebodyLeads);
+      await("somebody leads").until(this::somebodyLeads);
 
       for (String id : voters.ids()) {
         long before = version.get();
         voters.kill(id);
-        TestVoters.await("writes go on without " + id, () -> version.get() > before);
+        await("writes go on without " + id).until(() -> version.get() > before);
         voters.start(id);
         voters.awaitServing(id);
-        TestVoters.await("somebody leads", this::somebodyLeads);
+        await("somebody leads").until(this::somebodyLeads);
       }
 
       over.set(true);

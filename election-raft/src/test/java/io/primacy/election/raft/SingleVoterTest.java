@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -95,7 +96,7 @@ final class SingleVoterTest {
 
       byte[] command = Command.barrier(new RequestId(1, 2)).encode(Formats.NEWEST);
       var unused = raft.setAsync(command, 0, command.length);
-      TestVoters.await("the leader's own entry is in the log", () -> raft.lastAppended() == 4);
+      await("the leader's own entry is in the log").until(() -> raft.lastAppended() == 4);
       acknowledge(raft, 4);
       assertEquals(4, raft.commitIndex());
     }
@@ -237,12 +238,12 @@ final class SingleVoterTest {
 
       synchronized (raft.gate()) {
         raft.up(nothingOf(raft, channel.getAddress()));
-        TestVoters.await("the library handles a message", SingleVoterTest::aRunnerWaits);
+        await("the library handles a message").until(SingleVoterTest::aRunnerWaits);
         var unused = raft.setAsync(command, 0, command.length);
         raft.up(entryOfTheNextLeader(raft));
       }
 
-      TestVoters.await("it follows", () -> raft.currentTerm() == 3 && raft.lastAppended() > 3);
+      await("it follows").until(() -> raft.currentTerm() == 3 && raft.lastAppended() > 3);
       // Shows that nothing is written behind it.
       Thread.sleep(200);
       assertEquals(4, raft.lastAppended());
@@ -280,9 +281,9 @@ final class SingleVoterTest {
       // Longer than its bytes, so the log throws an exception.
       var unused = raft.setAsync(command, 0, command.length + 1);
 
-      TestVoters.await("it is sent", () -> !sent.headers(AppendEntriesRequest.class).isEmpty());
+      await("it is sent").until(() -> !sent.headers(AppendEntriesRequest.class).isEmpty());
       // Otherwise the next command gets the same index and term, and voters keep different ones.
-      TestVoters.await("the term is over", () -> !raft.isLeader() && raft.currentTerm() == 3);
+      await("the term is over").until(() -> !raft.isLeader() && raft.currentTerm() == 3);
       assertEquals(3, raft.lastAppended());
     }
   }
@@ -297,7 +298,7 @@ final class SingleVoterTest {
       raft.setLeaderAndTerm(channel.getAddress(), 2);
       byte[] command = Command.barrier(new RequestId(1, 1)).encode(Formats.NEWEST);
       var unused = raft.setAsync(command, 0, command.length);
-      TestVoters.await("a command is in the log", () -> raft.lastAppended() == 11);
+      await("a command is in the log").until(() -> raft.lastAppended() == 11);
       Sent sent = Sent.by(channel);
 
       raft.sendAppendEntriesMessage(voter("b"), new CommitTable.Entry(10));

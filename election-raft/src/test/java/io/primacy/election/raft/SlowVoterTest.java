@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -41,9 +42,8 @@ final class SlowVoterTest {
       long needed = 2L * WRITES * SIZE;
       assertThat(sent.bytes()).as(sent.bytes() + " bytes").isGreaterThanOrEqualTo(needed);
       assertThat(sent.bytes()).as(sent.bytes() + " bytes for " + needed).isLessThan(5 * needed);
-      TestVoters.await(
-          "it has everything",
-          () -> voters.raft(slow).commitIndex() == voters.raft(leader).commitIndex());
+      await("it has everything")
+          .until(() -> voters.raft(slow).commitIndex() == voters.raft(leader).commitIndex());
     }
   }
 }

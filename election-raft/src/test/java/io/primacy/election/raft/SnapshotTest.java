@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -60,13 +61,13 @@ final class SnapshotTest {
       TestVoters voters, String from, Map<String, Long> versions, int value) {
     versions.forEach(
         (name, version) -> {
-          TestVoters.await(
-              from + " shows " + name + " at " + version,
-              () ->
-                  TestVoters.read(voters.voter(from), name)
-                      .map(StoredRecord::version)
-                      .orElse(0L)
-                      .equals(version));
+          await(from + " shows " + name + " at " + version)
+              .until(
+                  () ->
+                      TestVoters.read(voters.voter(from), name)
+                          .map(StoredRecord::version)
+                          .orElse(0L)
+                          .equals(version));
           assertArrayEquals(
               TestVoters.bytes("value " + value),
               TestVoters.read(voters.voter(from), name).orElseThrow().value());

@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -52,7 +53,7 @@ final class StackFileTest {
         String port = String.valueOf(voters.port(id));
         Path file = write(GOOD.replace("${port}", port).replace("${hosts}", all));
         voters.with("config-file", file.toString()).start(id);
-        TestVoters.await(id + " has read it", () -> voters.channel(id) != null);
+        await(id + " has read it").until(() -> voters.channel(id) != null);
       }
       voters.awaitLeader();
 

@@ -1,5 +1,7 @@
 package io.primacy.election.raft;
 
+import static io.primacy.testing.Await.await;
+
 import io.primacy.election.spi.Settings;
 import io.primacy.election.spi.embedded.VoterAddress;
 import io.primacy.election.tck.wire.FreePorts;
@@ -96,16 +98,16 @@ final class StockVoters implements AutoCloseable {
   /** The voter that joined last, as all see it. */
   String lastOfView() {
     String[] found = new String[1];
-    TestVoters.await(
-        "one view of " + channels.keySet(),
-        () -> {
-          Set<View> views =
-              channels.values().stream().map(JChannel::getView).collect(Collectors.toSet());
-          View view = views.iterator().next();
-          List<Address> members = view.getMembers();
-          found[0] = Utils.extractRaftId(members.get(members.size() - 1));
-          return views.size() == 1 && members.size() == channels.size();
-        });
+    await("one view of " + channels.keySet())
+        .until(
+            () -> {
+              Set<View> views =
+                  channels.values().stream().map(JChannel::getView).collect(Collectors.toSet());
+              View view = views.iterator().next();
+              List<Address> members = view.getMembers();
+              found[0] = Utils.extractRaftId(members.get(members.size() - 1));
+              return views.size() == 1 && members.size() == channels.size();
+            });
     return found[0];
   }
 
@@ -153,16 +155,17 @@ final class StockVoters implements AutoCloseable {
   /** The leader among those that run. */
   String awaitLeader() {
     String[] found = new String[1];
-    TestVoters.await(
-        "a leader of " + channels.keySet(),
-        () -> {
-          List<String> leaders =
-              channels.keySet().stream().filter(id -> raft(id).isLeader()).toList();
-          found[0] = leaders.size() == 1 ? leaders.get(0) : null;
-          return found[0] != null
-              && channels.keySet().stream()
-                  .allMatch(id -> channels.get(found[0]).getAddress().equals(raft(id).leader()));
-        });
+    await("a leader of " + channels.keySet())
+        .until(
+            () -> {
+              List<String> leaders =
+                  channels.keySet().stream().filter(id -> raft(id).isLeader()).toList();
+              found[0] = leaders.size() == 1 ? leaders.get(0) : null;
+              return found[0] != null
+                  && channels.keySet().stream()
+                      .allMatch(
+                          id -> channels.get(found[0]).getAddress().equals(raft(id).leader()));
+            });
     return found[0];
   }
 

@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import static io.primacy.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.primacy.election.spi.ElectionBackend;
@@ -24,12 +25,12 @@ final class StuckVoterTest {
       List<String> others = voters.ids().stream().filter(id -> !id.equals(stuck)).toList();
 
       synchronized (voters.raft(stuck).log()) {
-        TestVoters.await("a write", () -> isWritten(voters.voter(others.get(0)), "x"));
+        await("a write").until(() -> isWritten(voters.voter(others.get(0)), "x"));
         assertFalse(TestVoters.isOpen(voters.voter(stuck)), "it would show old records");
       }
 
-      TestVoters.await("it takes part again", () -> TestVoters.isOpen(voters.voter(stuck)));
-      TestVoters.await("its own write", () -> isWritten(voters.voter(stuck), "x"));
+      await("it takes part again").until(() -> TestVoters.isOpen(voters.voter(stuck)));
+      await("its own write").until(() -> isWritten(voters.voter(stuck), "x"));
     }
   }
 
@@ -42,10 +43,10 @@ final class StuckVoterTest {
           .with("role", "client")
           .with("connect", clientPort(voters, stuck) + "," + clientPort(voters, leader));
       try (ElectionBackend client = TestVoters.open("client", voters.settings("client"))) {
-        TestVoters.await("a write", () -> isWritten(client, "x"));
+        await("a write").until(() -> isWritten(client, "x"));
 
         synchronized (voters.raft(stuck).log()) {
-          TestVoters.await("a write through another", () -> isWritten(client, "y"));
+          await("a write through another").until(() -> isWritten(client, "y"));
         }
       }
     }

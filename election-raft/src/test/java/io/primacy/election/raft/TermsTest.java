@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -114,7 +115,7 @@ final class TermsTest {
   /* The first of the view lets vote, and would know if it led itself. */
   private static String letLastLead(TestVoters voters) {
     long term = voters.raft(voters.awaitLeader()).currentTerm() + 1;
-    TestVoters.await("all have the same", () -> lastAppended(voters).distinct().count() == 1);
+    await("all have the same").until(() -> lastAppended(voters).distinct().count() == 1);
     Address last = voters.channel("a").getView().getMembers().get(2);
     voters.ids().forEach(id -> voters.raft(id).setLeaderAndTerm(last, term));
     String leader = voters.awaitLeader();

@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -105,7 +106,7 @@ final class TlsTest {
       voters.startAll();
       voters.awaitLeader();
       try (Socket silent = new Endpoint("127.0.0.1", voters.port("n1") + 1).connect(2000)) {
-        TestVoters.await("the voter waits for it", ParallelTcpTest::isGreeting);
+        await("the voter waits for it").until(ParallelTcpTest::isGreeting);
 
         voters.stop("n1");
 
@@ -475,12 +476,12 @@ final class TlsTest {
   /* Reads until the reason appears, because the first connection can fail in another way. */
   private static void requireReason(String reason, Map<String, String> settings) {
     try (ElectionBackend client = TestVoters.open("client", settings, Duration.ofMillis(300))) {
-      TestVoters.await(
-          reason,
-          () ->
-              assertThrows(CompletionException.class, () -> TestVoters.read(client, "x"))
-                  .getMessage()
-                  .contains(reason));
+      await(reason)
+          .until(
+              () ->
+                  assertThrows(CompletionException.class, () -> TestVoters.read(client, "x"))
+                      .getMessage()
+                      .contains(reason));
     }
   }
 
@@ -575,9 +576,8 @@ final class TlsTest {
   }
 
   private static void awaitLog(RecordedLog log, String part) {
-    TestVoters.await(
-        "a log message with " + part,
-        () -> log.messages().stream().anyMatch(message -> message.contains(part)));
+    await("a log message with " + part)
+        .until(() -> log.messages().stream().anyMatch(message -> message.contains(part)));
   }
 
   private Map<String, String> settings(String keys) {

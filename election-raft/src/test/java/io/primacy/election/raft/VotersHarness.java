@@ -1,5 +1,7 @@
 package io.primacy.election.raft;
 
+import static io.primacy.testing.Await.await;
+
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.Capability;
 import io.primacy.election.spi.ElectionBackend;
@@ -107,9 +109,8 @@ final class VotersHarness implements BackendHarness {
   /* Until all take part: connections that are still being made would be taken for another rule's. */
   private void startAgain(List<String> ids) {
     ids.forEach(voters::start);
-    TestVoters.await(
-        "these take part: " + ids,
-        () -> ids.stream().allMatch(id -> TestVoters.isOpen(voters.voter(id))));
+    await("these take part: " + ids)
+        .until(() -> ids.stream().allMatch(id -> TestVoters.isOpen(voters.voter(id))));
   }
 
   @Override

@@ -1,7 +1,5 @@
 package io.primacy.election.service;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.primacy.election.Candidacy;
 import io.primacy.election.Elections;
 import io.primacy.election.Timing;
@@ -25,10 +23,6 @@ final class Rehearsal implements AutoCloseable {
 
   interface Body {
     void run() throws Exception;
-  }
-
-  interface Condition {
-    boolean holds() throws Exception;
   }
 
   final List<String> log = new CopyOnWriteArrayList<>();
@@ -100,14 +94,6 @@ final class Rehearsal implements AutoCloseable {
             throw new IllegalStateException(e);
           }
         });
-  }
-
-  static void await(String what, Condition condition) throws Exception {
-    long until = System.nanoTime() + LONG.toNanos();
-    while (!condition.holds()) {
-      assertTrue(System.nanoTime() < until, () -> "never " + what);
-      Thread.sleep(5);
-    }
   }
 
   /** Makes a node a candidate, as {@link ElectionService#start} does. */

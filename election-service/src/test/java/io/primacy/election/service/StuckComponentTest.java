@@ -1,5 +1,6 @@
 package io.primacy.election.service;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -76,10 +77,10 @@ class StuckComponentTest {
 
     // It comes to its end: then it has started, and so is stopped, once.
     play.release.countDown();
-    Rehearsal.await("freed", () -> play.log.contains("stop journal 5 LEASE_EXPIRED"));
+    await("freed").until(() -> play.log.contains("stop journal 5 LEASE_EXPIRED"));
     AtomicLong token = new AtomicLong(8);
-    Rehearsal.await(
-        "started again", () -> succeeds(lifecycle, new FakeLeadership(token.incrementAndGet())));
+    await("started again")
+        .until(() -> succeeds(lifecycle, new FakeLeadership(token.incrementAndGet())));
     assertEquals(LifecycleState.Phase.ACTIVE, lifecycle.state().phase());
     assertEquals(1, play.log.stream().filter("stop journal 5 LEASE_EXPIRED"::equals).count());
   }
@@ -98,8 +99,8 @@ class StuckComponentTest {
     assertEquals(LifecycleState.Phase.FAILED, lifecycle.state().phase());
     assertEquals(List.of(), play.halts);
     play.release.countDown();
-    Rehearsal.await(
-        "no longer failed", () -> lifecycle.state().phase() == LifecycleState.Phase.PASSIVE);
+    await("no longer failed")
+        .until(() -> lifecycle.state().phase() == LifecycleState.Phase.PASSIVE);
     assertEquals("FAILED PASSIVE 5 listener returned after all", play.lastState());
   }
 
@@ -110,12 +111,12 @@ class StuckComponentTest {
     lifecycle.granted(leadership);
     CompletableFuture<Void> revoked =
         Rehearsal.inBackground(() -> lifecycle.revoked(leadership, EndReason.DRAINED));
-    Rehearsal.await("drains", () -> lifecycle.state().phase() == LifecycleState.Phase.DRAINING);
+    await("drains").until(() -> lifecycle.state().phase() == LifecycleState.Phase.DRAINING);
 
     leadership.end(EndReason.DRAINED);
 
     String ended = "DRAINING PASSIVE 5 drained, before its work had stopped";
-    Rehearsal.await("reported", () -> play.lastState().equals(ended)); // By the other thread.
+    await("reported").until(() -> play.lastState().equals(ended)); // By the other thread.
     play.release.countDown();
     revoked.get();
     assertEquals(4, play.states.size(), play.states::toString);
@@ -248,7 +249,7 @@ class StuckComponentTest {
     exhausted.set(true);
     play.release.countDown();
 
-    Rehearsal.await("freed", () -> lifecycle.state().phase() == LifecycleState.Phase.PASSIVE);
+    await("freed").until(() -> lifecycle.state().phase() == LifecycleState.Phase.PASSIVE);
   }
 
   private Lifecycle withThreadsUntil(AtomicBoolean exhausted) {

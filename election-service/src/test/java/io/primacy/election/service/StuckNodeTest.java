@@ -1,5 +1,6 @@
 package io.primacy.election.service;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -54,15 +55,15 @@ class StuckNodeTest {
       starts.await();
       Lifecycle second = Lifecycle.of(n2, "ledger", List.of(), () -> settings);
       Rehearsal.campaign(n2, second);
-      await(() -> second.state().phase() == LifecycleState.Phase.STANDBY);
+      await().until(() -> second.state().phase() == LifecycleState.Phase.STANDBY);
 
       n1.election("ledger").handOver("n2");
 
-      await(() -> second.state().phase() == LifecycleState.Phase.ACTIVE);
+      await().until(() -> second.state().phase() == LifecycleState.Phase.ACTIVE);
       assertEquals(LifecycleState.Phase.FAILED, first.state().phase());
       assertEquals("journal did not return from start", first.state().detail());
       release.countDown();
-      await(() -> first.state().phase() == LifecycleState.Phase.STANDBY);
+      await().until(() -> first.state().phase() == LifecycleState.Phase.STANDBY);
       assertEquals(3, log.size(), log::toString); // Started late, so stopped, once.
     } finally {
       release.countDown();
@@ -89,15 +90,15 @@ class StuckNodeTest {
     Supplier<ElectionStatus> ledger = () -> service.status().election("ledger");
     try {
       service.start();
-      await(() -> ledger.get().isActive());
+      await().until(() -> ledger.get().isActive());
       service.configure("ledger", Candidacy.plain().withEligible(false));
-      await(() -> ledger.get().state().phase() == LifecycleState.Phase.FAILED);
+      await().until(() -> ledger.get().state().phase() == LifecycleState.Phase.FAILED);
       service.configure("ledger", Candidacy.plain());
 
-      await(() -> !health(ledger.get()).isEmpty());
+      await().until(() -> !health(ledger.get()).isEmpty());
       assertEquals("component journal: did not stop within 300 ms", health(ledger.get()));
       release.countDown();
-      await(() -> ledger.get().isActive());
+      await().until(() -> ledger.get().isActive());
       assertEquals("", health(ledger.get()));
     } finally {
       release.countDown();
@@ -159,7 +160,7 @@ class StuckNodeTest {
       Lifecycle lifecycle = Lifecycle.of(elections, "ledger", List.of(journal), () -> settings);
       lifecycle.onChange(new TransitionLog(() -> "n1"));
       Rehearsal.campaign(elections, lifecycle);
-      StuckNodeTest.await(() -> lifecycle.state().phase() == LifecycleState.Phase.ACTIVE);
+      await().until(() -> lifecycle.state().phase() == LifecycleState.Phase.ACTIVE);
       System.exit(closed(elections));
     }
 
@@ -179,14 +180,5 @@ class StuckNodeTest {
 
   private static String read(Process child) throws IOException {
     return new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-  }
-
-  private static void await(java.util.function.BooleanSupplier condition)
-      throws InterruptedException {
-    long until = System.nanoTime() + PATIENCE.toNanos();
-    while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() < until, "in vain");
-      Thread.sleep(5);
-    }
   }
 }

@@ -4,6 +4,7 @@ import static io.primacy.election.zookeeper.Nodes.read;
 import static io.primacy.election.zookeeper.Nodes.text;
 import static io.primacy.election.zookeeper.Nodes.unknown;
 import static io.primacy.election.zookeeper.Nodes.write;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -77,14 +78,14 @@ final class AuthenticationTest {
                 "false",
                 "client.zookeeper.sasl.clientconfig",
                 SECTION)) {
-      Nodes.await("a first write", () -> isStored(backend, "one"));
+      await("a first write").until(() -> isStored(backend, "one"));
       ZooKeeper first = backend.connection().session().orElseThrow().zooKeeper();
 
       KeyServer.stop();
       proxy.reset();
-      Nodes.await("the end of the client", () -> first.getState() == States.AUTH_FAILED);
+      await("the end of the client").until(() -> first.getState() == States.AUTH_FAILED);
       int logins = KeyServer.REFUSED.get();
-      Nodes.await("two more logins", () -> KeyServer.REFUSED.get() >= logins + 2);
+      await("two more logins").until(() -> KeyServer.REFUSED.get() >= logins + 2);
       unknown(write(backend, "ledger", 0, "never"));
 
       LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(10)); // The lease has ended long before.
@@ -94,7 +95,7 @@ final class AuthenticationTest {
       assertThat(later).as(later + " logins in 12 s").isLessThanOrEqualTo(4);
       KeyServer.start();
 
-      Nodes.await("a write", () -> isStored(backend, "two"));
+      await("a write").until(() -> isStored(backend, "two"));
       List<String> warnings =
           logged.messages().stream().filter(text -> text.startsWith("Authentication")).toList();
       assertEquals(1, warnings.size(), logged.messages().toString());
@@ -111,9 +112,8 @@ final class AuthenticationTest {
             Nodes.SHORT_TIMEOUT,
             "client.zookeeper.sasl.clientconfig",
             SECTION)) {
-      Nodes.await(
-          "the refusal",
-          () -> failure(backend).contains("the server rejects this client's credentials"));
+      await("the refusal")
+          .until(() -> failure(backend).contains("the server rejects this client's credentials"));
     }
     try (var backend =
         Nodes.open(
@@ -124,7 +124,7 @@ final class AuthenticationTest {
             SECTION,
             "client.zookeeper.fips-mode",
             "false")) {
-      Nodes.await("a write", () -> isStored(backend, "one"));
+      await("a write").until(() -> isStored(backend, "one"));
     }
   }
 
@@ -148,9 +148,9 @@ final class AuthenticationTest {
               + " configuration.";
       Set<ZookeeperSession> clients = new HashSet<>();
       for (int i = 1; i <= 3; i++) {
-        Nodes.await("its explanation", () -> failure(backend).equals(rejected));
+        await("its explanation").until(() -> failure(backend).equals(rejected));
         int more = i;
-        Nodes.await("another client", () -> countClients(backend, clients) >= more);
+        await("another client").until(() -> countClients(backend, clients) >= more);
       }
       assertEquals(1, logged.messages().size(), logged.messages().toString());
     }

@@ -3,6 +3,7 @@ package io.primacy.election.zookeeper;
 import static io.primacy.election.zookeeper.Nodes.committed;
 import static io.primacy.election.zookeeper.Nodes.key;
 import static io.primacy.election.zookeeper.Nodes.write;
+import static io.primacy.testing.Await.await;
 
 import java.util.List;
 import java.util.Set;
@@ -25,7 +26,7 @@ final class ClosingTest {
     backend.watch(key("ledger"), version -> {});
     backend.close();
     awaitOnly(before);
-    Nodes.await("only the connection of this query", () -> connections() == 1);
+    await("only the connection of this query").until(() -> connections() == 1);
   }
 
   @Test
@@ -36,11 +37,7 @@ final class ClosingTest {
   }
 
   private static void awaitOnly(Set<Thread> before) {
-    try {
-      Nodes.await("no other threads", () -> others(before).isEmpty());
-    } catch (AssertionError e) {
-      throw new AssertionError("Left: " + others(before), e);
-    }
+    await("no other threads").until(() -> others(before), List::isEmpty);
   }
 
   private static List<Thread> others(Set<Thread> before) {

@@ -4,6 +4,7 @@ import static io.primacy.election.zookeeper.Nodes.committed;
 import static io.primacy.election.zookeeper.Nodes.read;
 import static io.primacy.election.zookeeper.Nodes.text;
 import static io.primacy.election.zookeeper.Nodes.write;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -63,7 +64,7 @@ final class LargeRecordTest {
         var unused = node.read(Nodes.key("ledger"));
         LockSupport.parkNanos(100_000);
       }
-      Nodes.await("the large record", () -> isLarge(node));
+      await("the large record").until(() -> isLarge(node));
       assertEquals(
           1, logged.messages().stream().filter(message -> message.contains("lost")).count());
     }

@@ -8,6 +8,7 @@ import static io.primacy.election.zookeeper.Nodes.read;
 import static io.primacy.election.zookeeper.Nodes.text;
 import static io.primacy.election.zookeeper.Nodes.unknown;
 import static io.primacy.election.zookeeper.Nodes.write;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -53,7 +54,7 @@ final class LostConnectionTest {
     proxy = new TcpProxy(ensemble.clientPorts().get(0));
     near = Nodes.open(ensemble.connect(), namespace, Nodes.CALL_TIMEOUT);
     far = Nodes.open(proxy.connect(), namespace, TIMEOUT);
-    Nodes.await("the connection", () -> isConnected(far));
+    await("the connection").until(() -> isConnected(far));
   }
 
   @AfterEach
@@ -70,12 +71,12 @@ final class LostConnectionTest {
     WriteOutcome outcome = write(far, "ledger", first, "two");
     assertInstanceOf(BackendException.class, unknown(outcome));
     assertThat(unknown(outcome).getMessage()).contains("no answer within 2000 ms");
-    Nodes.await("the write", () -> sees(near, "two"));
+    await("the write").until(() -> sees(near, "two"));
     StoredRecord stored = read(near, "ledger").orElseThrow();
     assertThat(stored.version()).isGreaterThan(first);
 
     proxy.heal();
-    Nodes.await("the answer", () -> answer(far).equals(Optional.of(stored)));
+    await("the answer").until(() -> answer(far).equals(Optional.of(stored)));
     Nodes.commit(far, "ledger", stored.version(), "three");
   }
 
@@ -84,7 +85,7 @@ final class LostConnectionTest {
     long first = firstWrite();
     proxy.dropAnswers();
     CompletionStage<WriteOutcome> write = far.write(key("ledger"), first, bytes("two"));
-    Nodes.await("the write", () -> sees(near, "two"));
+    await("the write").until(() -> sees(near, "two"));
     proxy.heal();
     String cause = unknown(get(write)).getMessage();
     assertThat(cause).endsWith("ended without an answer (CONNECTIONLOSS). Read the record back.");
@@ -156,7 +157,7 @@ final class LostConnectionTest {
     long first = committed(write(near, "ledger", 0, "one"));
     ZookeeperSession expired = far.connection().session().orElseThrow();
     Operator.expire(ensemble.connect(), expired.zooKeeper());
-    Nodes.await("a new session", () -> isConnected(far) && session(far) != expired);
+    await("a new session").until(() -> isConnected(far) && session(far) != expired);
     Nodes.commit(far, "ledger", first, "two");
   }
 
@@ -179,7 +180,7 @@ final class LostConnectionTest {
       committed(write(backend, "ledger", 0, "one"));
       ZookeeperSession expired = session(backend);
       Operator.expire(ensemble.connect(), expired.zooKeeper());
-      Nodes.await("a new session", () -> isConnected(backend) && session(backend) != expired);
+      await("a new session").until(() -> isConnected(backend) && session(backend) != expired);
       List<String> warnings =
           logged.messages().stream()
               .filter(text -> text.startsWith("Requested a session timeout"))

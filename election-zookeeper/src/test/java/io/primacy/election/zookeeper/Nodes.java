@@ -1,5 +1,6 @@
 package io.primacy.election.zookeeper;
 
+import static io.primacy.testing.Await.await;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.primacy.election.spi.BackendContext;
@@ -17,8 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 
 /** Opens backends, and waits for the results of their operations. */
 final class Nodes {
@@ -34,8 +33,6 @@ final class Nodes {
 
   /** A busy machine must not end a session. The test servers grant no longer ones. */
   private static final String SESSION_TIMEOUT = "10s";
-
-  private static final long POLL_NANOS = 5_000_000;
 
   private Nodes() {}
 
@@ -99,17 +96,21 @@ final class Nodes {
    */
   static long commit(ElectionBackend backend, String name, long expected, String value)
       throws Exception {
-    long end = System.nanoTime() + PATIENCE.toNanos();
-    WriteOutcome outcome = write(backend, name, expected, value);
-    while (outcome instanceof WriteOutcome.Unknown && System.nanoTime() - end < 0) {
-      LockSupport.parkNanos(POLL_NANOS);
-      outcome = write(backend, name, expected, value);
-      if (outcome instanceof WriteOutcome.Conflict conflict
-          && conflict.current().map(Nodes::text).equals(Optional.of(value))) {
-        return conflict.current().orElseThrow().version();
-      }
+    List<WriteOutcome> outcomes = new ArrayList<>();
+    await("a known outcome of a write to " + name)
+        .until(
+            () -> {
+              outcomes.add(write(backend, name, expected, value));
+              return outcomes.get(outcomes.size() - 1);
+            },
+            outcome -> !(outcome instanceof WriteOutcome.Unknown));
+    WriteOutcome last = outcomes.get(outcomes.size() - 1);
+    if (outcomes.size() > 1
+        && last instanceof WriteOutcome.Conflict conflict
+        && conflict.current().map(Nodes::text).equals(Optional.of(value))) {
+      return conflict.current().orElseThrow().version();
     }
-    return committed(outcome);
+    return committed(last);
   }
 
   /** The version of a write that must be committed. */
@@ -132,15 +133,5 @@ final class Nodes {
       return unknown.cause();
     }
     throw new AssertionError("Expected Unknown, found " + outcome);
-  }
-
-  static void await(String what, BooleanSupplier condition) {
-    long end = System.nanoTime() + PATIENCE.toNanos();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - end > 0) {
-        throw new AssertionError("Expected within " + PATIENCE + ": " + what);
-      }
-      LockSupport.parkNanos(POLL_NANOS);
-    }
   }
 }

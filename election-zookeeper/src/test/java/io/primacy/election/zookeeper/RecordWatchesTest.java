@@ -3,6 +3,7 @@ package io.primacy.election.zookeeper;
 import static io.primacy.election.zookeeper.Nodes.committed;
 import static io.primacy.election.zookeeper.Nodes.key;
 import static io.primacy.election.zookeeper.Nodes.write;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -72,15 +73,15 @@ final class RecordWatchesTest {
   void aHintContainsTheVersionOfAWriteAndNoneForADeletion() throws Exception {
     List<Long> named = new CopyOnWriteArrayList<>();
     a.watch(key("ledger"), named::add);
-    Nodes.await("the watch", () -> !named.isEmpty());
+    await("the watch").until(() -> !named.isEmpty());
     long one = committed(write(b, "ledger", 0, "one"));
-    Nodes.await("a hint that names " + one, () -> named.contains(one));
+    await("a hint that names " + one).until(() -> named.contains(one));
     long two = committed(write(a, "ledger", one, "two"));
-    Nodes.await("a hint that names " + two, () -> named.contains(two));
+    await("a hint that names " + two).until(() -> named.contains(two));
     try (Operator operator = new Operator(ensemble.connect())) {
       operator.deleteAll("/primacy/" + space + "/elections/ledger");
     }
-    Nodes.await("a hint after that", () -> named.indexOf(two) < named.size() - 1);
+    await("a hint after that").until(() -> named.indexOf(two) < named.size() - 1);
     assertEquals(Hint.UNKNOWN, named.get(named.indexOf(two) + 1));
   }
 
@@ -107,7 +108,7 @@ final class RecordWatchesTest {
     awaitMore(hints, 0);
     registration.close();
     registration.close();
-    Nodes.await("no watch", () -> watches(a) == 0);
+    await("no watch").until(() -> watches(a) == 0);
     int before = hints.get();
     committed(write(b, "ledger", 0, "one"));
     LockSupport.parkNanos(200_000_000); // Watches that nothing happens.
@@ -121,7 +122,7 @@ final class RecordWatchesTest {
     int before = hints.get();
     Operator.expire(ensemble.connect(), expired.zooKeeper());
     awaitMore(hints, before);
-    Nodes.await("the watch", () -> watches(a) == 1);
+    await("the watch").until(() -> watches(a) == 1);
     before = hints.get();
     committed(write(b, "ledger", 0, "one"));
     awaitMore(hints, before);
@@ -135,7 +136,7 @@ final class RecordWatchesTest {
     ensemble.start(0);
     ensemble.awaitServing();
     awaitMore(hints, before);
-    Nodes.await("the connection", () -> b.connection().session().isPresent());
+    await("the connection").until(() -> b.connection().session().isPresent());
     before = hints.get();
     Nodes.commit(b, "ledger", 0, "one");
     awaitMore(hints, before);
@@ -152,9 +153,9 @@ final class RecordWatchesTest {
       try (Operator operator = new Operator(optimized.connect())) {
         for (int i = 0; i < 5; i++) {
           long created = committed(write(writing, "ledger", 0, "one"));
-          Nodes.await("a hint for the new record", () -> hinted.get() >= created);
+          await("a hint for the new record").until(() -> hinted.get() >= created);
           long changed = committed(write(writing, "ledger", created, "two"));
-          Nodes.await("a hint for the change", () -> hinted.get() >= changed);
+          await("a hint for the change").until(() -> hinted.get() >= changed);
           operator.deleteAll("/primacy/test/elections/ledger");
         }
       }
@@ -172,18 +173,17 @@ final class RecordWatchesTest {
       hints.add(count);
       registrations.add(a.watch(key("e" + i), version -> count.incrementAndGet()));
     }
-    Nodes.await(
-        "a hint for each registration", () -> hints.stream().allMatch(count -> count.get() > 0));
+    await("a hint for each registration")
+        .until(() -> hints.stream().allMatch(count -> count.get() > 0));
     int now = Thread.activeCount(); // Those of an earlier test can have ended meanwhile.
     assertThat(now).as(now + " threads instead of " + threads).isLessThanOrEqualTo(threads);
 
     ZookeeperSession expired = a.connection().session().orElseThrow();
     Operator.expire(ensemble.connect(), expired.zooKeeper());
-    Nodes.await(
-        "a hint for each in the new session",
-        () -> hints.stream().allMatch(count -> count.get() > 1));
+    await("a hint for each in the new session")
+        .until(() -> hints.stream().allMatch(count -> count.get() > 1));
     registrations.forEach(Registration::close);
-    Nodes.await("one watch is left", () -> watches(a) == 1);
+    await("one watch is left").until(() -> watches(a) == 1);
   }
 
   private AtomicInteger follow(String name, AtomicInteger hints) {
@@ -193,7 +193,7 @@ final class RecordWatchesTest {
   }
 
   private static void awaitMore(AtomicInteger hints, int than) {
-    Nodes.await("more than " + than + " hints", () -> hints.get() > than);
+    await("more than " + than + " hints").until(() -> hints.get() > than);
   }
 
   /** How many paths the server watches for a backend's session. */

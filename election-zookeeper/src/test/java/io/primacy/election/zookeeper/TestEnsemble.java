@@ -1,6 +1,6 @@
 package io.primacy.election.zookeeper;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static io.primacy.testing.Await.await;
 
 import io.primacy.election.tck.wire.FreePorts;
 import io.primacy.election.tck.wire.PowerLoss;
@@ -12,11 +12,11 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /** ZooKeeper servers in separate processes, which can be killed and started again. */
@@ -27,8 +27,6 @@ final class TestEnsemble implements AutoCloseable {
 
   /** Stands for the port of a server in a line of its configuration. */
   static final String CLIENT_PORT = "{client port}";
-
-  private static final long PATIENCE_NANOS = MILLISECONDS.toNanos(120_000);
 
   private final Path home;
   private final List<Integer> ports; // First those for clients, then two for each server.
@@ -120,15 +118,9 @@ final class TestEnsemble implements AutoCloseable {
 
   /** Waits until every running server is part of a quorum. */
   void awaitServing() {
-    long end = System.nanoTime() + PATIENCE_NANOS;
-    for (int server : List.copyOf(running.keySet())) {
-      while (!isServing(server)) {
-        if (System.nanoTime() - end > 0) {
-          throw new IllegalStateException("Server " + server + " does not serve; see " + home);
-        }
-        LockSupport.parkNanos(MILLISECONDS.toNanos(20));
-      }
-    }
+    await("all servers serve; see " + home)
+        .pollInterval(Duration.ofMillis(20))
+        .until(() -> List.copyOf(running.keySet()).stream().allMatch(this::isServing));
   }
 
   /** The server that leads the others. */

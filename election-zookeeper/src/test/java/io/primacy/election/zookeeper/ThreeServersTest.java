@@ -7,6 +7,7 @@ import static io.primacy.election.zookeeper.Nodes.read;
 import static io.primacy.election.zookeeper.Nodes.text;
 import static io.primacy.election.zookeeper.Nodes.unknown;
 import static io.primacy.election.zookeeper.Nodes.write;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -47,7 +48,7 @@ final class ThreeServersTest {
     int killed = ensemble.leader();
     ensemble.kill(killed);
     assertThat(commit(a, "ledger", version, "two")).isGreaterThan(version);
-    Nodes.await("the other node sees it", () -> sees(b, "two"));
+    await("the other node sees it").until(() -> sees(b, "two"));
     assertThat(hints.get()).isGreaterThan(0);
     ensemble.start(killed);
     ensemble.awaitServing();
@@ -66,7 +67,7 @@ final class ThreeServersTest {
     ensemble.start(leader);
     ensemble.start(other);
     ensemble.awaitServing();
-    Nodes.await("the record", () -> sees(a, "one") || sees(a, "never"));
+    await("the record").until(() -> sees(a, "one") || sees(a, "never"));
     long found = read(a, "ledger").orElseThrow().version();
     assertThat(commit(a, "ledger", found, "two")).isGreaterThan(version);
     assertEquals("two", text(read(a, "ledger").orElseThrow()));

@@ -5,6 +5,7 @@ import static io.primacy.election.zookeeper.Nodes.read;
 import static io.primacy.election.zookeeper.Nodes.text;
 import static io.primacy.election.zookeeper.Nodes.unknown;
 import static io.primacy.election.zookeeper.Nodes.write;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -91,11 +92,12 @@ final class TlsTest {
   @Test
   void aClientWithAnUntrustedKeyGetsNoAnswer() throws Exception {
     try (var backend = open(stranger, Nodes.SHORT_TIMEOUT, "connection-timeout", "10ms")) {
-      Nodes.await(
-          "the reason",
-          () ->
-              why(backend).contains("refuse the certificate of this process")
-                  || why(backend).contains(secure + " refuses the certificate of this process"));
+      await("the reason")
+          .until(
+              () ->
+                  why(backend).contains("refuse the certificate of this process")
+                      || why(backend)
+                          .contains(secure + " refuses the certificate of this process"));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.primacy.fence.jdbc;
 
 import static io.primacy.fence.jdbc.Ledger.token;
+import static io.primacy.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -16,8 +17,8 @@ import java.sql.SQLTransientConnectionException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AutoClose;
@@ -195,13 +196,15 @@ class FenceEntryTest {
 
   /* Commits an empty transaction as soon as the server answers, and returns its id. */
   private static long nextTransaction() throws InterruptedException {
-    while (true) {
-      try (Connection connection = server.dataSource().getConnection()) {
-        return number(connection, "select txid_current()");
-      } catch (SQLException notYet) {
-        TimeUnit.MILLISECONDS.sleep(20);
-      }
-    }
+    return await()
+        .ignoreExceptionsInstanceOf(SQLException.class)
+        .until(
+            () -> {
+              try (Connection connection = server.dataSource().getConnection()) {
+                return number(connection, "select txid_current()");
+              }
+            },
+            Objects::nonNull);
   }
 
   private static long number(Connection connection, String query) throws SQLException {

@@ -1,6 +1,7 @@
 package io.primacy.fence.jdbc;
 
 import static io.primacy.fence.jdbc.Ledger.token;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -18,7 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -272,9 +272,7 @@ class FencedCommitTest {
     String waiting = "select 1 from pg_locks where locktype = 'advisory' and not granted";
     try (Connection connection = server.dataSource().getConnection();
         Statement statement = connection.createStatement()) {
-      while (!statement.executeQuery(waiting + " offset " + (count - 1)).next()) {
-        TimeUnit.MILLISECONDS.sleep(10);
-      }
+      await().until(() -> statement.executeQuery(waiting + " offset " + (count - 1)).next());
     }
   }
 }

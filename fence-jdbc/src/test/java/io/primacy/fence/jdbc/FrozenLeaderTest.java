@@ -1,9 +1,9 @@
 package io.primacy.fence.jdbc;
 
 import static io.primacy.fence.jdbc.Ledger.token;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.mysql.MysqlServer;
 import io.primacy.postgres.PostgresServer;
@@ -14,7 +14,6 @@ import java.sql.Connection;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -153,11 +152,9 @@ class FrozenLeaderTest {
   }
 
   private static void awaitStopped(Process process) throws Exception {
-    long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-    while (!state(process).startsWith("T")) {
-      assertTrue(System.nanoTime() - deadline < 0, "it is not stopped");
-      TimeUnit.MILLISECONDS.sleep(5);
-    }
+    await("the process is stopped")
+        .atMost(Duration.ofSeconds(30))
+        .until(() -> state(process).startsWith("T"));
   }
 
   private static String state(Process process) throws Exception {

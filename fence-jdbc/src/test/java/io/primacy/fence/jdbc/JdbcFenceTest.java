@@ -2,6 +2,7 @@ package io.primacy.fence.jdbc;
 
 import static io.primacy.fence.jdbc.Ledger.ELECTION;
 import static io.primacy.fence.jdbc.Ledger.token;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -296,9 +297,7 @@ class JdbcFenceTest {
     String waiting = "select 1 from pg_locks where locktype = 'advisory' and not granted";
     try (Connection connection = source.getConnection();
         Statement statement = connection.createStatement()) {
-      while (!statement.executeQuery(waiting).next()) {
-        TimeUnit.MILLISECONDS.sleep(10);
-      }
+      await().until(() -> statement.executeQuery(waiting).next());
     }
   }
 }

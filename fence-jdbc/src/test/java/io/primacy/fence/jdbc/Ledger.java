@@ -3,16 +3,17 @@ package io.primacy.fence.jdbc;
 import io.primacy.election.FencingToken;
 import io.primacy.mysql.MysqlServer;
 import io.primacy.postgres.PostgresServer;
+import io.primacy.testing.Await;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
@@ -148,10 +149,10 @@ final class Ledger {
   void await(String query) throws Exception {
     try (Connection connection = source.getConnection();
         Statement statement = connection.createStatement()) {
-      while (!statement.executeQuery(query).next()) {
-        // InnoDB updates its tables of transactions only if nobody has read them for 100 ms.
-        TimeUnit.MILLISECONDS.sleep(200);
-      }
+      // InnoDB updates its tables of transactions only if nobody has read them for 100 ms.
+      Await.await(query)
+          .pollInterval(Duration.ofMillis(200))
+          .until(() -> statement.executeQuery(query).next());
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.primacy.election.tck;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -109,11 +110,9 @@ class ServersHarnessTest {
   }
 
   private void awaitData(Path file) throws Exception {
-    long end = System.nanoTime() + harness.eventually().toNanos();
-    while (!Files.exists(file) || Files.size(file) == 0) {
-      assertTrue(System.nanoTime() < end, "The server does not write");
-      Thread.sleep(5);
-    }
+    await("the server writes")
+        .atMost(harness.eventually())
+        .until(() -> Files.exists(file) && Files.size(file) > 0);
   }
 
   @Test

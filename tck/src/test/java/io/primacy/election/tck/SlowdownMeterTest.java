@@ -1,5 +1,6 @@
 package io.primacy.election.tck;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -8,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -91,9 +91,7 @@ class SlowdownMeterTest {
     }
     try (SlowdownMeter meter = SlowdownMeter.start()) {
       Duration second = Duration.ofSeconds(1);
-      while (!meter.of(second).isTooHigh()) {
-        LockSupport.parkNanos(MILLI);
-      }
+      await().until(() -> meter.of(second).isTooHigh());
     } finally {
       isDone.set(true);
       for (Thread thread : threads) {

@@ -1,8 +1,9 @@
 package io.primacy.election;
 
-import static io.primacy.election.RecordingContender.eventually;
+import static io.primacy.election.RecordingContender.PATIENCE;
 import static io.primacy.election.RecordingContender.get;
 import static io.primacy.election.RecordingContender.lead;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -113,7 +114,7 @@ class CallbacksTest {
     get(one.election("ledger").campaign(Candidacy.plain().withPriority(9), failing));
     get(two.election("ledger").eligible(false));
     get(two.election("ledger").eligible(true));
-    eventually(() -> failing.told, () -> failing.told.size() >= 2);
+    await().atMost(PATIENCE).until(() -> failing.told, told -> told.size() >= 2);
     assertThat(failing.told.get(1)).as(failing.told.toString()).endsWith(" CONTENDER_FAILED");
     Leadership after = lead(two.election("ledger"));
     assertTrue(after.isHeld());
@@ -129,7 +130,7 @@ class CallbacksTest {
     lost.election("other").campaign(Candidacy.plain(), first);
     Leadership held = lead(lost.election("stuck"));
     lead(lost.election("other"));
-    eventually(() -> stuck.told, () -> stuck.told.size() == 1);
+    await().atMost(PATIENCE).until(() -> stuck.told, told -> told.size() == 1);
     get(two.election("stuck").campaign(Candidacy.plain(), second));
     unreachable.cutOff = true;
     long begun = System.nanoTime();
@@ -137,7 +138,7 @@ class CallbacksTest {
     assertFalse(held.isHeld());
     long took = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
     assertThat(took).isLessThan(4_000);
-    eventually(() -> first.told, () -> first.told.size() == 2);
+    await().atMost(PATIENCE).until(() -> first.told, told -> told.size() == 2);
     assertThat(first.told.get(1)).as(first.told.toString()).endsWith(" LEASE_EXPIRED");
     assertTrue(lead(two.election("stuck")).token().compareTo(held.token()) > 0);
     assertEquals(1, stuck.told.size(), "told while it had not returned");
@@ -150,7 +151,7 @@ class CallbacksTest {
     Stuck stuck = new Stuck();
     one.election("ledger").campaign(Candidacy.plain(), stuck);
     Leadership held = lead(one.election("ledger"));
-    eventually(() -> stuck.told, () -> stuck.told.size() == 1);
+    await().atMost(PATIENCE).until(() -> stuck.told, told -> told.size() == 1);
     long begun = System.nanoTime();
     get(one.election("ledger").withdraw());
     long took = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
@@ -175,7 +176,7 @@ class CallbacksTest {
         };
     one.election("ledger").campaign(Candidacy.plain(), slow);
     lead(one.election("ledger"));
-    eventually(() -> slow.told, () -> slow.told.size() == 1);
+    await().atMost(PATIENCE).until(() -> slow.told, told -> told.size() == 1);
     get(one.election("ledger").withdraw());
     assertTrue(get(held));
   }
@@ -185,12 +186,12 @@ class CallbacksTest {
     Stuck stuck = new Stuck();
     one.election("ledger").campaign(Candidacy.plain(), stuck);
     Leadership held = lead(one.election("ledger"));
-    eventually(() -> stuck.told, () -> stuck.told.size() == 1);
+    await().atMost(PATIENCE).until(() -> stuck.told, told -> told.size() == 1);
     one.close();
     assertFalse(held.isHeld());
     assertEquals(List.of("granted " + held.token()), stuck.told);
     release.countDown();
-    eventually(() -> stuck.told, () -> stuck.told.size() == 2);
+    await().atMost(PATIENCE).until(() -> stuck.told, told -> told.size() == 2);
     assertEquals("revoked " + held.token() + " CLOSED", stuck.told.get(1));
   }
 }

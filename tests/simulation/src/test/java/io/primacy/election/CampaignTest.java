@@ -1,10 +1,10 @@
 package io.primacy.election;
 
 import static io.primacy.election.RecordingContender.PATIENCE;
-import static io.primacy.election.RecordingContender.eventually;
 import static io.primacy.election.RecordingContender.failure;
 import static io.primacy.election.RecordingContender.get;
 import static io.primacy.election.RecordingContender.lead;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -48,7 +48,7 @@ class CampaignTest {
     assertTrue(leadership.isHeld());
     assertEquals("ledger", leadership.election());
     assertEquals(Optional.of(leadership), ledger.leadership());
-    eventually(() -> first.told, () -> !first.told.isEmpty());
+    await().atMost(PATIENCE).until(() -> first.told, told -> !told.isEmpty());
     assertEquals(List.of("granted " + leadership.token()), first.told);
     ElectionView view = ledger.view().orElseThrow();
     assertEquals("n1", view.leader().orElseThrow().node());
@@ -65,13 +65,15 @@ class CampaignTest {
     lead(one.election("ledger"));
     get(two.election("ledger").campaign(Candidacy.plain().withPriority(5), second));
     assertEquals(Optional.empty(), two.election("ledger").leadership());
-    eventually(
-        () -> one.election("ledger").view(),
-        () ->
-            one.election("ledger").view().orElseThrow().candidates().stream()
-                .map(ElectionView.Candidate::node)
-                .toList()
-                .equals(List.of("n2", "n1")));
+    await()
+        .atMost(PATIENCE)
+        .until(
+            () -> one.election("ledger").view(),
+            view ->
+                view.orElseThrow().candidates().stream()
+                    .map(ElectionView.Candidate::node)
+                    .toList()
+                    .equals(List.of("n2", "n1")));
   }
 
   @Test
@@ -104,7 +106,9 @@ class CampaignTest {
     get(ledger.campaign(Candidacy.plain(), second));
     Leadership after = lead(ledger);
     assertTrue(after.token().compareTo(before) > 0);
-    eventually(() -> second.told, () -> second.told.equals(List.of("granted " + after.token())));
+    await()
+        .atMost(PATIENCE)
+        .until(() -> second.told, told -> told.equals(List.of("granted " + after.token())));
   }
 
   @Test
@@ -175,7 +179,9 @@ class CampaignTest {
     LeaderElection ledger = two.election("ledger");
     get(one.election("ledger").campaign(Candidacy.plain(), first));
     lead(one.election("ledger"));
-    eventually(ledger::view, () -> ledger.view().flatMap(ElectionView::leader).isPresent());
+    await()
+        .atMost(PATIENCE)
+        .until(ledger::view, view -> view.flatMap(ElectionView::leader).isPresent());
     TimeoutException late =
         assertThrows(TimeoutException.class, () -> ledger.awaitLeadership(Duration.ofMillis(50)));
     assertEquals(
@@ -187,7 +193,7 @@ class CampaignTest {
                 TimeoutException.class,
                 () -> {
                   LeaderElection nothing = two.election("nothing");
-                  eventually(nothing::view, () -> nothing.view().isPresent());
+                  await().atMost(PATIENCE).until(nothing::view, view -> view.isPresent());
                   nothing.awaitLeadership(Duration.ZERO);
                 })
             .getMessage());
@@ -209,7 +215,9 @@ class CampaignTest {
     Elections again = store.open("n3", store.new Client());
     try {
       CompletionStage<Void> campaign = again.election("ledger").campaign(Candidacy.plain(), second);
-      eventually(again::session, () -> again.session().state() == SessionView.State.REFUSED);
+      await()
+          .atMost(PATIENCE)
+          .until(again::session, session -> session.state() == SessionView.State.REFUSED);
       assertEquals(
           "another process runs as this node ("
               + Environment.system().process()
@@ -244,7 +252,9 @@ class CampaignTest {
     Leadership held = lead(one.election("ledger"));
     Elections again = store.open("n1");
     again.election("ledger").campaign(Candidacy.plain(), second);
-    eventually(again::session, () -> again.session().state() == SessionView.State.REFUSED);
+    await()
+        .atMost(PATIENCE)
+        .until(again::session, session -> session.state() == SessionView.State.REFUSED);
 
     long begun = System.nanoTime();
     again.close();

@@ -1,9 +1,10 @@
 package io.primacy.election;
 
-import static io.primacy.election.RecordingContender.eventually;
+import static io.primacy.election.RecordingContender.PATIENCE;
 import static io.primacy.election.RecordingContender.failure;
 import static io.primacy.election.RecordingContender.get;
 import static io.primacy.election.RecordingContender.lead;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -66,9 +67,9 @@ class HandoverAndCloseTest {
     assertEquals("handover", last.cause());
     assertEquals(Optional.of("n1"), last.from());
     assertTrue(last.gapMillis().isPresent());
-    eventually(
-        () -> three.election("ledger").view(),
-        () -> three.election("ledger").view().orElseThrow().confirmed());
+    await()
+        .atMost(PATIENCE)
+        .until(() -> three.election("ledger").view(), seen -> seen.orElseThrow().confirmed());
     assertEquals(Optional.of("n3"), last.node());
   }
 
@@ -103,7 +104,9 @@ class HandoverAndCloseTest {
       Leadership orders = lead(leader.election("orders"));
       get(three.election("orders").campaign(Candidacy.plain(), third));
       client.cutOff = true;
-      eventually(three::session, () -> three.session().state() != SessionView.State.OPEN);
+      await()
+          .atMost(PATIENCE)
+          .until(three::session, session -> session.state() != SessionView.State.OPEN);
       HandoverOutcome outcome = get(leader.election("orders").handOver("n3"));
       assertThat(List.of(HandoverOutcome.TARGET_NOT_ALIVE, HandoverOutcome.TARGET_UNKNOWN))
           .contains(outcome);
@@ -123,9 +126,9 @@ class HandoverAndCloseTest {
 
   @Test
   void aLeaderThatClosesHandsOverWithoutWaitingForItsLease() {
-    eventually(
-        () -> "n2 is not seen",
-        () -> one.election("ledger").view().orElseThrow().candidates().size() == 2);
+    await("n1 sees n2")
+        .atMost(PATIENCE)
+        .until(() -> one.election("ledger").view().orElseThrow().candidates().size() == 2);
     RecordingContender.pause(300);
     one.close();
     Leadership next = lead(two.election("ledger")); // Waits at most for half of the lease.

@@ -10,8 +10,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
 /** A contender that records its calls, and the patience of tests. */
 class RecordingContender implements Contender {
@@ -46,16 +44,6 @@ class RecordingContender implements Contender {
       return fail("completed with " + get(stage));
     } catch (CompletionException e) {
       return e.getCause();
-    }
-  }
-
-  static void eventually(Supplier<?> what, BooleanSupplier condition) {
-    long end = System.nanoTime() + PATIENCE.toNanos();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - end > 0) {
-        fail(String.valueOf(what.get()));
-      }
-      pause(2);
     }
   }
 

@@ -1,7 +1,8 @@
 package io.primacy.election;
 
-import static io.primacy.election.RecordingContender.eventually;
+import static io.primacy.election.RecordingContender.PATIENCE;
 import static io.primacy.election.RecordingContender.get;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -34,19 +35,19 @@ class ScaleTest {
     campaigns.forEach(RecordingContender::get);
     for (int i = 0; i < elections; i++) {
       LeaderElection election = node.election("e" + i);
-      eventually(election::view, () -> election.leadership().isPresent());
+      await().atMost(PATIENCE).until(() -> election.leadership().isPresent());
     }
   }
 
   @Test
   void aThousandElectionsNeedNoMoreThreadsThanOne() {
-    eventually(() -> "other tests left threads", () -> threads() == 0);
+    await("the threads of other tests end").atMost(PATIENCE).until(() -> threads() == 0);
     try (Elections node = store.open("many")) {
       campaign(node, 1_000);
       // The loop, two for user code, and what watches them or stood in for a moment.
       assertThat(threads()).as(threads() + " threads").isLessThanOrEqualTo(6);
     }
-    eventually(() -> threads() + " threads are left", () -> threads() == 0);
+    await().atMost(PATIENCE).until(() -> threads(), count -> count == 0);
     assertEquals(0, store.records.watches());
   }
 
@@ -71,7 +72,7 @@ class ScaleTest {
       long before = store.calls.get();
       RecordingContender.pause(3_000);
       // A busy machine renews more slowly.
-      eventually(() -> "the nodes do not renew", () -> store.calls.get() - before >= 60);
+      await("the nodes renew").atMost(PATIENCE).until(() -> store.calls.get() - before >= 60);
       return store.calls.get() - before;
     }
   }
@@ -93,13 +94,15 @@ class ScaleTest {
       get(one.election("ledger").campaign(Candidacy.plain(), new RecordingContender()));
       RecordingContender.lead(one.election("ledger"));
       get(one.election("ledger").withdraw());
-      eventually(
-          () -> versions,
-          () -> {
-            synchronized (leaders) {
-              return versions.contains(one.election("ledger").view().orElseThrow().version());
-            }
-          });
+      await()
+          .atMost(PATIENCE)
+          .until(
+              () -> versions,
+              seen -> {
+                synchronized (leaders) {
+                  return seen.contains(one.election("ledger").view().orElseThrow().version());
+                }
+              });
       synchronized (leaders) {
         assertEquals(versions.stream().sorted().distinct().toList(), versions);
         assertEquals(Optional.empty(), leaders.get(leaders.size() - 1));
@@ -119,7 +122,7 @@ class ScaleTest {
       ledger.observe(
           view -> {
             first.countDown();
-            RecordingContender.eventually(() -> "never released", () -> go.getCount() == 0);
+            await("the release").atMost(PATIENCE).until(() -> go.getCount() == 0);
             synchronized (versions) {
               versions.add(view.version());
             }
@@ -133,13 +136,15 @@ class ScaleTest {
       RecordingContender.lead(ledger);
       long latest = ledger.view().orElseThrow().version();
       go.countDown();
-      eventually(
-          () -> versions,
-          () -> {
-            synchronized (versions) {
-              return versions.contains(latest);
-            }
-          });
+      await()
+          .atMost(PATIENCE)
+          .until(
+              () -> versions,
+              seen -> {
+                synchronized (versions) {
+                  return seen.contains(latest);
+                }
+              });
       synchronized (versions) {
         assertThat(versions.size()).as(versions.toString()).isLessThanOrEqualTo(3);
         assertEquals(versions.stream().sorted().distinct().toList(), versions);
@@ -152,7 +157,7 @@ class ScaleTest {
     try (Elections node = store.open("n1")) {
       List<ElectionView> views = new ArrayList<>();
       LeaderElection ledger = node.election("ledger");
-      eventually(ledger::view, () -> ledger.view().isPresent());
+      await().atMost(PATIENCE).until(ledger::view, view -> view.isPresent());
       ledger.observe(views::add).close();
       views.clear();
       get(ledger.campaign(Candidacy.plain(), new RecordingContender()));

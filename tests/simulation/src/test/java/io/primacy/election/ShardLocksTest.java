@@ -1,7 +1,8 @@
 package io.primacy.election;
 
-import static io.primacy.election.RecordingContender.eventually;
+import static io.primacy.election.RecordingContender.PATIENCE;
 import static io.primacy.election.RecordingContender.get;
+import static io.primacy.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -72,7 +73,7 @@ class ShardLocksTest {
   void aFlowLocksAllKeysOrNone() throws Exception {
     try (Elections one = store.open("n1")) {
       Shards shards = join(one);
-      eventually(shards::owned, () -> shards.owned().size() == 1);
+      await().atMost(PATIENCE).until(shards::owned, owned -> owned.size() == 1);
       assertTrue(tryHold(shards, "flow-1", COIN));
       assertTrue(tryHold(shards, "flow-1", COIN), "again");
       assertFalse(tryHold(shards, "flow-2", OTHER, COIN));
@@ -96,7 +97,7 @@ class ShardLocksTest {
       ShardGroup banks =
           ShardGroup.named("banks", Map.of("a", 1, "b", 1)).withRebalanceAfter(Duration.ZERO);
       Shards shards = one.shards(banks, shard -> new ReadyWorker());
-      eventually(shards::owned, () -> shards.owned().size() == 2);
+      await().atMost(PATIENCE).until(shards::owned, owned -> owned.size() == 2);
       List<ShardLocks.Key> keys =
           List.of(new ShardLocks.Key("a", "coin"), new ShardLocks.Key("b", "coin"));
       assertThrows(
@@ -134,16 +135,18 @@ class ShardLocksTest {
     Timing patient = Timing.ofLease(Duration.ofSeconds(20));
     try (Elections two = store.open("n2", store.new Client(), patient)) {
       Shards first = join(one);
-      eventually(first::owned, () -> first.owned().size() == 1);
+      await().atMost(PATIENCE).until(first::owned, owned -> owned.size() == 1);
       Shards second = join(two);
       assertTrue(tryHold(first, "suspended", COIN));
       unfinished.put("suspended", Set.of(COIN));
-      eventually(
-          () -> two.election("flows.0").view(),
-          () -> two.election("flows.0").view().filter(v -> v.candidates().size() == 2).isPresent());
+      await()
+          .atMost(PATIENCE)
+          .until(
+              () -> two.election("flows.0").view(),
+              view -> view.filter(v -> v.candidates().size() == 2).isPresent());
       restores.set(new CountDownLatch(1));
       endOwnership.accept(first);
-      eventually(second::owned, () -> second.owned().size() == 1);
+      await().atMost(PATIENCE).until(second::owned, owned -> owned.size() == 1);
       CompletableFuture<Boolean> next =
           CompletableFuture.supplyAsync(() -> tryHold(second, "new", COIN));
       RecordingContender.pause(50);

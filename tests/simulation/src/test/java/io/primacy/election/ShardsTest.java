@@ -1,7 +1,8 @@
 package io.primacy.election;
 
-import static io.primacy.election.RecordingContender.eventually;
+import static io.primacy.election.RecordingContender.PATIENCE;
 import static io.primacy.election.RecordingContender.get;
+import static io.primacy.testing.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -12,12 +13,10 @@ import io.primacy.election.ShardGroupView.Problem;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.Registration;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -59,17 +58,13 @@ class ShardsTest {
   }
 
   private static void requireSpread(Shards... members) {
-    eventually(
-        () -> Stream.of(members).map(Shards::owned).toList().toString(),
-        () -> {
-          Set<String> all = new TreeSet<>();
-          List<Integer> sizes = new ArrayList<>();
-          for (Shards member : members) {
-            all.addAll(member.owned());
-            sizes.add(member.owned().size());
-          }
-          return all.size() == SHARDS && sizes.stream().allMatch(n -> n == SHARDS / members.length);
-        });
+    await()
+        .atMost(PATIENCE)
+        .until(
+            () -> Stream.of(members).map(Shards::owned).toList(),
+            owned ->
+                owned.stream().flatMap(Set::stream).distinct().count() == SHARDS
+                    && owned.stream().allMatch(each -> each.size() == SHARDS / members.length));
   }
 
   private List<Integer> followers() {
@@ -96,9 +91,10 @@ class ShardsTest {
       assertEquals(Optional.of("done"), owner.ifOwned(id, owned -> owned.whileHeld(() -> "done")));
       assertEquals(Optional.empty(), other.ifOwned(id, owned -> "wrong"));
 
-      eventually( // A standby becomes a candidate after the owner.
-          () -> get(one.operations().shards("flows")),
-          () -> get(one.operations().shards("flows")).problems().isEmpty());
+      await()
+          .atMost(PATIENCE)
+          .until( // A standby becomes a candidate after the owner.
+              () -> get(one.operations().shards("flows")), found -> found.problems().isEmpty());
       assertEquals(
           Map.of("n1", SHARDS / 2, "n2", SHARDS / 2),
           get(one.operations().shards("flows")).owned());
@@ -106,9 +102,10 @@ class ShardsTest {
       try (Elections three = store.open("n3")) {
         Shards third = join(three);
         requireSpread(first, second, third);
-        eventually( // Those of the owner and the standby, but not of earlier ones.
-            () -> "followers of each record: " + followers(),
-            () -> followers().stream().allMatch(nodes -> nodes == 2));
+        await()
+            .atMost(PATIENCE)
+            .until( // Those of the owner and the standby, but not of earlier ones.
+                this::followers, followers -> followers.stream().allMatch(nodes -> nodes == 2));
       }
       requireSpread(first, second);
       first.close();
@@ -158,12 +155,11 @@ class ShardsTest {
               .withRebalanceAfter(Duration.ofMillis(200));
       Shards first = one.shards(banks, shard -> worker(one));
       Shards second = two.shards(banks, shard -> worker(two));
-      eventually(
-          () -> first.owned() + " " + second.owned(),
-          () ->
-              Stream.of(first.owned(), second.owned())
-                  .collect(Collectors.toSet())
-                  .equals(Set.of(Set.of("a"), Set.of("b", "c", "d"))));
+      await()
+          .atMost(PATIENCE)
+          .until(
+              () -> Stream.of(first.owned(), second.owned()).collect(Collectors.toSet()),
+              Set.of(Set.of("a"), Set.of("b", "c", "d"))::equals);
       assertThrows(IllegalArgumentException.class, () -> first.shardOf("e"));
     }
   }
@@ -178,15 +174,17 @@ class ShardsTest {
           two.shards(
               ShardGroup.numbered("flows", SHARDS + 1).withRebalanceAfter(Duration.ofMillis(200)),
               shard -> worker(two));
-      eventually(
-          () -> first.owned() + " " + second.owned(),
-          () ->
-              (first.owned().size() == SHARDS && second.owned().isEmpty())
-                  || (second.owned().size() == SHARDS + 1 && first.owned().isEmpty()));
+      await()
+          .atMost(PATIENCE)
+          .until(
+              () -> List.of(first.owned().size(), second.owned().size()),
+              sizes -> sizes.equals(List.of(SHARDS, 0)) || sizes.equals(List.of(0, SHARDS + 1)));
       Elections other = first.owned().isEmpty() ? two : one;
-      eventually(
-          () -> other.election("flows").view(),
-          () -> other.election("flows").view().orElseThrow().candidates().size() == 1);
+      await()
+          .atMost(PATIENCE)
+          .until(
+              () -> other.election("flows").view(),
+              view -> view.orElseThrow().candidates().size() == 1);
     }
   }
 
@@ -232,7 +230,7 @@ class ShardsTest {
         get(one.election("flows." + (10 + shard)).campaign(Candidacy.plain()));
       }
       Shards shards = join(one);
-      eventually(shards::owned, () -> shards.owned().size() == SHARDS - 10);
+      await().atMost(PATIENCE).until(shards::owned, owned -> owned.size() == SHARDS - 10);
     }
   }
 
@@ -245,9 +243,11 @@ class ShardsTest {
       requireSpread(first, second);
       String shard = first.owned().iterator().next();
       String election = "flows." + shard;
-      eventually(
-          () -> one.election(election).view(),
-          () -> one.election(election).view().orElseThrow().candidates().size() == 2);
+      await()
+          .atMost(PATIENCE)
+          .until(
+              () -> one.election(election).view(),
+              view -> view.orElseThrow().candidates().size() == 2);
       Actor alice = new Actor("alice", "a test");
       get(two.operations().stepDown(election, false, Duration.ZERO, alice));
       second.close();
@@ -273,7 +273,7 @@ class ShardsTest {
           ShardGroup.numbered("flows", SHARDS).withRebalanceAfter(Duration.ofMillis(200));
       Shards first = one.shards(group, shard -> failing);
       Shards second = join(two);
-      eventually(second::owned, () -> second.owned().size() == SHARDS);
+      await().atMost(PATIENCE).until(second::owned, owned -> owned.size() == SHARDS);
       String planned = first.planned().iterator().next();
       String id =
           IntStream.range(0, 10_000)
@@ -281,7 +281,9 @@ class ShardsTest {
               .filter(each -> first.shardOf(each).equals(planned))
               .findFirst()
               .orElseThrow();
-      eventually(() -> first.owner(id), () -> first.owner(id).equals(Optional.of("n2")));
+      await()
+          .atMost(PATIENCE)
+          .until(() -> first.owner(id), found -> found.equals(Optional.of("n2")));
     }
   }
 

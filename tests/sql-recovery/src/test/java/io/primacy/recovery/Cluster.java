@@ -1,9 +1,9 @@
 package io.primacy.recovery;
 
+import static io.primacy.testing.Await.await;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Actor;
 import io.primacy.election.Candidacy;
@@ -21,7 +21,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
@@ -62,18 +61,10 @@ final class Cluster implements AutoCloseable {
 
     /** Waits until the node reports a recovery with this text, and returns the whole report. */
     String awaitReport(String text) throws Exception {
-      String[] report = {""};
-      try {
-        await(
-            text,
-            () -> {
-              report[0] = get(elections.operations().pendingRecovery()).orElse("no recovery");
-              return report[0].contains(text);
-            });
-      } catch (AssertionError e) {
-        throw new AssertionError(name + " reports: " + report[0], e);
-      }
-      return report[0];
+      return await(name + " reports " + text)
+          .until(
+              () -> get(elections.operations().pendingRecovery()).orElse("no recovery"),
+              report -> report.contains(text));
     }
 
     @Override
@@ -134,30 +125,33 @@ final class Cluster implements AutoCloseable {
 
   /** Waits until each node has an open session and is a candidate, and one of them leads. */
   Node awaitAll() throws Exception {
-    await(
-        "all nodes are candidates",
-        () ->
-            nodes.stream()
-                .allMatch(
-                    node ->
-                        node.election().view().flatMap(v -> v.candidate(node.name)).isPresent()));
+    await("all nodes are candidates")
+        .until(
+            () ->
+                nodes.stream()
+                    .allMatch(
+                        node ->
+                            node.election()
+                                .view()
+                                .flatMap(v -> v.candidate(node.name))
+                                .isPresent()));
     return awaitLeaderAbove(0);
   }
 
   /** Waits until a node leads with a higher token than this one. */
   Node awaitLeaderAbove(long token) throws Exception {
     Node[] found = new Node[1];
-    await(
-        "a leader with a token above " + token,
-        () -> {
-          for (Node node : nodes) {
-            if (node.held().filter(held -> held.token().value() > token).isPresent()) {
-              found[0] = node;
-              return true;
-            }
-          }
-          return false;
-        });
+    await("a leader with a token above " + token)
+        .until(
+            () -> {
+              for (Node node : nodes) {
+                if (node.held().filter(held -> held.token().value() > token).isPresent()) {
+                  found[0] = node;
+                  return true;
+                }
+              }
+              return false;
+            });
     return found[0];
   }
 
@@ -215,14 +209,6 @@ final class Cluster implements AutoCloseable {
     long end = System.nanoTime() + time.toNanos();
     while (end - System.nanoTime() > 0) {
       LockSupport.parkNanos(end - System.nanoTime());
-    }
-  }
-
-  static void await(String what, Callable<Boolean> condition) throws Exception {
-    long end = System.nanoTime() + SECONDS.toNanos(120);
-    while (!condition.call()) {
-      assertTrue(end - System.nanoTime() > 0, "Expected within 120 s: " + what);
-      LockSupport.parkNanos(50_000_000);
     }
   }
 }

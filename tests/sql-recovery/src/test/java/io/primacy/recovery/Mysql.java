@@ -1,6 +1,6 @@
 package io.primacy.recovery;
 
-import static io.primacy.recovery.Cluster.await;
+import static io.primacy.testing.Await.await;
 
 import io.primacy.mysql.MysqlServer;
 import java.nio.file.Path;
@@ -70,7 +70,8 @@ final class Mysql extends Server {
   void catchUp(Server primary) throws Exception {
     String marker = "marker" + System.nanoTime();
     primary.sql("CREATE TABLE " + marker + " (id INT PRIMARY KEY)");
-    await("the replica catches up", () -> !sql("SHOW TABLES LIKE '" + marker + "'").isEmpty());
+    await("the replica catches up")
+        .until(() -> !sql("SHOW TABLES LIKE '" + marker + "'").isEmpty());
   }
 
   @Override

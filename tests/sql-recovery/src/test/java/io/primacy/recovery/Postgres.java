@@ -1,6 +1,6 @@
 package io.primacy.recovery;
 
-import static io.primacy.recovery.Cluster.await;
+import static io.primacy.testing.Await.await;
 
 import io.primacy.postgres.PostgresServer;
 import java.nio.file.Files;
@@ -62,14 +62,14 @@ final class Postgres extends Server {
   void catchUp(Server primary) throws Exception {
     String position = primary.sql("SELECT pg_current_wal_lsn()");
     String hasIt = "SELECT pg_last_wal_replay_lsn() >= '" + position + "'";
-    await("the standby catches up", () -> sql(hasIt).equals("t"));
+    await("the standby catches up").until(() -> sql(hasIt).equals("t"));
   }
 
   @Override
   void stopReplication() throws Exception {
     sql("ALTER SYSTEM SET primary_conninfo = ''");
     sql("SELECT pg_reload_conf()");
-    await("no replication", () -> sql("SELECT pid FROM pg_stat_wal_receiver").isEmpty());
+    await("no replication").until(() -> sql("SELECT pid FROM pg_stat_wal_receiver").isEmpty());
   }
 
   @Override

@@ -2,8 +2,8 @@ package io.primacy.recovery;
 
 import static io.primacy.recovery.Cluster.ELECTION;
 import static io.primacy.recovery.Cluster.OPERATOR;
-import static io.primacy.recovery.Cluster.await;
 import static io.primacy.recovery.Cluster.get;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -73,7 +73,7 @@ abstract class RecoveryScenarios {
     cluster.awaitAll();
     Directive drain = Directive.drain("n2", OPERATOR, node.elections.wallMillis());
     get(node.elections.operations().set(ELECTION, drain));
-    await("n1 leads", () -> node.held().isPresent());
+    await("n1 leads").until(() -> node.held().isPresent());
     Leadership leadership = node.held().orElseThrow();
     JobHistory jobs = node.election().jobs(Set.of("pay"));
     assertEquals(Optional.empty(), get(jobs.refresh()));
@@ -85,7 +85,7 @@ abstract class RecoveryScenarios {
 
     requireRecovery("the previous server is read-only");
     Node later = cluster.start("n3", url(replica));
-    await("n3 sees the election", () -> later.election().view().isPresent());
+    await("n3 sees the election").until(() -> later.election().view().isPresent());
     assertEquals(
         List.of(drain), get(later.elections.operations().election(ELECTION)).directives().all());
     JobHistory stored = later.election().jobs(Set.of("pay"));
@@ -131,7 +131,7 @@ abstract class RecoveryScenarios {
       String report = second.awaitReport("did not check in");
       assertThat(report).contains("serving n1 ");
       Cluster.pass(LEASE.multipliedBy(2));
-      await("the old primary serves n1", () -> first.held().isPresent());
+      await("the old primary serves n1").until(() -> first.held().isPresent());
       assertTrue(replica.isMarked());
       assertEquals(Optional.empty(), second.held());
 
@@ -160,7 +160,7 @@ abstract class RecoveryScenarios {
       primary.restart();
 
       String report = first.awaitReport("may lack commits");
-      await("n2 leads", () -> second.held().isPresent());
+      await("n2 leads").until(() -> second.held().isPresent());
       Cluster.pass(LEASE.multipliedBy(2));
       assertEquals(Optional.empty(), first.held(), report);
       first.awaitReport("or a former primary");

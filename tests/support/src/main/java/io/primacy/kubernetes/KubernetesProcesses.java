@@ -1,5 +1,7 @@
 package io.primacy.kubernetes;
 
+import static io.primacy.testing.Await.await;
+
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.InetAddress;
@@ -8,8 +10,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
+import org.awaitility.core.TerminalFailureException;
 
 /** The processes of a server, which a test starts, ends and starts again. Not thread-safe. */
 public final class KubernetesProcesses implements AutoCloseable {
@@ -62,13 +65,15 @@ public final class KubernetesProcesses implements AutoCloseable {
             .redirectOutput(Redirect.appendTo(log.toFile()))
             .start();
     all = List.of(process.toHandle());
-    long end = System.nanoTime() + LIMIT.toNanos();
-    while (!server.isReady()) {
-      if (!process.isAlive() || System.nanoTime() - end > 0) {
-        stop();
-        throw new IOException("The API server does not answer, see " + log);
-      }
-      LockSupport.parkNanos(POLL.toNanos());
+    try {
+      await()
+          .atMost(LIMIT)
+          .pollInterval(POLL)
+          .failFast(() -> !process.isAlive())
+          .until(server::isReady);
+    } catch (ConditionTimeoutException | TerminalFailureException e) {
+      stop();
+      throw new IOException("The API server does not answer, see " + log, e);
     }
     all = Stream.concat(process.descendants(), Stream.of(process.toHandle())).toList();
   }

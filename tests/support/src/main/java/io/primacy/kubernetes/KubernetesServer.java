@@ -2,6 +2,7 @@ package io.primacy.kubernetes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.primacy.testing.Await;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,10 +23,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import org.awaitility.core.ConditionFactory;
 
 /**
  * A kube-apiserver and its etcd, on 127.0.0.1, without controllers and kubelets. {@code
@@ -225,7 +226,7 @@ public final class KubernetesServer {
         Objects.requireNonNull(rights).transferTo(copy);
         shell("kubectl apply -f rights.yaml");
         Files.writeString(file("token"), token("first"));
-        await("the rights of a node", () -> isAllowed("get"));
+        await("the rights of a node").until(() -> isAllowed("get"));
       } catch (IOException e) {
         throw new IllegalStateException("The rights of a node cannot be set up", e);
       }
@@ -333,7 +334,7 @@ public final class KubernetesServer {
   /** Waits until the nodes have exactly these verbs: a change of rights takes a moment. */
   public void awaitAllowed(List<String> verbs) throws IOException, InterruptedException {
     for (String verb : VERBS) {
-      await("the verbs " + verbs, () -> isAllowed(verb) == verbs.contains(verb));
+      await("the verbs " + verbs).until(() -> isAllowed(verb) == verbs.contains(verb));
     }
   }
 
@@ -381,28 +382,16 @@ public final class KubernetesServer {
             .formatted(name));
     String probe = "{\"metadata\": {\"name\": \"probe\", \"labels\": " + labels + "}}";
     String trial = LEASES + "?dryRun=All";
-    await("the policy", () -> request("POST", trial, probe).body().contains("read-only for"));
+    await("the policy").until(() -> request("POST", trial, probe).body().contains("read-only for"));
     return () -> {
       require("DELETE", bindings + "/" + name, "");
       require("DELETE", policies + "/" + name, "");
-      await("the end of the policy", () -> request("POST", trial, probe).statusCode() == 201);
+      await("the end of the policy").until(() -> request("POST", trial, probe).statusCode() == 201);
     };
   }
 
-  /** A question to the server. */
-  private interface Condition {
-    boolean holds() throws IOException, InterruptedException;
-  }
-
-  private static void await(String what, Condition condition)
-      throws IOException, InterruptedException {
-    long end = System.nanoTime() + LIMIT.toNanos();
-    while (!condition.holds()) {
-      if (System.nanoTime() - end > 0) {
-        throw new IOException("The API server has not applied " + what + " after " + LIMIT);
-      }
-      LockSupport.parkNanos(POLL.toNanos());
-    }
+  private static ConditionFactory await(String change) {
+    return Await.await("the API server applies " + change).atMost(LIMIT).pollInterval(POLL);
   }
 
   /** Lets etcd forget all versions before the present one. */

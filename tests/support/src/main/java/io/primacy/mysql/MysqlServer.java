@@ -1,6 +1,7 @@
 package io.primacy.mysql;
 
 import com.mysql.cj.jdbc.MysqlDataSource;
+import io.primacy.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -17,9 +18,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
+import org.awaitility.core.ConditionTimeoutException;
+import org.awaitility.core.TerminalFailureException;
 import org.jspecify.annotations.Nullable;
 import org.mariadb.jdbc.MariaDbDataSource;
 
@@ -290,14 +292,16 @@ public final class MysqlServer implements AutoCloseable {
   }
 
   private void await(BooleanSupplier done) {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (!done.getAsBoolean()) {
-      if (System.nanoTime() - deadline > 0 || !supervisor.isAlive()) {
-        close();
-        throw new IllegalStateException(
-            "The database server does not start or stop; see " + log, refusal);
-      }
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+    try {
+      Await.await()
+          .atMost(TIMEOUT)
+          .pollInterval(Duration.ofMillis(20))
+          .failFast(() -> !supervisor.isAlive())
+          .until(done::getAsBoolean);
+    } catch (ConditionTimeoutException | TerminalFailureException e) {
+      close();
+      throw new IllegalStateException(
+          "The database server does not start or stop; see " + log, refusal);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.primacy.postgres;
 
+import io.primacy.testing.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -22,9 +23,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
+import org.awaitility.core.ConditionTimeoutException;
+import org.awaitility.core.TerminalFailureException;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.tukaani.xz.XZInputStream;
 
@@ -243,13 +245,15 @@ public final class PostgresServer implements AutoCloseable {
   }
 
   private void await(BooleanSupplier done) {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (!done.getAsBoolean()) {
-      if (System.nanoTime() - deadline > 0 || !supervisor.isAlive()) {
-        close();
-        throw new IllegalStateException("PostgreSQL does not start or stop; see " + log);
-      }
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+    try {
+      Await.await()
+          .atMost(TIMEOUT)
+          .pollInterval(Duration.ofMillis(20))
+          .failFast(() -> !supervisor.isAlive())
+          .until(done::getAsBoolean);
+    } catch (ConditionTimeoutException | TerminalFailureException e) {
+      close();
+      throw new IllegalStateException("PostgreSQL does not start or stop; see " + log, e);
     }
   }
 

@@ -12,13 +12,13 @@ import org.awaitility.core.ConditionFactory;
  * await().atMost(LEASE).untilAsserted(() -> assertThat(events).contains("revoked"));
  * }</pre>
  *
- * <p>The condition is checked at once and then every 5 ms, for at most 30 s. It runs on the calling
- * thread, so it may read objects that are not thread-safe. Exceptions of other threads do not end
- * the wait, because many tests provoke them.
+ * <p>The condition is checked at once and then every 5 ms, for at most two minutes, because the
+ * machine may be busy. It runs on the calling thread, so it may read objects that are not
+ * thread-safe. Exceptions of other threads do not end the wait, because many tests provoke them.
  */
 public final class Await {
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration INTERVAL = Duration.ofMillis(5);
 
   private Await() {}

@@ -1,7 +1,7 @@
 package io.primacy.mysql;
 
+import static io.primacy.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -46,10 +46,9 @@ class MysqlServerTest {
         MysqlServer replica = primary.replica("--skip-log-bin")) {
       assertEquals("0", first(replica.url(), "select @@log_bin"));
       run(primary.url(), "create table word (w text)");
-      long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-      while (!succeeds(replica.url(), "select * from word") && System.nanoTime() - deadline < 0) {
-        TimeUnit.MILLISECONDS.sleep(20);
-      }
+      await()
+          .atMost(Duration.ofSeconds(30))
+          .until(() -> succeeds(replica.url(), "select * from word"));
       assertThrows(SQLException.class, () -> run(replica.url(), "insert into word values ('no')"));
       primary.crash();
       run(replica.administratorUrl(), "stop replica");
@@ -75,11 +74,9 @@ class MysqlServerTest {
       run(url, "select 1");
       assertTrue(data.toFile().exists());
       process.destroyForcibly().waitFor();
-      long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-      while (data.toFile().exists() && System.nanoTime() - deadline < 0) {
-        TimeUnit.MILLISECONDS.sleep(20);
-      }
-      assertFalse(data.toFile().exists(), () -> data + " is still there");
+      await(data + " is deleted")
+          .atMost(Duration.ofSeconds(30))
+          .until(() -> !data.toFile().exists());
       assertThrows(SQLException.class, () -> run(url, "select 1"));
     } finally {
       process.destroyForcibly();

@@ -1,7 +1,7 @@
 package io.primacy.postgres;
 
+import static io.primacy.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -48,10 +48,9 @@ class PostgresServerTest {
     try (PostgresServer primary = PostgresServer.start();
         PostgresServer standby = primary.standby()) {
       run(primary.url(), "create table word (w text)");
-      long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-      while (!succeeds(standby.url(), "select * from word") && System.nanoTime() - deadline < 0) {
-        TimeUnit.MILLISECONDS.sleep(20);
-      }
+      await()
+          .atMost(Duration.ofSeconds(30))
+          .until(() -> succeeds(standby.url(), "select * from word"));
       assertThrows(SQLException.class, () -> run(standby.url(), "insert into word values ('no')"));
       primary.crash();
       run(standby.url(), "select pg_promote()");
@@ -84,11 +83,9 @@ class PostgresServerTest {
       run(url, "select 1");
       assertTrue(data.toFile().exists());
       process.destroyForcibly().waitFor();
-      long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-      while (data.toFile().exists() && System.nanoTime() - deadline < 0) {
-        TimeUnit.MILLISECONDS.sleep(20);
-      }
-      assertFalse(data.toFile().exists(), () -> data + " is still there");
+      await(data + " is deleted")
+          .atMost(Duration.ofSeconds(30))
+          .until(() -> !data.toFile().exists());
       assertThrows(SQLException.class, () -> run(url, "select 1"));
     } finally {
       process.destroyForcibly();

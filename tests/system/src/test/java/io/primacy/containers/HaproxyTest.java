@@ -42,7 +42,7 @@ class HaproxyTest {
       try {
         String first = nodes.awaitLeader();
         String second = Nodes.other(first);
-        Nodes.await("traffic to " + first, () -> serviceNode().equals(first));
+        Nodes.await("traffic to " + first).until(() -> serviceNode().equals(first));
         for (int i = 0; i < 20; i++) {
           assertEquals(first, serviceNode());
         }
@@ -50,7 +50,7 @@ class HaproxyTest {
         try (Socket session = connect()) {
           assertEquals(first, reader(session).readLine());
           nodes.handOver(second);
-          Nodes.await("traffic to " + second, () -> serviceNode().equals(second));
+          Nodes.await("traffic to " + second).until(() -> serviceNode().equals(second));
           session.setSoTimeout(30_000);
           assertEquals(
               -1, session.getInputStream().read(), "HAProxy must close connections to " + first);
@@ -61,10 +61,10 @@ class HaproxyTest {
         assertEquals(503, nodes.status(first, "/leader"));
 
         nodes.kill(second);
-        Nodes.await("traffic to " + first, () -> serviceNode().equals(first));
+        Nodes.await("traffic to " + first).until(() -> serviceNode().equals(first));
 
         nodes.kill(Nodes.WITNESS);
-        Nodes.await("no traffic", () -> serviceNode().isEmpty());
+        Nodes.await("no traffic").until(() -> serviceNode().isEmpty());
         assertEquals(503, nodes.status(first, "/leader"));
         for (int i = 0; i < 20; i++) {
           assertEquals("", serviceNode());
@@ -94,7 +94,7 @@ class HaproxyTest {
         Service two = new Service("n2")) {
       Process haproxy = haproxy(leader.getAddress().getPort(), FreePorts.one(), one, two);
       try {
-        Nodes.await("traffic to n1 only", () -> isOnlyService("n1"));
+        Nodes.await("traffic to n1 only").until(() -> isOnlyService("n1"));
         try (Socket session = connect()) {
           assertEquals("n1", reader(session).readLine());
           new ProcessBuilder("kill", "-USR1", Long.toString(haproxy.pid())).start().waitFor();
@@ -127,16 +127,16 @@ class HaproxyTest {
     environment.put("N2_CHECK_PORT", Integer.toString(secondCheck));
     Process haproxy = builder.start();
     try {
-      Nodes.await(
-          "HAProxy listens",
-          () -> {
-            assertTrue(haproxy.isAlive(), () -> text(log));
-            try (Socket socket = connect()) {
-              return socket.isConnected();
-            } catch (IOException e) {
-              return false;
-            }
-          });
+      Nodes.await("HAProxy listens")
+          .until(
+              () -> {
+                assertTrue(haproxy.isAlive(), () -> text(log));
+                try (Socket socket = connect()) {
+                  return socket.isConnected();
+                } catch (IOException e) {
+                  return false;
+                }
+              });
     } catch (Exception e) {
       haproxy.destroyForcibly();
       throw new IOException(e);

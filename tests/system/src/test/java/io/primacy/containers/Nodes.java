@@ -1,6 +1,7 @@
 package io.primacy.containers;
 
 import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.testing.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -13,10 +14,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import org.awaitility.core.ConditionFactory;
 
 /** Two nodes and a witness from the distribution, as processes on this machine. */
 final class Nodes implements AutoCloseable {
@@ -87,7 +87,7 @@ final class Nodes implements AutoCloseable {
   }
 
   String awaitLeader() throws Exception {
-    await("a node leads", () -> succeeds("n1", "/leader") || succeeds("n2", "/leader"));
+    await("a node leads").until(() -> succeeds("n1", "/leader") || succeeds("n2", "/leader"));
     return succeeds("n1", "/leader") ? "n1" : "n2";
   }
 
@@ -128,14 +128,8 @@ final class Nodes implements AutoCloseable {
     return node.equals("n1") ? "n2" : "n1";
   }
 
-  static void await(String condition, Callable<Boolean> holds) throws Exception {
-    long end = System.nanoTime() + LIMIT.toNanos();
-    while (!holds.call()) {
-      if (System.nanoTime() - end > 0) {
-        throw new AssertionError("Expected within " + LIMIT.toSeconds() + " s: " + condition);
-      }
-      LockSupport.parkNanos(50_000_000);
-    }
+  static ConditionFactory await(String expected) {
+    return Await.await(expected).atMost(LIMIT).pollInterval(Duration.ofMillis(50));
   }
 
   private Path config(String name) {

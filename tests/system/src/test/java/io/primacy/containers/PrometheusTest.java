@@ -54,7 +54,7 @@ class PrometheusTest {
     try (Nodes nodes = Nodes.start(directory)) {
       String leader = nodes.awaitLeader();
       for (String node : Nodes.NODES) {
-        Nodes.await(node + " has metrics", () -> nodes.succeeds(node, "/metrics"));
+        Nodes.await(node + " has metrics").until(() -> nodes.succeeds(node, "/metrics"));
       }
       int code = promtool(nodes.get(leader, "/metrics").body(), "check", "metrics");
       // Exit code 3: valid, but a name violates a convention. This applies to metrics of the JVM.

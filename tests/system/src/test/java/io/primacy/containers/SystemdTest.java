@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.testing.Await;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -119,10 +121,10 @@ class SystemdTest {
   }
 
   private void await(Process namespaces, String command, String expected) throws Exception {
-    while (!inside(namespaces, command).contains(expected)) {
-      assertTrue(namespaces.isAlive(), () -> "systemd has ended, see " + directory);
-      Thread.sleep(200);
-    }
+    Await.await(command + " prints " + expected)
+        .pollInterval(Duration.ofMillis(200))
+        .failFast("systemd has ended, see " + directory, () -> !namespaces.isAlive())
+        .until(() -> inside(namespaces, command), output -> output.contains(expected));
   }
 
   /** The output of a command beside systemd; empty if it does not run yet. */

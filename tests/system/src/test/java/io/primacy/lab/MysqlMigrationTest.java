@@ -1,5 +1,6 @@
 package io.primacy.lab;
 
+import static io.primacy.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -17,7 +18,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -71,9 +71,7 @@ class MysqlMigrationTest {
   }
 
   private void awaitBegin(int release) throws InterruptedException {
-    while (work.isEmpty() || !work.get(work.size() - 1).equals("+" + release)) {
-      TimeUnit.MILLISECONDS.sleep(10);
-    }
+    await().until(() -> !work.isEmpty() && work.get(work.size() - 1).equals("+" + release));
   }
 
   /** An instance of a release of the application, which works while it has what it needs. */

@@ -1,5 +1,7 @@
 package io.primacy.voters;
 
+import static io.primacy.testing.Await.await;
+
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.tck.wire.PowerLoss;
@@ -31,8 +33,7 @@ public final class FailoverTimes {
       try (ElectionBackend client = voters.client(other)) {
         String record = "round-" + i;
         long version = LocalVoters.commit(client, record, 0, "before");
-        long settled = System.nanoTime() + SETTLE.toNanos();
-        LocalVoters.await("the voters settle", () -> System.nanoTime() - settled >= 0);
+        await("the voters settle").pollDelay(SETTLE).until(() -> true);
         long start = System.nanoTime();
         PowerLoss loss = power ? voters.cutPower(killed) : null;
         if (!power) {

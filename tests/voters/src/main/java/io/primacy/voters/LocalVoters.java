@@ -1,5 +1,7 @@
 package io.primacy.voters;
 
+import static io.primacy.testing.Await.await;
+
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
@@ -10,7 +12,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,11 +23,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,11 +36,8 @@ import org.jspecify.annotations.Nullable;
 public abstract class LocalVoters<B extends ElectionBackend> implements AutoCloseable {
 
   /** Above what a busy machine needs. */
-  private static final Duration EVENTUALLY = Duration.ofMinutes(2);
-
-  private static final Duration POLL = Duration.ofMillis(5);
-
   private final Path directory;
+
   private final Map<String, Integer> ports = new LinkedHashMap<>();
   private final Map<String, B> open = new HashMap<>();
   private final Map<String, String> more = new HashMap<>();
@@ -134,12 +130,11 @@ public abstract class LocalVoters<B extends ElectionBackend> implements AutoClos
 
   /** The Raft leader, once all voters that are open agree on one. */
   public final String awaitLeader() {
-    List<String> found = new ArrayList<>();
-    await(
-        () -> "a leader of the voters; " + states(),
-        EVENTUALLY,
-        () -> leader().filter(found::add).isPresent());
-    return found.get(0);
+    try {
+      return await().until(this::leader, Optional::isPresent).orElseThrow();
+    } catch (ConditionTimeoutException e) {
+      throw new AssertionError("The voters have no leader: " + states(), e);
+    }
   }
 
   @Override
@@ -187,13 +182,13 @@ public abstract class LocalVoters<B extends ElectionBackend> implements AutoClos
   public static WriteOutcome writeUntilKnown(
       ElectionBackend backend, String name, long expected, String value) {
     Deque<WriteOutcome> outcomes = new ArrayDeque<>();
-    await(
-        () -> "a known outcome of a write to " + name + "; the last was " + outcomes.getLast(),
-        EVENTUALLY,
-        () -> {
-          outcomes.add(write(backend, name, expected, value));
-          return !(outcomes.getLast() instanceof WriteOutcome.Unknown);
-        });
+    await("a known outcome of a write to " + name)
+        .until(
+            () -> {
+              outcomes.add(write(backend, name, expected, value));
+              return outcomes.getLast();
+            },
+            outcome -> !(outcome instanceof WriteOutcome.Unknown));
     if (outcomes.size() > 1 && outcomes.getLast() instanceof WriteOutcome.Conflict conflict) {
       return conflict
           .current()
@@ -228,38 +223,13 @@ public abstract class LocalVoters<B extends ElectionBackend> implements AutoClos
 
   /** Repeats a read until there is an answer with a record. */
   public static StoredRecord readAtLast(ElectionBackend backend, String name) {
-    List<StoredRecord> found = new ArrayList<>();
-    await(
-        name + " is read",
-        () -> {
-          try {
-            return read(backend, name).filter(found::add).isPresent();
-          } catch (CompletionException e) {
-            return false;
-          }
-        });
-    return found.get(0);
+    return await(name + " is read")
+        .ignoreExceptionsInstanceOf(CompletionException.class)
+        .until(() -> read(backend, name), Optional::isPresent)
+        .orElseThrow();
   }
 
   // ---- For all tests
-
-  public static void await(String what, BooleanSupplier condition) {
-    await(what, EVENTUALLY, condition);
-  }
-
-  public static void await(String what, Duration eventually, BooleanSupplier condition) {
-    await(() -> what, eventually, condition);
-  }
-
-  static void await(Supplier<String> what, Duration eventually, BooleanSupplier condition) {
-    long end = System.nanoTime() + eventually.toNanos();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() > end) {
-        throw new AssertionError("Expected within " + eventually + ": " + what.get());
-      }
-      LockSupport.parkNanos(POLL.toNanos());
-    }
-  }
 
   public static void delete(@Nullable Path directory) {
     if (directory == null) {

@@ -1,5 +1,7 @@
 package io.primacy.voters;
 
+import static io.primacy.testing.Await.await;
+
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.tck.wire.FreePorts;
 import io.primacy.election.tck.wire.PowerLoss;
@@ -18,10 +20,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * Three voters in processes of their own, to be killed and suspended. Each process prints its
@@ -197,7 +202,7 @@ public abstract class VoterProcesses implements AutoCloseable {
       OutputStream commands = voter.getValue().getOutputStream();
       commands.write('\n');
       commands.flush();
-      LocalVoters.await(id + " has a snapshot", () -> snapshots.getOrDefault(id, 0) > before);
+      await(id + " has a snapshot").until(() -> snapshots.getOrDefault(id, 0) > before);
     }
   }
 
@@ -208,12 +213,11 @@ public abstract class VoterProcesses implements AutoCloseable {
    */
   public final String awaitLeader(String... but) {
     List<String> found = new ArrayList<>();
-    LocalVoters.await(
+    awaitStates(
         () ->
             "one leads and the others follow; found: "
                 + states
                 + ids().stream().map(id -> "\n" + id + said(id)).collect(Collectors.joining()),
-        START,
         () -> {
           List<String> running = new ArrayList<>(processes.keySet());
           running.removeAll(List.of(but));
@@ -235,10 +239,18 @@ public abstract class VoterProcesses implements AutoCloseable {
   }
 
   public final void awaitServing(String id) {
-    LocalVoters.await(
+    awaitStates(
         () -> id + " serves; found: " + states + said(id),
-        START,
         () -> state(id).equals("leads") || state(id).equals("follows"));
+  }
+
+  /* The failure describes the voters as they are at the end of the wait. */
+  private static void awaitStates(Supplier<String> expected, Callable<Boolean> condition) {
+    try {
+      await().atMost(START).until(condition);
+    } catch (ConditionTimeoutException e) {
+      throw new AssertionError("Expected within " + START + ": " + expected.get(), e);
+    }
   }
 
   private Path log(String id) {

@@ -1,5 +1,6 @@
 package io.primacy.election.node.console;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -9,7 +10,7 @@ import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.locks.LockSupport;
+import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -36,11 +37,13 @@ class LogConfiguratorTest {
       System.setErr(before);
       System.clearProperty("primacy.log");
     }
-    String log = printed.toString(StandardCharsets.UTF_8);
-    for (int i = 0; i < 1_000 && log.isEmpty() && !report.isEmpty(); i++) {
-      LockSupport.parkNanos(10_000_000); // Another thread prints it.
-      log = printed.toString(StandardCharsets.UTF_8);
-    }
+    // Another thread prints the report.
+    String log =
+        await()
+            .atMost(Duration.ofSeconds(10))
+            .until(
+                () -> printed.toString(StandardCharsets.UTF_8),
+                text -> report.isEmpty() || !text.isEmpty());
     assertEquals(Level.toLevel(level), context.getLogger("io.primacy").getLevel());
     assertEquals(report.isEmpty(), log.isEmpty(), log);
     assertThat(log).contains(report);

@@ -1,5 +1,6 @@
 package io.primacy.election.node.console;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
@@ -65,9 +66,12 @@ class OutputTest {
           events.flush(); // The end of a process does not wait for the reader either.
         });
     reads.complete(null);
-    while (!out.toString().contains("not printed")) {
-      events.flush();
-    }
+    await()
+        .until(
+            () -> {
+              events.flush();
+              return out.toString().contains("not printed");
+            });
 
     List<String> lines = out.toString().lines().toList();
     String missed = (count - lines.size() + 1) + " events were not printed";
@@ -97,9 +101,7 @@ class OutputTest {
     reads.complete(null);
     log.write(new byte[] {'b', '\n'});
 
-    while (!read.toString(StandardCharsets.UTF_8).endsWith("b\n")) {
-      Thread.onSpinWait();
-    }
+    await().until(() -> read.toString(StandardCharsets.UTF_8).endsWith("b\n"));
     assertEquals(901, read.toString(StandardCharsets.UTF_8).lines().count());
   }
 

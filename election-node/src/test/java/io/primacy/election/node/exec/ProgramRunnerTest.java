@@ -1,5 +1,6 @@
 package io.primacy.election.node.exec;
 
+import static io.primacy.testing.Await.await;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -186,14 +187,10 @@ class ProgramRunnerTest {
 
     runner.granted(leadership);
 
-    while (runner.check(Duration.ZERO).healthy()) {
-      Thread.sleep(10);
-    }
+    await("the program ends").until(() -> !runner.check(Duration.ZERO).healthy());
     assertEquals("the program ended with exit code 3", runner.check(Duration.ZERO).detail());
     runner.revoked(leadership, EndReason.NOT_ELIGIBLE);
-    while (!runner.check(Duration.ZERO).healthy()) {
-      Thread.sleep(10); // Until the pause is over.
-    }
+    await("the pause is over").until(() -> runner.check(Duration.ZERO).healthy());
     assertEquals(0, runner.closed(), "the program was not stopped with the node");
   }
 
@@ -346,9 +343,7 @@ class ProgramRunnerTest {
   /** Returns the number that the program has written. */
   private long awaitStart() throws Exception {
     Path started = directory.resolve("started");
-    while (!Files.exists(started) || Files.size(started) == 0) {
-      Thread.sleep(10);
-    }
+    await("the program starts").until(() -> Files.exists(started) && Files.size(started) > 0);
     long number = Long.parseLong(Files.readString(started).strip());
     Files.delete(started);
     return number;

@@ -1,5 +1,6 @@
 package io.primacy.election.node.http;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -140,9 +141,8 @@ class EndpointServerTest {
         assertEquals("200", status(proxied.port(), path, "any.example"), path);
       }
       String own = InetAddress.getLocalHost().getHostName();
-      while (!status(proxied.port(), "", own).equals("200")) { // Looked up after the start.
-        Thread.sleep(10);
-      }
+      // The server looks up its own name after it has started.
+      await().until(() -> status(proxied.port(), "", own), "200"::equals);
     }
   }
 

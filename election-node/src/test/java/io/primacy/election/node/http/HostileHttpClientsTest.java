@@ -1,5 +1,6 @@
 package io.primacy.election.node.http;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -81,9 +82,9 @@ class HostileHttpClientsTest {
     assertThat(took).isLessThan(ConnectionLimits.LONGEST);
 
     // On a busy machine, the server answers before it has accepted all slow clients.
-    while (log.list.isEmpty() && System.nanoTime() - before < ConnectionLimits.LONGEST.toNanos()) {
-      Thread.sleep(10);
-    }
+    await("a warning")
+        .atMost(ConnectionLimits.LONGEST.minusNanos(System.nanoTime() - before))
+        .until(() -> !log.list.isEmpty());
     List<String> lines = log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     assertEquals(1, lines.size(), lines.toString());
     assertThat(lines.get(0)).startsWith("Closed an HTTP connection from " + attacker + ": ");
@@ -100,12 +101,14 @@ class HostileHttpClientsTest {
             "GET /large HTTP/1.1\r\nHost: a\r\n\r\n")) {
       connected.put(start, connect("127.0.0.2", start));
     }
-    long end = System.nanoTime() + 2 * ConnectionLimits.LONGEST.toNanos();
-    while (!connected.isEmpty() && System.nanoTime() < end) {
-      connected.values().removeIf(socket -> !goOn(socket));
-      Thread.sleep(100);
-    }
-    assertEquals(Set.of(), connected.keySet());
+    await()
+        .atMost(ConnectionLimits.LONGEST.multipliedBy(2))
+        .pollInterval(Duration.ofMillis(100))
+        .untilAsserted(
+            () -> {
+              connected.values().removeIf(socket -> !goOn(socket));
+              assertEquals(Set.of(), connected.keySet());
+            });
   }
 
   private Socket connect(String from, String start) throws IOException {

@@ -1,5 +1,6 @@
 package io.primacy.election.node.operate;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -187,13 +188,14 @@ class UrlCommandsTest {
       HttpClient client = HttpClient.newHttpClient();
       HttpRequest request =
           HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + http + "/cluster")).build();
-      JsonNode election;
-      do {
-        election =
-            Json.parse(client.send(request, BodyHandlers.ofString()).body())
-                .orElseThrow()
-                .at("/status/elections/0");
-      } while (election.isMissingNode());
+      JsonNode election =
+          await()
+              .until(
+                  () ->
+                      Json.parse(client.send(request, BodyHandlers.ofString()).body())
+                          .orElseThrow()
+                          .at("/status/elections/0"),
+                  found -> !found.isMissingNode());
 
       assertEquals("n1", election.at("/leader/node").asText());
       assertEquals(1, election.path("candidates").size());

@@ -1,5 +1,6 @@
 package io.primacy.election.node.run;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -28,7 +29,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -52,12 +52,12 @@ class RealDatabaseTest {
         PostgresServer second = first.standby();
         Node n1 = new Node("n1", store, first, second);
         Node n2 = new Node("n2", store, second, first)) {
-      await(n1::leads);
+      await().until(n1::leads);
       assertFalse(n2.leads());
 
       first.crash();
-      await(() -> !n1.leads());
-      await(() -> n2.objection().startsWith("database: no server is writable"));
+      await().until(() -> !n1.leads());
+      await().until(() -> n2.objection().startsWith("database: no server is writable"));
       TimeUnit.MILLISECONDS.sleep(3_000); // To show that nobody takes over.
       assertFalse(n1.leads() || n2.leads(), "somebody leads without a database");
 
@@ -65,7 +65,7 @@ class RealDatabaseTest {
           Statement statement = connection.createStatement()) {
         statement.execute("select pg_promote()");
       }
-      await(n2::leads);
+      await().until(n2::leads);
       assertThat(n2.events).contains(new NodeEvent.NearDatabase(true, 100));
       assertFalse(n1.leads());
     } finally {
@@ -81,14 +81,14 @@ class RealDatabaseTest {
       readOnly(second, "on");
       try (Node n1 = new Node("n1", store, first, second);
           Node n2 = new Node("n2", store, second, first)) {
-        await(n1::leads);
-        await(() -> n2.objection().isEmpty());
+        await().until(n1::leads);
+        await().until(() -> n2.objection().isEmpty());
         assertFalse(n2.leads());
 
         readOnly(first, "on");
         readOnly(second, "off");
 
-        await(n2::leads);
+        await().until(n2::leads);
         assertFalse(n1.leads());
       }
     } finally {
@@ -157,19 +157,14 @@ class RealDatabaseTest {
       statement.execute("alter system set default_transaction_read_only = " + value);
       statement.execute("select pg_reload_conf()");
     }
-    String seen = "";
-    while (!seen.equals(value)) {
-      try (Connection connection = DriverManager.getConnection(server.url());
-          Statement statement = connection.createStatement();
-          ResultSet row = statement.executeQuery("show default_transaction_read_only")) {
-        seen = row.next() ? row.getString(1) : "";
-      }
-    }
-  }
-
-  private static void await(BooleanSupplier condition) throws InterruptedException {
-    while (!condition.getAsBoolean()) {
-      TimeUnit.MILLISECONDS.sleep(10);
-    }
+    await()
+        .until(
+            () -> {
+              try (Connection connection = DriverManager.getConnection(server.url());
+                  Statement statement = connection.createStatement();
+                  ResultSet row = statement.executeQuery("show default_transaction_read_only")) {
+                return row.next() && row.getString(1).equals(value);
+              }
+            });
   }
 }

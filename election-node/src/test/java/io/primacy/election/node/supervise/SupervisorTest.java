@@ -1,5 +1,6 @@
 package io.primacy.election.node.supervise;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -20,6 +21,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -102,10 +104,13 @@ class SupervisorTest {
           return elections;
         };
     try (SessionCloser closer = new SessionCloser(node("").asVisitor(), events::add, failing)) {
-      while (opened.get() < 3) {
-        closer.keepWarm();
-        Thread.sleep(10);
-      }
+      await()
+          .pollInterval(Duration.ofMillis(10))
+          .until(
+              () -> {
+                closer.keepWarm();
+                return opened.get() >= 3;
+              });
     }
     assertEquals(List.of("session-unreadable"), kinds());
   }

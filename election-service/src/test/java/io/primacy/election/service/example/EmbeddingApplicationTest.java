@@ -1,5 +1,6 @@
 package io.primacy.election.service.example;
 
+import static io.primacy.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -23,8 +24,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -54,7 +53,7 @@ class EmbeddingApplicationTest {
             .build();
     service.start();
 
-    await(() -> service.status().election("ledger").isActive());
+    await().until(() -> service.status().election("ledger").isActive());
     assertEquals(List.of("start journal", "start scheduler"), log);
     assertEquals(1, meterRegistry.get("primacy.active").gauge().value());
     assertEquals(1, meterRegistry.get("primacy.health.check.healthy").gauge().value());
@@ -65,12 +64,12 @@ class EmbeddingApplicationTest {
     }
 
     queueWorks = false;
-    await(() -> log.size() == 4);
+    await().until(() -> log.size() == 4);
     assertEquals(List.of("stop scheduler", "stop journal"), log.subList(2, 4));
     assertFalse(service.status().checks().get(0).healthy());
 
     queueWorks = true;
-    await(() -> service.status().election("ledger").isActive());
+    await().until(() -> service.status().election("ledger").isActive());
     service.close();
     assertEquals(List.of("stop scheduler", "stop journal"), log.subList(6, 8));
     assertTrue(service.status().election("ledger").held().isEmpty());
@@ -106,12 +105,6 @@ class EmbeddingApplicationTest {
     @Override
     public void stop(Activation activation, EndReason reason) {
       log.add("stop " + name);
-    }
-  }
-
-  private static void await(BooleanSupplier condition) throws InterruptedException {
-    while (!condition.getAsBoolean()) {
-      TimeUnit.MILLISECONDS.sleep(5);
     }
   }
 }

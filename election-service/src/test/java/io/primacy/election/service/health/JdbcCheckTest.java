@@ -1,5 +1,6 @@
 package io.primacy.election.service.health;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -13,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -50,7 +50,7 @@ class JdbcCheckTest {
       try (HealthMonitor health =
           new HealthMonitor(List.of(hangs), Environment.system(), new Heard())) {
         health.start();
-        await(() -> health.checks().get(0).detail().startsWith("no answer within"));
+        await().until(() -> health.checks().get(0).detail().startsWith("no answer within"));
         List<String> before = threads();
 
         TimeUnit.SECONDS.sleep(5); // About four statements and a hundred intervals.
@@ -71,11 +71,5 @@ class JdbcCheckTest {
 
   private static List<String> threads() {
     return Thread.getAllStackTraces().keySet().stream().map(Thread::getName).sorted().toList();
-  }
-
-  private static void await(BooleanSupplier condition) throws InterruptedException {
-    while (!condition.getAsBoolean()) {
-      TimeUnit.MILLISECONDS.sleep(10);
-    }
   }
 }

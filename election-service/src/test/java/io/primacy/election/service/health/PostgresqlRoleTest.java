@@ -1,5 +1,6 @@
 package io.primacy.election.service.health;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -91,9 +92,7 @@ class PostgresqlRoleTest {
 
   private static void awaitRole(DatabaseConfig.RoleQuery server, DatabaseConfig.Role role)
       throws Exception {
-    while (server.role(LIMIT) != role) {
-      TimeUnit.MILLISECONDS.sleep(20);
-    }
+    await().until(() -> server.role(LIMIT), role::equals);
   }
 
   private static void run(PostgresServer server, String sql) throws SQLException {

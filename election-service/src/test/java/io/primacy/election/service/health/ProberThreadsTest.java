@@ -1,5 +1,6 @@
 package io.primacy.election.service.health;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -15,9 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -56,10 +55,10 @@ class ProberThreadsTest {
               beats.incrementAndGet();
               return HealthCheck.Result.healthy("");
             }));
-    await(() -> beats.get() >= 5);
+    await().until(() -> beats.get() >= 5);
     int threads = threads().size();
 
-    await(() -> beats.get() >= 200);
+    await().until(() -> beats.get() >= 200);
 
     assertThat(threads().size())
         .as(() -> threads + " before, now " + threads())
@@ -84,12 +83,12 @@ class ProberThreadsTest {
               return HealthCheck.Result.healthy("released");
             }));
 
-    await(() -> asked.get() >= 100);
+    await().until(() -> asked.get() >= 100);
 
     assertThat(interrupted.get()).isGreaterThanOrEqualTo(99);
     assertEquals(1, threadsOf("heeds"));
     release.countDown();
-    await(() -> health.checks().get(0).healthy());
+    await().until(() -> health.checks().get(0).healthy());
   }
 
   @Test
@@ -110,10 +109,10 @@ class ProberThreadsTest {
               Environment.system(),
               new Heard());
       health.start();
-      await(() -> asked.get() >= 20);
+      await().until(() -> asked.get() >= 20);
       int before = Thread.getAllStackTraces().size();
 
-      await(() -> asked.get() >= 80);
+      await().until(() -> asked.get() >= 80);
 
       int after = Thread.getAllStackTraces().size();
       assertThat(after)
@@ -165,11 +164,5 @@ class ProberThreadsTest {
     return threads().stream()
         .filter(name -> name.startsWith("health-" + check) && !name.endsWith("-watch"))
         .count();
-  }
-
-  private static void await(BooleanSupplier condition) throws InterruptedException {
-    while (!condition.getAsBoolean()) {
-      TimeUnit.MILLISECONDS.sleep(5);
-    }
   }
 }

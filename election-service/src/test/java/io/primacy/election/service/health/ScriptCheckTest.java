@@ -1,5 +1,6 @@
 package io.primacy.election.service.health;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -15,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,11 +82,11 @@ class ScriptCheckTest {
     NamedCheck named = new NamedCheck("script", Set.of(), schedule, check);
     try (HealthMonitor health = new HealthMonitor(List.of(named), Environment.system(), heard)) {
       health.start();
-      await(() -> lines(pids).size() == 4);
+      await().until(() -> lines(pids).size() == 4);
       List<ProcessHandle> tree4 = lines(pids).stream().map(ScriptCheckTest::process).toList();
       assertThat(tree4).as("all run").allMatch(ProcessHandle::isAlive);
 
-      await(() -> tree4.stream().noneMatch(ProcessHandle::isAlive));
+      await().until(() -> tree4.stream().noneMatch(ProcessHandle::isAlive));
 
       assertEquals(2, heard.of("script").size(), () -> "" + heard.of("script"));
       assertFalse(health.checks().get(0).healthy());
@@ -107,11 +107,5 @@ class ScriptCheckTest {
 
   private static ProcessHandle process(String pid) {
     return ProcessHandle.of(Long.parseLong(pid.strip())).orElseThrow();
-  }
-
-  private static void await(BooleanSupplier condition) throws InterruptedException {
-    while (!condition.getAsBoolean()) {
-      TimeUnit.MILLISECONDS.sleep(10);
-    }
   }
 }

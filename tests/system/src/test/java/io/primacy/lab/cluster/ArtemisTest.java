@@ -1,8 +1,8 @@
 package io.primacy.lab.cluster;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Timing;
 import io.primacy.election.node.Main;
@@ -116,11 +116,9 @@ class ArtemisTest {
 
   private void awaitMessages() throws InterruptedException {
     int wanted = confirmed.size() + 50;
-    long end = System.nanoTime() + SupervisedNode.LIMIT.toNanos();
-    while (confirmed.size() < wanted) {
-      assertTrue(System.nanoTime() - end < 0, "the client sends messages");
-      Thread.sleep(10);
-    }
+    await("the client sends messages")
+        .atMost(SupervisedNode.LIMIT)
+        .until(() -> confirmed.size() >= wanted);
   }
 
   private static SupervisedNode start(

@@ -1,5 +1,6 @@
 package io.primacy.lab.cluster;
 
+import static io.primacy.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.primacy.election.Timing;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
@@ -199,17 +201,23 @@ class ExecFaultsTest {
 
     /** Returns as soon as a node has started the program, which still runs. */
     private int awaitLeader() throws Exception {
-      long end = System.nanoTime() + RECOVERY.toNanos();
-      while (System.nanoTime() - end < 0) {
-        for (int i = 0; i < nodes.size(); i++) {
-          if (runsProgram(nodes.get(i))) {
-            assertEquals(List.of(), program.overlaps());
-            return i;
-          }
+      int leader =
+          await("the program runs")
+              .atMost(RECOVERY)
+              .pollInterval(Duration.ofMillis(2))
+              .until(this::nodeWithProgram, OptionalInt::isPresent)
+              .getAsInt();
+      assertEquals(List.of(), program.overlaps());
+      return leader;
+    }
+
+    private OptionalInt nodeWithProgram() throws Exception {
+      for (int i = 0; i < nodes.size(); i++) {
+        if (runsProgram(nodes.get(i))) {
+          return OptionalInt.of(i);
         }
-        pause(2);
       }
-      throw new AssertionError("The program does not run after " + RECOVERY);
+      return OptionalInt.empty();
     }
 
     private static boolean runsProgram(SupervisedNode node) {

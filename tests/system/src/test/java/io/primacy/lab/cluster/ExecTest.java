@@ -1,9 +1,9 @@
 package io.primacy.lab.cluster;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.primacy.election.Timing;
@@ -201,9 +201,7 @@ class ExecTest {
     }
 
     private static void awaitFile(Path file) throws InterruptedException {
-      while (!Files.exists(file)) {
-        Thread.sleep(10);
-      }
+      await(file + " exists").until(() -> Files.exists(file));
     }
   }
 
@@ -213,11 +211,9 @@ class ExecTest {
   }
 
   private static void awaitStatus(int expected, int port, String path) throws Exception {
-    long end = System.nanoTime() + SupervisedNode.LIMIT.toNanos();
-    while (status(port, path) != expected) {
-      assertTrue(System.nanoTime() - end < 0, () -> "status " + expected + " of /" + path);
-      Thread.sleep(10);
-    }
+    await("status " + expected + " of /" + path)
+        .atMost(SupervisedNode.LIMIT)
+        .until(() -> status(port, path), status -> status == expected);
   }
 
   /** Returns the status of an HTTP request, or 0 if there is no answer. */

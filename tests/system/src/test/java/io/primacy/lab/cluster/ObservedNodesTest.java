@@ -1,8 +1,8 @@
 package io.primacy.lab.cluster;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -25,10 +25,10 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -181,17 +181,17 @@ class ObservedNodesTest {
     cluster.kill(EmbeddedCluster.other(leader));
     assertEquals(200, get(EmbeddedCluster.WITNESS, "/ready").statusCode());
     cluster.kill(leader);
-    await(EmbeddedCluster.WITNESS, "/ready", 503);
+    awaitStatus(EmbeddedCluster.WITNESS, "/ready", 503);
     assertEquals(200, get(EmbeddedCluster.WITNESS, "/live").statusCode());
     assertEquals(404, get(EmbeddedCluster.WITNESS, "/leader").statusCode());
 
     cluster.start(leader);
     cluster.awaitReady(leader);
     cluster.awaitLeader();
-    await(leader, "/leader", 200);
+    awaitStatus(leader, "/leader", 200);
     cluster.kill(EmbeddedCluster.WITNESS);
-    await(leader, "/leader", 503);
-    await(leader, "/ready", 503);
+    awaitStatus(leader, "/leader", 503);
+    awaitStatus(leader, "/ready", 503);
     assertEquals(200, get(leader, "/live").statusCode());
   }
 
@@ -223,12 +223,11 @@ class ObservedNodesTest {
     return answers;
   }
 
-  private void await(String name, String path, int status) throws Exception {
-    long end = System.nanoTime() + 30_000_000_000L;
-    while (get(name, path).statusCode() != status) {
-      assertTrue(System.nanoTime() < end, () -> name + path + " never answered " + status);
-      LockSupport.parkNanos(50_000_000);
-    }
+  private void awaitStatus(String name, String path, int status) throws Exception {
+    await(name + path + " answers " + status)
+        .atMost(Duration.ofSeconds(30))
+        .pollInterval(Duration.ofMillis(50))
+        .until(() -> get(name, path).statusCode(), found -> found == status);
   }
 
   private HttpResponse<String> get(String name, String path) throws Exception {

@@ -1,5 +1,6 @@
 package io.primacy.lab.cluster;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -79,11 +80,11 @@ class OperationsWalkTest {
 
   /* The replica that answers may be slightly behind. */
   private static void awaitSeen(String node, Path config) {
-    long end = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-    Answer answer = Commands.run("status", "--config", config.toString());
-    while (!answer.out().contains("\n  " + node + " ") && System.nanoTime() - end < 0) {
-      answer = Commands.run("status", "--config", config.toString());
-    }
+    await()
+        .atMost(Duration.ofSeconds(20))
+        .until(
+            () -> Commands.run("status", "--config", config.toString()).out(),
+            status -> status.contains("\n  " + node + " "));
   }
 
   /*

@@ -1,5 +1,6 @@
 package io.primacy.lab.cluster;
 
+import static io.primacy.testing.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -121,12 +122,11 @@ class ReaderCommandsTest {
 
   /* A node restricts access after its candidacy, so the result may come with a delay. */
   private static void requireFound(String finding, Path config) {
-    long end = System.nanoTime() + LIMIT.toNanos();
-    String text;
-    do {
-      text = run(config, "doctor").out().replaceAll("\\s+", " ");
-    } while (!text.contains(finding) && System.nanoTime() - end < 0);
-    assertThat(text).contains(finding);
+    await()
+        .atMost(LIMIT)
+        .untilAsserted(
+            () ->
+                assertThat(run(config, "doctor").out().replaceAll("\\s+", " ")).contains(finding));
   }
 
   private static Answer run(Path config, String... command) {

@@ -1,9 +1,9 @@
 package io.primacy.lab.cluster;
 
+import static io.primacy.testing.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.primacy.election.Candidacy;
@@ -79,7 +79,9 @@ class RepairCommandTest {
         requireWrongInputIsRefused();
 
         damage(new RecordKey("elections", "ledger"));
-        await(() -> n1.election("ledger").leadership().isEmpty());
+        await("n1 stops leading")
+            .atMost(LIMIT)
+            .until(() -> n1.election("ledger").leadership().isEmpty());
         requireNamed("status", "'primacy repair ledger'");
         requireNamed("doctor", "'primacy repair ledger'");
         long begin = System.nanoTime();
@@ -94,7 +96,9 @@ class RepairCommandTest {
 
         long incarnation = n1.session().incarnation();
         damage(new RecordKey("sessions", "n1"));
-        await(() -> n1.election("ledger").leadership().isEmpty());
+        await("n1 stops leading")
+            .atMost(LIMIT)
+            .until(() -> n1.election("ledger").leadership().isEmpty());
         requireNamed("status", "'primacy repair --session n1'");
         repair("--session", "n1");
         assertThat(n1.election("ledger").awaitLeadership(LIMIT).token().value())
@@ -151,27 +155,22 @@ class RepairCommandTest {
     ElectionsConfig visitor = NodeConfig.read(Path.of(config)).asVisitor();
     try (ElectionBackend backend =
         visitor.provider().open(visitor.backendContext(Environment.system()))) {
-      long end = System.nanoTime() + LIMIT.toNanos();
-      boolean written = false;
-      while (!written && System.nanoTime() - end < 0) {
-        Optional<StoredRecord> found =
-            backend.read(key).toCompletableFuture().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
-        WriteOutcome outcome =
-            backend
-                .write(key, found.orElseThrow().version(), "something else".getBytes(UTF_8))
-                .toCompletableFuture()
-                .get(LIMIT.toSeconds(), TimeUnit.SECONDS);
-        written = outcome instanceof WriteOutcome.Committed;
-      }
-      assertTrue(written, key + " was renewed before each write");
-    }
-  }
-
-  private static void await(java.util.function.BooleanSupplier condition) throws Exception {
-    long end = System.nanoTime() + LIMIT.toNanos();
-    while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() - end < 0, "still leads");
-      Thread.sleep(20);
+      await(key + " is written between two renewals")
+          .atMost(LIMIT)
+          .until(
+              () -> {
+                Optional<StoredRecord> found =
+                    backend
+                        .read(key)
+                        .toCompletableFuture()
+                        .get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+                WriteOutcome outcome =
+                    backend
+                        .write(key, found.orElseThrow().version(), "something else".getBytes(UTF_8))
+                        .toCompletableFuture()
+                        .get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+                return outcome instanceof WriteOutcome.Committed;
+              });
     }
   }
 }

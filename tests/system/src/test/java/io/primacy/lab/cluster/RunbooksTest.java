@@ -1,5 +1,6 @@
 package io.primacy.lab.cluster;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -14,6 +15,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -273,9 +275,9 @@ class RunbooksTest {
   }
 
   private void awaitText(String node, String text) throws InterruptedException {
-    while (!text(root.resolve("log/" + node)).contains(text)) {
-      TimeUnit.MILLISECONDS.sleep(20);
-    }
+    await(node + " logs " + text)
+        .pollInterval(Duration.ofMillis(20))
+        .until(() -> text(root.resolve("log/" + node)).contains(text));
   }
 
   /* The longest time without a leader in the history, which this runbook and earlier ones caused. */

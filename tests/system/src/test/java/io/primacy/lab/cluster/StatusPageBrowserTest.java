@@ -12,6 +12,7 @@ import io.primacy.election.Timing;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.node.console.StatusDocument;
 import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.testing.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -28,8 +29,9 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.Objects;
+import org.awaitility.core.ConditionFactory;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -164,17 +166,10 @@ class StatusPageBrowserTest {
     }
 
     private JsonNode begin(ObjectNode wanted) throws IOException, InterruptedException {
-      long end = System.nanoTime() + LIMIT.toNanos();
-      while (true) {
-        try {
-          return call("/session", wanted);
-        } catch (IOException e) { // The driver does not listen yet.
-          if (System.nanoTime() - end > 0) {
-            throw e;
-          }
-          pause();
-        }
-      }
+      // The driver does not listen at once.
+      return patiently()
+          .ignoreExceptionsInstanceOf(IOException.class)
+          .until(() -> call("/session", wanted), Objects::nonNull);
     }
 
     void open(String url) throws IOException, InterruptedException {
@@ -188,12 +183,11 @@ class StatusPageBrowserTest {
     }
 
     void await(String condition) throws IOException, InterruptedException {
-      long end = System.nanoTime() + LIMIT.toNanos();
-      while (!evaluate(condition).equals("true")) {
-        assertTrue(
-            System.nanoTime() - end < 0,
-            condition + " in:\n" + evaluate("document.querySelector('main').innerText"));
-        pause();
+      try {
+        patiently().until(() -> evaluate(condition).equals("true"));
+      } catch (ConditionTimeoutException e) {
+        throw new AssertionError(
+            condition + " in:\n" + evaluate("document.querySelector('main').innerText"), e);
       }
     }
 
@@ -232,8 +226,8 @@ class StatusPageBrowserTest {
       return value;
     }
 
-    private static void pause() {
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+    private static ConditionFactory patiently() {
+      return Await.await().atMost(LIMIT).pollInterval(Duration.ofMillis(100));
     }
 
     @Override

@@ -1,11 +1,10 @@
 package io.primacy.lab.inventory;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.primacy.election.node.Commands;
 import io.primacy.election.tck.wire.FreePorts;
 import io.primacy.lab.cluster.Cluster;
 import io.primacy.lab.cluster.ParentWatch;
+import io.primacy.testing.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -18,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 /** Two nodes in processes of their own. The first one contains the store. */
@@ -131,14 +129,9 @@ final class TwoNodes {
   }
 
   private <T> T await(String what, Callable<T> source, Predicate<T> expected) throws Exception {
-    long end = System.nanoTime() + LIMIT.toNanos();
-    T found = source.call();
-    while (!expected.test(found)) {
-      T last = found;
-      assertTrue(System.nanoTime() < end, () -> "Expected: " + what + ". Found: " + last);
-      LockSupport.parkNanos(50_000_000);
-      found = source.call();
-    }
-    return found;
+    return Await.await(what)
+        .atMost(LIMIT)
+        .pollInterval(Duration.ofMillis(50))
+        .until(source, expected);
   }
 }
