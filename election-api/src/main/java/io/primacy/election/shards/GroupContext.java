@@ -12,6 +12,9 @@ import java.util.concurrent.Executor;
 /** What a shard group needs of its node. */
 public interface GroupContext {
 
+  /** Messages about a group use this logger, whichever class writes them. */
+  String LOGGER_NAME = "io.primacy.election.shards.LocalShards";
+
   /** The name of this node. */
   String node();
 
