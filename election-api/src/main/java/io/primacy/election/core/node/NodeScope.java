@@ -12,6 +12,9 @@ import java.util.function.Consumer;
 /** What the elections of a node ask of it. */
 interface NodeScope {
 
+  /** Messages about the node as a whole use this logger, whichever class writes them. */
+  String LOGGER_NAME = "io.primacy.election.core.node.Node";
+
   /** Something that must have ended before the session is closed. */
   interface Part {
     boolean isIdle();
@@ -35,6 +38,7 @@ interface NodeScope {
 
   RefusedWrites refusedWrites();
 
+  /** The rules with a snapshot of the session, the other nodes and the time. */
   ElectionRules rules();
 
   Executor callbacks();
@@ -45,7 +49,9 @@ interface NodeScope {
 
   <T> CompletionStage<T> callUntilClosed(Consumer<CompletableFuture<T>> task);
 
+  /** The node becomes a candidate in an election. */
   void campaigns(String election);
 
+  /** An election has made its decisions. */
   void settled(Part part);
 }

@@ -2,7 +2,6 @@ package io.primacy.election.core.node;
 
 import static java.util.Objects.requireNonNull;
 
-import io.primacy.election.Application;
 import io.primacy.election.EndReason;
 import io.primacy.election.Interruptions;
 import io.primacy.election.NodeView;
@@ -10,10 +9,8 @@ import io.primacy.election.SessionView;
 import io.primacy.election.core.loop.Timer;
 import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.rules.ElectionRules.Self;
-import io.primacy.election.core.rules.ExpiredLease;
 import io.primacy.election.core.rules.Lease;
 import io.primacy.election.core.rules.Lease.Moment;
-import io.primacy.election.core.rules.LeaseRules.Choice;
 import io.primacy.election.core.rules.OtherProcess;
 import io.primacy.election.core.rules.Peer;
 import io.primacy.election.core.rules.SessionRules;
@@ -26,27 +23,24 @@ import io.primacy.election.core.store.RecordClient;
 import io.primacy.election.core.store.StoreClient;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The session of this node, which proves to other nodes that this process is alive. Confined to the
- * event loop, except {@link #view}.
+ * The session of this node, which proves to other nodes that this process is alive. This class
+ * executes the decisions of {@link SessionRules}: it reads and writes the session record, and acts
+ * on the answers. Confined to the event loop, unless a method says otherwise.
  *
  * <p>A node opens a session if its record is closed, or if an earlier process of the same node has
- * not renewed it for its lease. Both are writes on the condition of the version that was seen.
- * While another process keeps renewing the record, this one waits until that process has ended, or
- * takes another name if none is configured.
+ * not renewed it for a whole lease. In both cases, the write is conditional on the version that was
+ * read. While another process keeps renewing the record, this one waits for that process to exit,
+ * or takes another name if none is configured.
+ *
+ * <p>{@link SentWrites} knows when each write was sent, {@link SessionLease} turns a confirmed
+ * write into a lease, and {@link RenewalPace} sets the length of the next lease.
  */
 final class Session implements RecordClient.Listener<SessionRecord> {
 
@@ -54,116 +48,69 @@ final class Session implements RecordClient.Listener<SessionRecord> {
 
     void opened();
 
-    /** The session is lost, see {@link #whyLost}. Another one follows if it is wanted. */
+    /** The session is lost, see {@link #whyLost}. A new one follows unless the node is closing. */
     void lost();
 
     /** The session is closed for good, as far as this process can ensure it. */
     void done();
   }
 
-  interface Leases {
-
-    /**
-     * Chooses the lease of the next renewal.
-     *
-     * @param interruptions of the renewals of this node
-     * @param renewalNanos how long a renewal takes on average
-     */
-    Choice choose(Interruptions interruptions, long renewalNanos);
-  }
-
   private static final Logger LOG = System.getLogger(Session.class.getName());
 
-  /** Has a name of its own, because a node shows its lines without the others of this level. */
-  private static final Logger LEASE_LOG = System.getLogger("primacy.lease");
-
-  private static final long REPORT_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
-
-  private final String run;
-  private final String process;
-  private final Supplier<Optional<Application>> application;
-  private final RefusedWrites refusedWrites;
+  private final ProcessInfo process;
   private final CoreContext context;
   private final Listener listener;
   private final Optional<NodeNames> names; // Only if this node has no configured name.
   private final Timer timer;
-  private final InterruptionMeter interruptions;
-  private final Leases leases;
-  private long standstill; // The longest since the last renewal.
-  private volatile String node; // Written by the event loop.
+  private final SentWrites writes;
+  private final SessionLease current;
+  private final RenewalPace pace;
+  private final RenewalBeforeStop beforeStop;
+  private final SessionLog log;
   private RecordClient<SessionRecord> record;
 
+  // The input of the next decision, see SessionRules.State.
   private Wish wish = Wish.NOTHING;
-  private boolean ended;
-  private boolean reading;
-  private boolean mustRead;
   private Peer seen = Peer.UNSEEN;
   private Optional<OtherProcess> other = Optional.empty();
-  private Optional<OpenSession> open = Optional.empty();
-  private @Nullable Lease lease;
-  private long openedAt;
-  private OptionalLong lastSignBefore = OptionalLong.empty(); // Of the session before this one.
-  private long lostIncarnation;
-  private long unbrokenSince = Long.MAX_VALUE; // See Self. The next session lowers it.
-  private EndReason whyLost = EndReason.LEASE_EXPIRED;
+  private boolean reading;
+  private boolean mustRead;
   private long renewDue;
   private long readDue;
-  private long reportDue; // When a second process of this node is reported again.
 
-  /* When each write was sent, by its sequence number: a write can be seen long after its outcome. */
-  private final NavigableMap<Long, Moment> sent = new TreeMap<>();
-  private long sequence;
-  private OptionalLong firstAttempt = OptionalLong.empty(); // To replace the version seen last.
-  private Choice choice; // For the next write.
-  private long reportedMillis; // The chosen lease in the last message about it.
-  private long intervalNanos; // From the latest write to the next one.
-  private long latestMillis; // In the latest write.
-  private OptionalLong promisedUntil = OptionalLong.empty(); // The latest end in any write.
+  private boolean ended;
+  private EndReason whyLost = EndReason.LEASE_EXPIRED;
 
-  /* What waits for the next renewal. */
-  private final List<Runnable> beforeStop = new ArrayList<>();
-  private final Timer beforeStopLimit;
-
-  private volatile SessionStatus status = SessionStatus.NONE; // Read by all threads.
+  // Written by the event loop, read by all threads.
+  private volatile String node;
+  private volatile SessionStatus status = SessionStatus.NONE;
 
   /**
    * Does not access the store yet.
    *
-   * @param node the name of the node, or of its application
+   * @param node the name of the node, or of its application if the node takes a free name
    * @param takesFreeName whether the node has no configured name
-   * @param process names this process for people
-   * @param application of this process, if it is known
-   * @param leases chooses the lease of each renewal; the configured one is the longest
-   * @param longestLeaseMillis the longest lease that a node with an adaptive lease chooses
    */
   Session(
       String node,
       boolean takesFreeName,
-      String run,
-      String process,
-      Supplier<Optional<Application>> application,
-      RefusedWrites refusedWrites,
+      ProcessInfo process,
+      RenewalPace pace,
       CoreContext context,
-      Leases leases,
-      long longestLeaseMillis,
       Listener listener) {
     this.node = node;
-    this.run = run;
     this.process = process;
-    this.application = application;
-    this.refusedWrites = refusedWrites;
+    this.pace = pace;
     this.context = context;
     this.listener = listener;
     this.names =
         takesFreeName ? Optional.of(new NodeNames(node, context, this::rename)) : Optional.empty();
     this.record = recordOf(node);
-    this.timer = context.timer(this::wake);
-    this.leases = leases;
-    this.choice = new Choice(context.leaseMillis(), context.renewNanos(), "it is configured");
-    this.reportedMillis = context.leaseMillis();
-    this.intervalNanos = context.renewNanos();
-    this.interruptions = new InterruptionMeter(longestLeaseMillis);
-    this.beforeStopLimit = context.timer(this::runBeforeStop);
+    this.timer = context.timer(this::timerFired);
+    this.writes = new SentWrites(context.timing().lease());
+    this.current = new SessionLease(context, writes);
+    this.beforeStop = new RenewalBeforeStop(context, this::renewSoon);
+    this.log = new SessionLog(LOG, context);
   }
 
   private RecordClient<SessionRecord> recordOf(String name) {
@@ -175,27 +122,30 @@ final class Session implements RecordClient.Listener<SessionRecord> {
         this);
   }
 
-  /** The name of this node. From any thread. */
+  // ---- For all threads
+
+  /** The name of this node. */
   String node() {
     return node;
   }
 
-  /**
-   * Uses another session record, which no living process uses. If an earlier attempt to open a
-   * session in the present record takes effect late, that session is never used and expires.
-   */
-  private void rename(String free, Peer session) {
-    record.close();
-    record = recordOf(free);
-    record.ignoreBefore(session.version());
-    node = free;
-    seen = session;
-    other = Optional.empty();
-    mustRead = false;
-    lostIncarnation = 0;
-    unbrokenSince = Long.MAX_VALUE;
-    advance();
+  SessionView view() {
+    StoreClient store = context.store();
+    return status.view(
+        store.failures().latest(context.timing().lease()), store.failures().refusal());
   }
+
+  /** How long the renewals of this node have been interrupted. */
+  Interruptions interruptions() {
+    return pace.history().interruptions();
+  }
+
+  /** This node as other nodes see it. */
+  NodeView asNode() {
+    return process.view(node, status, interruptions(), context);
+  }
+
+  // ---- For the elections of this node
 
   /** Opens a session if there is none. */
   void want() {
@@ -212,24 +162,12 @@ final class Session implements RecordClient.Listener<SessionRecord> {
 
   /** This node, if its session is open and its lease is valid. */
   Optional<Self> self() {
-    Lease current = lease;
-    return current != null && current.holds()
-        ? open.map(
-            s ->
-                new Self(
-                    node,
-                    s.incarnation(),
-                    s.firstIncarnation(),
-                    openedAt,
-                    context.safety().recordedMillis(context.leaseMillis(), latestMillis),
-                    lastSignBefore,
-                    unbrokenSince))
-        : Optional.empty();
+    return current.self(node);
   }
 
-  /** The lease of the open session. Only if there is {@link #self}. */
+  /** The lease of the open session. Call this only if {@link #self} is present. */
   Lease lease() {
-    return requireNonNull(lease, "no session is open");
+    return requireNonNull(current.lease(), "no session is open");
   }
 
   /** Why the last session was lost. */
@@ -237,79 +175,35 @@ final class Session implements RecordClient.Listener<SessionRecord> {
     return whyLost;
   }
 
-  /** From any thread. */
-  SessionView view() {
-    StoreClient store = context.store();
-    return status.view(
-        store.failures().latest(context.timing().lease()), store.failures().refusal());
-  }
-
-  /** The interruptions of its renewals. From any thread. */
-  Interruptions interruptions() {
-    return interruptions.history().interruptions();
-  }
-
   /**
-   * Keeps what another node has learned about interruptions, when this one stops watching it. If
-   * nodes copied that from each other all the time, no interruption would ever be forgotten.
+   * Keeps the interruptions that another node has measured, when this node stops watching it. If
+   * nodes copied them from each other all the time, no interruption would ever be forgotten.
    */
   void inherit(SessionRecord ofOther) {
-    interruptions.remember(ofOther);
+    pace.remember(ofOther);
   }
 
-  /** The same as other nodes see it. From any thread. */
-  NodeView asNode() {
-    SessionStatus now = status;
-    Lease valid = now.lease();
-    long length = valid == null ? context.timing().lease().toNanos() : valid.last().lengthNanos();
-    long left = valid == null ? 0 : valid.remainingNanos();
-    boolean isOpen = now.state() == SessionView.State.OPEN && left > 0;
-    long age = TimeUnit.NANOSECONDS.toMillis(Math.max(0, length - left));
-    return new NodeView(
-        node,
-        now.incarnation() > 0,
-        0,
-        now.incarnation(),
-        isOpen,
-        Duration.ofNanos(length),
-        isOpen ? OptionalLong.of(context.time().wallMillis() - age) : OptionalLong.empty(),
-        application.get(),
-        Optional.of(process).filter(name -> !name.isEmpty()),
-        refusedWrites.most(),
-        interruptions());
-  }
-
-  /**
-   * Renews the session once more before work is stopped for an orderly end of leadership, unless
-   * the store accepted a write of any node a moment ago, as seen here. The connections and servers
-   * that the transfer needs have then just been in use. Work also stops if the renewal is not
-   * confirmed within a limit. One renewal serves all callers.
-   */
+  /** Renews the session once more before a leader stops its work, see {@link RenewalBeforeStop}. */
   void renewBefore(Runnable stop) {
-    if (context.now() - context.store().lastChangeSeen() < context.renewalWaitNanos()) {
-      stop.run();
-      return;
-    }
-    if (beforeStop.isEmpty()) {
-      beforeStopLimit.set(context.now() + context.renewalWaitNanos());
-      renewDue = record.isWriting() ? renewDue : context.now();
-      context.loop().execute(this::advance);
-    }
     beforeStop.add(stop);
-  }
-
-  private void runBeforeStop() {
-    beforeStopLimit.set(Timer.NEVER);
-    List<Runnable> all = List.copyOf(beforeStop);
-    beforeStop.clear();
-    all.forEach(Runnable::run);
   }
 
   // ---- Decisions
 
-  private void wake() {
-    standstill = Math.max(standstill, context.now() - timer.at());
+  private void timerFired() {
+    log.timerFired(context.now() - timer.at());
     advance();
+  }
+
+  private void renewNow() {
+    renewDue = context.now();
+    advance();
+  }
+
+  /** Renews in a separate task, unless a write is already in flight. */
+  private void renewSoon() {
+    renewDue = record.isWriting() ? renewDue : context.now();
+    context.loop().execute(this::advance);
   }
 
   private void advance() {
@@ -319,30 +213,30 @@ final class Session implements RecordClient.Listener<SessionRecord> {
     publish();
   }
 
-  /** Before the listener is called: it reads the status. */
+  /** Call this before the listener, which reads the status. */
   private void publish() {
     status =
         wish == Wish.END || ended
-            ? new SessionStatus(SessionView.State.CLOSED, incarnation(), null, "")
+            ? new SessionStatus(SessionView.State.CLOSED, current.incarnation(), null, "")
             : SessionStatus.of(
-                incarnation(),
-                open.isPresent(),
+                current.incarnation(),
+                isOpen(),
                 wish != Wish.NOTHING,
-                lease,
+                current.lease(),
                 other,
                 searchesName());
   }
 
-  /** Executes the next decision. Returns whether another one is due at once. */
+  /** Executes the next decision. Returns whether another one is due immediately. */
   private boolean step() {
-    choice = leases.choose(interruptions(), interruptions.meanRenewalNanos());
+    pace.chooseAgain();
     Decision decision = rules().next(state());
     if (decision instanceof Decision.Wait wait) {
       timer.set(wait.until());
       return false;
     }
     if (decision instanceof Decision.Expire) {
-      lose(EndReason.LEASE_EXPIRED, whyExpired());
+      lose(EndReason.LEASE_EXPIRED, log.whyExpired(lease()));
     } else if (decision instanceof Decision.End) {
       end();
     } else if (decision instanceof Decision.Read) {
@@ -352,8 +246,8 @@ final class Session implements RecordClient.Listener<SessionRecord> {
     } else if (decision instanceof Decision.Create) {
       record.write(0, SessionRecord.fresh(context.leaseMillis()));
     } else if (decision instanceof Decision.Open opening) {
-      lastSignBefore = seen.session().map(SessionRecord::writtenAt).orElse(OptionalLong.empty());
-      seen.session().ifPresent(interruptions::remember);
+      current.opening(seen.session());
+      seen.session().ifPresent(pace::remember);
       write(opening.session(), true, opening.leaseMillis());
     } else if (decision instanceof Decision.Renew renewal) {
       write(renewal.session(), true, renewal.leaseMillis());
@@ -367,18 +261,19 @@ final class Session implements RecordClient.Listener<SessionRecord> {
     return new SessionRules(
         context.timing(),
         context.safety(),
-        run,
+        process.run(),
         names.isPresent(),
         context.outageNanos(),
         context.now());
   }
 
   private SessionRules.State state() {
+    OptionalLong promisedUntil = writes.promisedUntil();
     return new SessionRules.State(
         wish,
-        open,
-        lease == null ? 0 : lease.remainingNanos(),
-        lostIncarnation,
+        current.openSession(),
+        current.remainingNanos(),
+        current.lostIncarnation(),
         seen,
         other,
         mustRead,
@@ -387,12 +282,32 @@ final class Session implements RecordClient.Listener<SessionRecord> {
         renewDue,
         readDue,
         record.readyAt(),
-        choice.leaseMillis(),
+        pace.choice().leaseMillis(),
         promisedUntil.isPresent() ? promisedUntil.getAsLong() - context.now() : 0);
+  }
+
+  private boolean isOpen() {
+    return current.openSession().isPresent();
   }
 
   private boolean searchesName() {
     return names.filter(NodeNames::isSearching).isPresent();
+  }
+
+  /**
+   * Switches to the session record of a free name. If an earlier attempt to open a session under
+   * the old name takes effect late, that session is never used and simply expires.
+   */
+  private void rename(String free, Peer session) {
+    record.close();
+    record = recordOf(free);
+    record.ignoreBefore(session.version());
+    node = free;
+    seen = session;
+    other = Optional.empty();
+    mustRead = false;
+    current.forgetEarlierSessions();
+    advance();
   }
 
   private void end() {
@@ -415,96 +330,80 @@ final class Session implements RecordClient.Listener<SessionRecord> {
         });
   }
 
-  /** A second process of this node is to be reported soon, and then regularly. */
+  /** Reads often until it is clear whether a second process is alive, to report it quickly. */
   private long readPause() {
     boolean mayBeAlive = other.filter(found -> !found.renewed()).isPresent();
-    return mayBeAlive ? context.retryNanos() : Math.min(context.renewNanos(), REPORT_EVERY_NANOS);
+    return mayBeAlive
+        ? context.retryNanos()
+        : Math.min(context.renewNanos(), SessionLog.REPORT_EVERY_NANOS);
   }
 
-  private void write(OpenSession session, boolean isOpen, long lease) {
-    intervalNanos = choice.renewNanos();
-    renewDue = context.now() + intervalNanos;
-    Moment sending = Moment.now(context.time());
-    sent.put(++sequence, sending);
-    latestMillis = lease;
-    long until = sending.nanos() + TimeUnit.MILLISECONDS.toNanos(lease);
-    if (promisedUntil.isEmpty() || until - promisedUntil.getAsLong() > 0) {
-      promisedUntil = OptionalLong.of(until);
-    }
-    reportLease();
-    // A write that was sent more than the longest lease ago can confirm nothing any more.
-    long longest = context.timing().lease().toNanos();
-    while (sending.nanos() - sent.firstEntry().getValue().nanos() > longest) {
-      sent.pollFirstEntry();
-    }
-    Optional<SessionRecord> before = seen.session();
-    SessionRecord next =
-        new SessionRecord(
-                session.incarnation(),
-                session.firstIncarnation(),
-                run,
-                sequence,
-                lease,
-                isOpen,
-                before.map(SessionRecord::notes).orElse(Map.of()),
-                before.map(SessionRecord::others).orElse(List.of()))
-            .writtenBy(process, application.get())
-            .after(lastSignBefore)
-            .withRefusedWrites(refusedWrites.most())
-            .withInterruptions(interruptions.history())
-            .withNote(SessionRecord.AT, Long.toString(context.time().wallMillis()));
-    if (context.store().canBeRecovered()) {
-      next = next.knowingRecovery();
-    }
-    if (isOpen && open.isPresent()) {
-      record.renew(attempt(sending, lease), seen.version(), next);
+  private void write(OpenSession session, boolean staysOpen, long leaseMillis) {
+    renewDue = context.now() + pace.startInterval();
+    Moment sentAt = Moment.now(context.time());
+    writes.add(sentAt, leaseMillis);
+    log.leaseChosen(pace.choice());
+    SessionRecord next = nextRecord(session, staysOpen, leaseMillis);
+    if (staysOpen && isOpen()) {
+      record.renew(attempt(sentAt, leaseMillis), seen.version(), next);
     } else {
       record.write(seen.version(), next);
     }
   }
 
-  private SessionRules.Attempt attempt(Moment sending, long leaseMillis) {
-    if (firstAttempt.isEmpty()) {
-      firstAttempt = OptionalLong.of(sending.nanos());
-    }
+  private SessionRecord nextRecord(OpenSession session, boolean staysOpen, long leaseMillis) {
+    Optional<SessionRecord> before = seen.session();
+    SessionRecord plain =
+        new SessionRecord(
+            session.incarnation(),
+            session.firstIncarnation(),
+            process.run(),
+            writes.latestSequence(),
+            leaseMillis,
+            staysOpen,
+            before.map(SessionRecord::notes).orElse(Map.of()),
+            before.map(SessionRecord::others).orElse(List.of()));
+    SessionRecord next =
+        process
+            .addTo(plain, current.previousLastWrite())
+            .withInterruptions(pace.history())
+            .withNote(SessionRecord.AT, Long.toString(context.time().wallMillis()));
+    return context.store().canBeRecovered() ? next.knowingRecovery() : next;
+  }
+
+  private SessionRules.Attempt attempt(Moment sentAt, long leaseMillis) {
+    long sinceFirstAttempt = writes.addRenewalAttempt(sentAt);
     long atStake =
         Math.min(TimeUnit.MILLISECONDS.toNanos(leaseMillis), lease().last().lengthNanos());
-    return rules().attempt(atStake, sending.nanos() - firstAttempt.getAsLong());
+    return rules().attempt(atStake, sinceFirstAttempt);
   }
 
-  /** Small changes are not worth a line in the log. */
-  private void reportLease() {
-    long chosen = choice.leaseMillis();
-    if (Math.abs(chosen - reportedMillis) >= reportedMillis / 4) {
-      String change = "from " + reportedMillis + " ms to " + chosen + " ms: ";
-      LEASE_LOG.log(Level.INFO, "The lease changes " + change + choice.why());
-      reportedMillis = chosen;
-    }
-  }
-
-  // ---- What the store shows
+  // ---- Answers from the store
 
   @Override
   public void found(long version, Optional<SessionRecord> content) {
     boolean changed = !seen.seen() || version != seen.version();
     seen = seen.after(version, content, context.now());
-    firstAttempt = changed ? OptionalLong.empty() : firstAttempt;
-    if (content.filter(rules()::showsBreak).isPresent()) {
-      unbrokenSince = Long.MAX_VALUE;
+    if (changed) {
+      writes.versionChanged();
     }
-    Finding finding = rules().find(state(), content, changed, sent.keySet());
+    if (content.filter(rules()::showsBreak).isPresent()) {
+      current.markBroken();
+    }
+    Finding finding = rules().find(state(), content, changed, writes.sequences());
     if (finding instanceof Finding.Confirmed confirmed) {
-      if (open.isPresent()) {
+      if (isOpen()) {
         renewed(confirmed.session());
       } else {
         opened(confirmed.session());
       }
     } else if (finding instanceof Finding.Closed) {
-      abandon();
+      current.abandon();
     } else if (finding instanceof Finding.Replaced) {
-      lose(EndReason.FENCED, whyReplaced(content));
+      lose(EndReason.FENCED, SessionLog.whyReplaced(content));
     } else if (finding instanceof Finding.NoSession none) {
-      noteOtherProcess(none.other());
+      other = none.other();
+      log.otherProcess(node, other);
     }
   }
 
@@ -515,147 +414,58 @@ final class Session implements RecordClient.Listener<SessionRecord> {
   }
 
   @Override
-  public void unreadable() {} // It cannot be renewed, so the lease expires.
+  public void unreadable() {} // The record cannot be renewed, so the lease expires.
 
   @Override
   public void decide() {
     advance();
   }
 
-  /** Remembers what is known of another process of this node, and reports one that is alive. */
-  private void noteOtherProcess(Optional<OtherProcess> found) {
-    other = found;
-    long now = context.now();
-    if (found.filter(OtherProcess::renewed).isEmpty()) {
-      reportDue = now;
-    } else if (now - reportDue >= 0) {
-      reportDue = now + REPORT_EVERY_NANOS;
-      LOG.log(
-          Level.ERROR,
-          "Node " + node + " cannot open its session: " + SessionStatus.runsTwice(found));
-    }
-  }
-
-  private void opened(SessionRecord session) {
-    boolean otherHasEnded = other.filter(OtherProcess::renewed).isPresent();
+  private void opened(SessionRecord confirmed) {
+    boolean afterOtherProcess = other.filter(OtherProcess::renewed).isPresent();
     other = Optional.empty();
-    open = Optional.of(new OpenSession(session.incarnation(), session.firstIncarnation()));
-    openedAt = context.now();
-    unbrokenSince = Math.min(unbrokenSince, session.incarnation());
     whyLost = EndReason.LEASE_EXPIRED;
-    interruptions.confirmed(sending(session), Moment.now(context.time()), intervalNanos);
-    lease =
-        new Lease(
-            context.time(),
-            lengthNanos(session),
-            leaseStart(session),
-            () -> context.loop().execute(this::renewNow));
+    Lease lease = current.start(confirmed, () -> context.loop().execute(this::renewNow));
+    pace.confirmed(writes.sentAt(confirmed), Moment.now(context.time()));
     if (lease.holds()) {
       publish();
       listener.opened();
     }
-    if (otherHasEnded) {
-      LOG.log(Level.INFO, "Node " + node + " opened its session: the other process has ended");
-    }
-    if (names.isPresent()) {
-      LOG.log(Level.INFO, "This process is node " + node);
-    }
+    log.opened(node, afterOtherProcess, names.isPresent());
   }
 
-  private void renewNow() {
-    renewDue = context.now();
-    advance();
-  }
-
-  private void renewed(SessionRecord session) {
-    lease().extend(leaseStart(session), lengthNanos(session));
-    interruptions.confirmed(sending(session), Moment.now(context.time()), intervalNanos);
-    standstill = 0;
-    sent.headMap(session.sequence()).clear();
-    runBeforeStop();
-    if (session.sequence() != sequence) {
+  private void renewed(SessionRecord confirmed) {
+    current.extend(confirmed);
+    pace.confirmed(writes.sentAt(confirmed), Moment.now(context.time()));
+    log.renewed();
+    writes.forgetBefore(confirmed);
+    beforeStop.runWaiting();
+    if (confirmed.sequence() != writes.latestSequence()) {
       renewDue = context.now(); // An earlier write took effect late, so the later ones failed.
     }
   }
 
-  private Moment leaseStart(SessionRecord session) {
-    return context.safety().leaseStart(sending(session), Moment.now(context.time()));
-  }
-
-  private long lengthNanos(SessionRecord confirmed) {
-    return TimeUnit.MILLISECONDS.toNanos(
-        context.safety().confirmedMillis(confirmed, context.leaseMillis(), latestMillis));
-  }
-
-  private Moment sending(SessionRecord confirmed) {
-    return requireNonNull(sent.get(confirmed.sequence()));
-  }
-
-  private static String whyReplaced(Optional<SessionRecord> content) {
-    if (content.isEmpty()) {
-      return "its session record was deleted from the store";
-    }
-    SessionRecord found = content.get();
-    if (!found.open()) {
-      return found
-          .fencedBy()
-          .map(operator -> operator + " closed it with 'fence'")
-          .orElse("another node closed it, because it was not renewed in time");
-    }
-    return "another process runs as this node"
-        + found.process().map(name -> " (" + name + ")").orElse("");
-  }
-
-  private String whyExpired() {
-    return ExpiredLease.why(
-        lease().last(),
-        Moment.now(context.time()),
-        standstill,
-        context
-            .store()
-            .failures()
-            .refusal()
-            .or(context.store().failures()::failedRenewal)
-            .or(() -> context.store().failures().latest(context.timing().lease())));
-  }
-
   private void lose(EndReason reason, String cause) {
-    abandon();
+    current.abandon();
     mustRead = true;
     whyLost = reason;
     try {
-      LOG.log(
-          Level.WARNING,
-          "Node " + node + " lost its session, and leads nothing until it has a new one: " + cause);
+      log.lost(node, cause);
     } finally {
       publish();
       listener.lost();
     }
   }
 
-  private void abandon() {
-    lostIncarnation = incarnation();
-    open = Optional.empty();
-    if (lease != null) {
-      lease.end();
-    }
-  }
+  // ---- After an error on the event loop
 
-  private long incarnation() {
-    return open.map(OpenSession::incarnation).orElse(lostIncarnation);
-  }
-
-  // ---- After an error of the event loop
-
-  /** Ends the lease and nothing else. Needs no memory. */
+  /** Ends the lease and nothing else. Allocates no memory. */
   void fail() {
     ended = true;
-    if (lease != null) {
-      lease.end();
-    }
+    current.endLease();
   }
 
   void publishFailure(String why) {
-    status = new SessionStatus(SessionView.State.CLOSED, incarnation(), null, why);
+    status = new SessionStatus(SessionView.State.CLOSED, current.incarnation(), null, why);
   }
 }

@@ -1,6 +1,5 @@
 package io.primacy.election.core.node;
 
-import io.primacy.election.Elections;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Timing;
 import io.primacy.election.core.loop.Serial;
@@ -24,8 +23,10 @@ final class ShardGroupContext implements GroupContext {
   static final RecordFormat<byte[]> PLAN =
       new RecordFormat<>(bytes -> bytes, bytes -> bytes, bytes -> false);
 
-  /** What a shard group asks of its node. */
-  interface Host extends Elections {
+  /** What a shard group needs from its node. {@link GroupContext} explains the methods. */
+  interface Host {
+
+    String node();
 
     LeaderElection members(String group);
 
@@ -61,7 +62,7 @@ final class ShardGroupContext implements GroupContext {
 
   @Override
   public Timing timing() {
-    return node.config().timing();
+    return context.timing();
   }
 
   @Override

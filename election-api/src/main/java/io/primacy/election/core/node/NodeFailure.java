@@ -1,0 +1,84 @@
+package io.primacy.election.core.node;
+
+import io.primacy.election.ElectionException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/**
+ * Ends the lease and all leaderships after an {@link Error} on the event loop, and tells the
+ * application. See {@link NodeLoop} for why the node cannot continue.
+ */
+final class NodeFailure {
+
+  private static final Logger LOG = System.getLogger(NodeScope.LOGGER_NAME);
+
+  private final NodeLifecycle lifecycle;
+  private final NodeCalls calls;
+  private final LocalElections elections;
+  private final Session session;
+  private final NodeShutdown shutdown;
+  private final Executor callbacks;
+  private final CompletableFuture<ElectionException> failed = new CompletableFuture<>();
+
+  NodeFailure(
+      NodeLifecycle lifecycle,
+      NodeCalls calls,
+      LocalElections elections,
+      Session session,
+      NodeShutdown shutdown,
+      Executor callbacks) {
+    this.lifecycle = lifecycle;
+    this.calls = calls;
+    this.elections = elections;
+    this.session = session;
+    this.shutdown = shutdown;
+    this.callbacks = callbacks;
+  }
+
+  CompletionStage<ElectionException> failed() {
+    return failed.minimalCompletionStage();
+  }
+
+  /** Runs on the event loop, which calls it again until it returns normally. */
+  void handle(Error cause) {
+    session.fail(); // First, because it needs no memory and makes every isHeld() return false.
+    ElectionException why = markFailed(cause);
+    for (LocalElection election : elections.all()) {
+      election.participation().fail(why);
+    }
+    String message = String.valueOf(why.getMessage());
+    session.publishFailure(message);
+    callbacks.execute(
+        () -> {
+          failed.complete(why);
+          calls.failAll(why);
+        });
+    if (lifecycle.isCloseRequested()) {
+      shutdown.closeResources();
+    }
+    try {
+      LOG.log(Level.ERROR, message, why);
+    } catch (RuntimeException | LinkageError e) {
+      // A logger class that ran out of memory while it was initialized stays broken: do not retry.
+    }
+  }
+
+  private ElectionException markFailed(Error cause) {
+    ElectionException why = lifecycle.failure();
+    if (why == null) {
+      why =
+          new ElectionException(
+              "The elections of node '"
+                  + session.node()
+                  + "' failed and end: "
+                  + cause
+                  + ". Close them and open new ones, or start the process again.",
+              cause);
+      lifecycle.markFailed(why);
+    }
+    return why;
+  }
+}

@@ -1,0 +1,189 @@
+package io.primacy.election.core.node;
+
+import io.primacy.election.Timing;
+import io.primacy.election.core.loop.CallbackExecutor;
+import io.primacy.election.core.loop.Serial;
+import io.primacy.election.core.loop.Timer;
+import io.primacy.election.core.store.CoreContext;
+import io.primacy.election.spi.ElectionBackend;
+import io.primacy.election.spi.Registration;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Closes a node in order, with a time limit for each step: it leaves the elections, and then closes
+ * the session, the backend and the event loop. Confined to the event loop, unless a method says
+ * otherwise.
+ */
+final class NodeShutdown {
+
+  private static final Logger LOG = System.getLogger(NodeScope.LOGGER_NAME);
+
+  /** What is closed after the elections and the session. */
+  record Resources(
+      ElectionList list,
+      Optional<Recovery> recovery,
+      ElectionBackend backend,
+      CallbackExecutor callbacks) {}
+
+  private final NodeLifecycle lifecycle;
+  private final NodeCalls calls;
+  private final LocalElections elections;
+  private final Session session;
+  private final Resources resources;
+  private final CoreContext context;
+  private final Timer stepTimeout;
+  private final CompletableFuture<Void> done = new CompletableFuture<>();
+  private final Set<NodeScope.Part> notYetLeft = new HashSet<>();
+  private List<Participation> participations = List.of(); // When closing began.
+  private volatile Registration shutdownHook = () -> {};
+  private boolean sessionClosing;
+  private boolean awaitsStoreAnswer;
+  private boolean finished;
+
+  NodeShutdown(
+      NodeLifecycle lifecycle,
+      NodeCalls calls,
+      LocalElections elections,
+      Session session,
+      Resources resources,
+      CoreContext context) {
+    this.lifecycle = lifecycle;
+    this.calls = calls;
+    this.elections = elections;
+    this.session = session;
+    this.resources = resources;
+    this.context = context;
+    this.stepTimeout = context.timer(this::stepTimedOut);
+  }
+
+  // ---- For all threads
+
+  /** Sets the JVM shutdown hook to remove once the node is closed. */
+  void setShutdownHook(Registration hook) {
+    shutdownHook = hook;
+  }
+
+  CompletionStage<Void> done() {
+    return done.minimalCompletionStage();
+  }
+
+  /** How long all steps together can take. */
+  Duration limit() {
+    Timing timing = context.timing();
+    return timing.drainLimit().plus(timing.callTimeout().multipliedBy(8)).plusSeconds(1);
+  }
+
+  /**
+   * Blocks until closing has finished. Each step has its own limit, so this one matters only if the
+   * event loop is stuck. Returns immediately inside a callback, which would wait for itself.
+   */
+  static void await(CompletionStage<Void> end, Duration limit) {
+    if (Serial.inUserCode()) {
+      return;
+    }
+    try {
+      end.toCompletableFuture().get(limit.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (TimeoutException e) {
+      LOG.log(Level.WARNING, "Closing the elections took longer than its limit of " + limit);
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("Never completed exceptionally", e);
+    }
+  }
+
+  // ---- The steps
+
+  void begin() {
+    if (lifecycle.isClosing()) {
+      return;
+    }
+    lifecycle.markClosing();
+    resources.list().close();
+    participations = elections.participations();
+    notYetLeft.addAll(participations);
+    long stopping = context.timing().drainLimit().plus(context.timing().callTimeout()).toNanos();
+    stepTimeout.set(context.now() + context.renewalWaitNanos() + stopping);
+    Decider.decideAll(participations);
+    closeSessionIfAllLeft();
+  }
+
+  /** An election has made its decisions, so the node may have left it. */
+  void settled(NodeScope.Part participation) {
+    if (lifecycle.isClosing() && !sessionClosing && participation.isIdle()) {
+      notYetLeft.remove(participation);
+      closeSessionIfAllLeft();
+    }
+  }
+
+  private void closeSessionIfAllLeft() {
+    if (notYetLeft.isEmpty() && !sessionClosing) {
+      sessionClosing = true;
+      stepTimeout.set(context.now() + context.timing().callTimeout().multipliedBy(2).toNanos());
+      session.close();
+      awaitsStoreAnswer = true;
+    }
+  }
+
+  void sessionClosed() {
+    if (awaitsStoreAnswer) {
+      // Answers for the session jump the queue. The tasks that this one overtook must run first.
+      context.loop().execute(this::closeResources);
+    } else {
+      closeResources();
+    }
+  }
+
+  /** Elections that were not left in time become free when the session closes or expires. */
+  private void stepTimedOut() {
+    if (sessionClosing) {
+      closeResources();
+      return;
+    }
+    LOG.log(Level.WARNING, notYetLeft.size() + " elections did not end within the time limit");
+    participations.forEach(Participation::cutShort);
+    notYetLeft.clear();
+    closeSessionIfAllLeft();
+  }
+
+  /** The last step after the session is closed, and the only one if the event loop has failed. */
+  void closeResources() {
+    if (finished) {
+      return;
+    }
+    lifecycle.markClosing();
+    resources.list().close();
+    stepTimeout.set(Timer.NEVER);
+    participations.forEach(participation -> participation.close(lifecycle.closedException()));
+    elections.all().forEach(LocalElection::closeJobs);
+    resources.recovery().ifPresent(Recovery::close);
+    resources.callbacks().execute(this::closeBackend);
+    finished = true; // Set last, so that the method is repeated if an error interrupts it.
+  }
+
+  /** Runs on a callback thread, because closing a backend can block. */
+  private void closeBackend() {
+    try {
+      resources.backend().close();
+    } catch (RuntimeException | Error e) {
+      LOG.log(Level.WARNING, "The backend failed to close", e);
+    }
+    context.loop().close();
+    lifecycle.markClosed();
+    calls.failAll(lifecycle.closedException());
+    shutdownHook.close();
+    done.complete(null);
+    resources.callbacks().close();
+  }
+}

@@ -1,0 +1,109 @@
+package io.primacy.election.core.node;
+
+import io.primacy.election.LeaderElection;
+import io.primacy.election.ShardGroup;
+import io.primacy.election.ShardWorker;
+import io.primacy.election.Shards;
+import io.primacy.election.core.store.CoreContext;
+import io.primacy.election.shards.LocalShards;
+import io.primacy.election.shards.ShardRules;
+import io.primacy.election.spi.EventLoop;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.function.Function;
+
+/** The shard groups that a node is a member of. Any thread may use this class. */
+final class ShardGroups implements ShardGroupContext.Host {
+
+  private final NodeScope node;
+  private final LocalElections elections;
+  private final CoreContext context;
+  private final ConcurrentMap<String, LocalShards> byName = new ConcurrentHashMap<>();
+
+  ShardGroups(NodeScope node, LocalElections elections, CoreContext context) {
+    this.node = node;
+    this.elections = elections;
+    this.context = context;
+  }
+
+  Shards join(ShardGroup group, Function<String, ShardWorker> workers, ShardRules rules) {
+    return byName.compute(
+        group.name(),
+        (name, joined) -> {
+          if (joined != null) {
+            throw new IllegalStateException(
+                "This node is a member of shard group '" + name + "' already: close it first.");
+          }
+          return new LocalShards(group, workers, new ShardGroupContext(this, context), rules);
+        });
+  }
+
+  boolean isEmpty() {
+    return byName.isEmpty();
+  }
+
+  /** Whether an election belongs to a shard of one of these groups. */
+  boolean isShard(String election) {
+    return byName.keySet().stream().anyMatch(group -> election.startsWith(group + "."));
+  }
+
+  /**
+   * Leaves all groups, and then runs {@code next} on the event loop. It also runs after {@link
+   * #leaveLimit}, so it must tolerate a second call.
+   */
+  void leaveAll(Runnable next) {
+    EventLoop loop = context.loop();
+    List<LocalShards> groups = List.copyOf(byName.values());
+    if (groups.isEmpty()) {
+      loop.execute(next);
+      return;
+    }
+    CompletableFuture<?>[] left =
+        groups.stream()
+            .map(group -> group.closeAsync().toCompletableFuture())
+            .toArray(CompletableFuture<?>[]::new);
+    CompletableFuture.allOf(left).thenRun(() -> loop.execute(next));
+    loop.execute(() -> loop.schedule(leaveLimit(), next));
+  }
+
+  /** How long it can take to leave all groups. */
+  Duration leaveLimit() {
+    return context.timing().drainLimit().plus(context.timing().callTimeout()).multipliedBy(2);
+  }
+
+  @Override
+  public String node() {
+    return node.node();
+  }
+
+  @Override
+  public LeaderElection members(String group) {
+    LocalElection election = elections.forApplication(group);
+    context.loop().execute(election.participation()::watchMembers);
+    return election;
+  }
+
+  @Override
+  public LeaderElection follow(String election) {
+    return elections.forShard(election);
+  }
+
+  @Override
+  public void release(String election) {
+    elections.releaseShard(election);
+  }
+
+  @Override
+  public void hasLeft(String group) {
+    byName.remove(group);
+  }
+
+  @Override
+  public void awaitLeft(CompletionStage<Void> left) {
+    NodeShutdown.await(left, leaveLimit());
+  }
+}
