@@ -74,7 +74,7 @@ final class ApplicationStart extends Measurement {
   @Override
   List<Figure> run(boolean quick, Progress progress) throws Exception {
     int rounds = quick ? ROUNDS_QUICK : ROUNDS;
-    Path log = MeasurementProcess.createFolder().resolve("application.log");
+    Path log = ScratchFolders.create().resolve("application.log");
     Samples samples = new Samples();
     try (PostgresServer server = PostgresServer.start()) {
       start(Variant.WITH, server, log); // Reads the files, so that the system has them in memory.

@@ -1,6 +1,7 @@
 package io.primacy.lab.bench;
 
 import io.primacy.lab.bench.LibraryParticipant.Behavior;
+import io.primacy.lab.bench.library.ElectionLibraries;
 import io.primacy.lab.bench.library.ElectionLibrary;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
 import io.primacy.lab.bench.report.Comparison;
@@ -43,7 +44,7 @@ abstract class BackendComparison extends Measurement {
 
   /** The compared libraries; those on another backend are reported with its name. */
   List<ElectionLibrary> libraries() {
-    return ElectionLibrary.on(backend);
+    return ElectionLibraries.on(backend);
   }
 
   @Override

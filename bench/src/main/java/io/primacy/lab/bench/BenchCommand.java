@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
-import io.primacy.election.node.console.Output;
 import io.primacy.lab.bench.report.Report;
 import io.primacy.lab.bench.report.Result;
 import io.primacy.lab.bench.report.ResultFolder;
@@ -89,7 +88,7 @@ public final class BenchCommand implements Callable<Integer> {
               + " name.")
   private boolean tables;
 
-  @Mixin private final Settings settings = new Settings();
+  @Mixin private final BenchSettings settings = new BenchSettings();
 
   @Spec private @Nullable CommandSpec spec;
 
@@ -99,84 +98,8 @@ public final class BenchCommand implements Callable<Integer> {
     private static final long serialVersionUID = 1L;
 
     Names() {
-      super(Measurement.names());
+      super(Measurements.names());
     }
-  }
-
-  /** The options that a measurement needs too. */
-  static final class Settings {
-
-    @Option(
-        names = "--quick",
-        description = "Only a first impression: fewer runs, all within a few minutes.")
-    boolean quick;
-
-    @Option(
-        names = "--out",
-        paramLabel = "FOLDER",
-        description =
-            "The folder for the results. Default: docs/bench, or lab/target/quick for a quick run.")
-    @Nullable Path out;
-
-    @Mixin final Output output = new Output();
-
-    List<String> asArguments() {
-      List<String> arguments = new ArrayList<>();
-      if (quick) {
-        arguments.add("--quick");
-      }
-      if (out != null) {
-        arguments.addAll(List.of("--out", out.toString()));
-      }
-      if (output.json()) {
-        arguments.add("--json");
-      }
-      return arguments;
-    }
-
-    Path folder() {
-      return out != null ? out : root().resolve(quick ? "lab/target/quick" : "docs/bench");
-    }
-
-    void createFolder() {
-      write(ResultFolder::create);
-    }
-
-    /** Stores a result, and updates the pages. */
-    void store(Result result) {
-      write(
-          folder -> {
-            folder.write(result);
-            writePages(folder);
-          });
-    }
-
-    /** Writes the page of the folder, and after a full run the project's README. */
-    private void writePages(ResultFolder folder) throws IOException {
-      Report report = Measurement.report(folder.read());
-      folder.writePage(report);
-      if (out == null && !quick) {
-        ResultFolder.replaceGenerated(root().resolve("README.md"), report.readme());
-      }
-    }
-
-    private interface Writing {
-      void to(ResultFolder folder) throws IOException;
-    }
-
-    private void write(Writing writing) {
-      try {
-        writing.to(new ResultFolder(folder(), Measurement.names()));
-      } catch (IOException e) {
-        throw new CommandException(
-            ExitCode.CANNOT_WRITE, "The results cannot be written: " + e + ".");
-      }
-    }
-  }
-
-  /** The launcher sets the root, because it can be called from any directory. */
-  private static Path root() {
-    return Path.of(System.getProperty("primacy.root", ""));
   }
 
   @Override
@@ -236,7 +159,7 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   private List<String> chosen() {
-    List<String> names = Measurement.names();
+    List<String> names = Measurements.names();
     List<String> unknown =
         only.stream().filter(name -> !names.contains(name) && !REMOVED.contains(name)).toList();
     if (!unknown.isEmpty()) {
@@ -249,7 +172,7 @@ public final class BenchCommand implements Callable<Integer> {
               + ".");
     }
     return names.stream()
-        .filter(name -> only.isEmpty() ? Measurement.named(name).isUsual() : only.contains(name))
+        .filter(name -> only.isEmpty() ? Measurements.named(name).isUsual() : only.contains(name))
         .toList();
   }
 
@@ -263,7 +186,7 @@ public final class BenchCommand implements Callable<Integer> {
         .filter(REMOVED::contains)
         .forEach(name -> System.err.println("primacy: measurement " + name + " was removed"));
     for (String name : chosen()) {
-      Optional<String> missing = Measurement.named(name).missing();
+      Optional<String> missing = Measurements.named(name).missing();
       if (missing.isPresent() && only.contains(name)) {
         throw new CommandException(ExitCode.USAGE, missing.get());
       }
@@ -288,9 +211,10 @@ public final class BenchCommand implements Callable<Integer> {
     if (only.isEmpty()) {
       only = BuildComparison.MEASUREMENTS;
     }
-    Path folder = settings.out != null ? settings.out : root().resolve("lab/target/comparison");
+    Path folder =
+        settings.out != null ? settings.out : BenchSettings.root().resolve("lab/target/comparison");
     List<String> failures =
-        new BuildComparison(checkout, root(), folder)
+        new BuildComparison(checkout, BenchSettings.root(), folder)
             .run(possible(), rounds, run -> System.err.println("primacy: " + run));
     if (failures.size() < 2 * rounds * chosen().size()) {
       compare(folder.resolve(BuildComparison.BEFORE), folder.resolve(BuildComparison.AFTER));

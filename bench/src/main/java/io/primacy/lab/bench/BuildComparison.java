@@ -5,6 +5,7 @@ import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.service.health.ProcessTree;
 import io.primacy.lab.bench.report.Result;
 import io.primacy.lab.bench.report.ResultFolder;
+import io.primacy.lab.cluster.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,7 +52,7 @@ final class BuildComparison {
       PathUtils.deleteDirectory(results);
     }
     Files.createDirectories(results);
-    return new Build(name, checkout, new ResultFolder(results, Measurement.names()));
+    return new Build(name, checkout, new ResultFolder(results, Measurements.names()));
   }
 
   /**
@@ -108,7 +109,7 @@ final class BuildComparison {
 
   /** Waits for the end of a process. If this program ends first, the process is killed. */
   private static int await(Process process) throws InterruptedException {
-    Thread hook = new Thread(() -> ProcessTree.kill(process.toHandle()), "ends-benchmark");
+    Thread hook = Threads.create("ends-benchmark", () -> ProcessTree.kill(process.toHandle()));
     Runtime.getRuntime().addShutdownHook(hook);
     int code = process.waitFor();
     try {

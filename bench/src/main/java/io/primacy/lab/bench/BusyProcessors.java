@@ -1,5 +1,6 @@
 package io.primacy.lab.bench;
 
+import io.primacy.lab.cluster.Threads;
 import java.time.Duration;
 
 /** Keeps all processors busy, with a thread for each. */
@@ -14,9 +15,7 @@ final class BusyProcessors implements AutoCloseable {
     BusyProcessors busy = new BusyProcessors();
     long end = System.nanoTime() + time.toNanos();
     for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
-      Thread thread = new Thread(() -> busy.spin(end), "keeps-a-processor-busy");
-      thread.setDaemon(true);
-      thread.start();
+      Threads.daemon("keeps-a-processor-busy", () -> busy.spin(end)).start();
     }
     return busy;
   }

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.primacy.election.Candidacy;
 import io.primacy.election.Elections;
 import io.primacy.election.Leadership;
-import io.primacy.lab.bench.library.ElectionLibrary;
+import io.primacy.lab.bench.library.ElectionLibraries;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
 import io.primacy.lab.bench.library.ElectionLibrary.Candidate;
 import io.primacy.lab.bench.library.ElectionLibrary.Client;
@@ -149,7 +149,7 @@ public final class CostOfCalls extends Measurement {
     @Setup(Level.Trial)
     public void lead() throws Exception {
       client =
-          ElectionLibrary.named(Backend.ZOOKEEPER, "LeaderLatch")
+          ElectionLibraries.named(Backend.ZOOKEEPER, "LeaderLatch")
               .connect(System.getProperty(SERVICE), "a", SESSION);
       CountDownLatch leads = new CountDownLatch(1);
       candidate = client.campaignAndWait("calls", LeaderTask.onStart(leads::countDown));
@@ -182,7 +182,7 @@ public final class CostOfCalls extends Measurement {
       elections =
           Elections.open(
               PrimacyLibrary.config(Backend.ZOOKEEPER, System.getProperty(SERVICE), "a", SESSION));
-      var unused = elections.election("calls").campaign(Candidacy.plain(), PrimacyLibrary.IDLE);
+      elections.election("calls").campaign(Candidacy.plain(), PrimacyLibrary.IDLE);
       leadership = elections.election("calls").awaitLeadership(Duration.ofSeconds(30));
     }
 

@@ -1,6 +1,7 @@
 package io.primacy.lab.bench;
 
 import io.primacy.lab.bench.LibraryParticipant.Behavior;
+import io.primacy.lab.bench.library.ElectionLibraries;
 import io.primacy.lab.bench.library.ElectionLibrary;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
 import io.primacy.lab.bench.report.Comparison;
@@ -58,9 +59,9 @@ final class CrashFailover extends Measurement {
     try (ZooKeeperServer server = new ZooKeeperServer();
         Steps steps = new Steps()) {
       try {
-        Path folder = MeasurementProcess.createFolder();
+        Path folder = ScratchFolders.create();
         String service = server.connect();
-        for (ElectionLibrary library : ElectionLibrary.on(Backend.ZOOKEEPER)) {
+        for (ElectionLibrary library : ElectionLibraries.on(Backend.ZOOKEEPER)) {
           contests.add(
               new Contest(
                   library.name(),

@@ -1,5 +1,6 @@
 package io.primacy.lab.bench;
 
+import io.primacy.lab.bench.library.ElectionLibraries;
 import io.primacy.lab.bench.library.ElectionLibrary;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
 import io.primacy.lab.bench.library.ElectionLibrary.LeaderTask;
@@ -61,7 +62,7 @@ final class CrowdParticipant extends Participant {
       runAndExit(
           () -> {
             ElectionLibrary.Client client =
-                ElectionLibrary.named(Backend.valueOf(arguments[0]), arguments[1])
+                ElectionLibraries.named(Backend.valueOf(arguments[0]), arguments[1])
                     .connect(
                         arguments[2],
                         arguments[3],

@@ -1,6 +1,7 @@
 package io.primacy.lab.bench;
 
 import io.primacy.lab.bench.LibraryParticipant.Behavior;
+import io.primacy.lab.bench.library.ElectionLibraries;
 import io.primacy.lab.bench.library.ElectionLibrary;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
 import io.primacy.lab.bench.library.LockTableLibrary;
@@ -64,7 +65,7 @@ abstract class DatabaseElections extends BackendComparison {
   @Override
   final Group group(ElectionLibrary library, String election, Duration timeout, Behavior behavior)
       throws Exception {
-    Path folder = MeasurementProcess.createFolder();
+    Path folder = ScratchFolders.create();
     String url = urls.getOrDefault(library.backend(), "");
     // The groups share one server, where names must be unique.
     String unique = election + "-" + library.name().replace(' ', '-');
@@ -77,7 +78,7 @@ abstract class DatabaseElections extends BackendComparison {
   @Override
   final void measureFrozen(boolean quick, Steps steps, Samples samples, Progress progress)
       throws Exception {
-    List<ElectionLibrary> libraries = ElectionLibrary.on(backend);
+    List<ElectionLibrary> libraries = ElectionLibraries.on(backend);
     List<Group> groups = new ArrayList<>();
     try {
       for (ElectionLibrary library : libraries) {

@@ -1,5 +1,6 @@
 package io.primacy.lab.bench;
 
+import io.primacy.lab.bench.library.ElectionLibraries;
 import io.primacy.lab.bench.library.ElectionLibrary;
 import io.primacy.lab.bench.report.Comparison;
 import io.primacy.lab.bench.report.Result.Figure;
@@ -43,8 +44,8 @@ final class FailoverOfMany extends Measurement {
   List<Figure> run(boolean quick, Progress progress) throws Exception {
     int rounds = quick ? 1 : ROUNDS;
     int count = quick ? QUICK_COUNT : COUNT;
-    List<ElectionLibrary> libraries = ElectionLibrary.withAllRecipes();
-    Path folder = MeasurementProcess.createFolder();
+    List<ElectionLibrary> libraries = ElectionLibraries.withAllRecipes();
+    Path folder = ScratchFolders.create();
     Samples samples = new Samples();
     int done = 0;
     try (Steps steps = new Steps()) {

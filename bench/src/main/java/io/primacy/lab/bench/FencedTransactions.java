@@ -9,6 +9,7 @@ import io.primacy.lab.bench.report.Comparison;
 import io.primacy.lab.bench.report.Comparison.Row;
 import io.primacy.lab.bench.report.Lease;
 import io.primacy.lab.bench.report.Result.Figure;
+import io.primacy.lab.cluster.Threads;
 import io.primacy.postgres.PostgresServer;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -224,7 +225,7 @@ final class FencedTransactions extends Measurement {
 
   /** Tellers that work at the same time, each with a connection and a thread. */
   private static final class Bank implements AutoCloseable {
-    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final ExecutorService threads = Executors.newCachedThreadPool(Threads.named("teller"));
     private final List<Teller> tellers = new ArrayList<>();
 
     void open(DataSource source, FenceEntry entry, int connections) throws SQLException {

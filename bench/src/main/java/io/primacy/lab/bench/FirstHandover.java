@@ -1,6 +1,7 @@
 package io.primacy.lab.bench;
 
 import io.primacy.lab.bench.LibraryParticipant.Behavior;
+import io.primacy.lab.bench.library.ElectionLibraries;
 import io.primacy.lab.bench.library.ElectionLibrary;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
 import io.primacy.lab.cluster.Pause;
@@ -32,14 +33,14 @@ final class FirstHandover {
 
   /** Measures Primacy and LeaderLatch in turns, with new processes in each round. */
   static void measure(int rounds, Samples samples, Measurement.Progress progress) throws Exception {
-    Path folder = MeasurementProcess.createFolder();
+    Path folder = ScratchFolders.create();
     try (ZooKeeperServer server = new ZooKeeperServer();
         Steps steps = new Steps()) {
       for (int round = 0; round < rounds; round++) {
         progress.at(round, rounds, "first handover " + (round + 1) + " of " + rounds);
         List<Contest> contests = new ArrayList<>();
         try {
-          for (ElectionLibrary library : ElectionLibrary.on(Backend.ZOOKEEPER)) {
+          for (ElectionLibrary library : ElectionLibraries.on(Backend.ZOOKEEPER)) {
             contests.add(contest(library, server.connect(), "first" + round, folder));
           }
           steps.forEach(contests, contest -> contest.pair.start());

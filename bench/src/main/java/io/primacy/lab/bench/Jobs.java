@@ -87,7 +87,7 @@ final class Jobs extends Measurement {
   @Override
   List<Figure> run(boolean quick, Progress progress) throws Exception {
     int count = quick ? RUNS_QUICK : RUNS;
-    Path folder = MeasurementProcess.createFolder();
+    Path folder = ScratchFolders.create();
     List<Path> outputs = List.of(folder.resolve("a.log"), folder.resolve("b.log"));
     List<Process> instances = new ArrayList<>();
     try (PostgresServer server = PostgresServer.start()) {

@@ -2,6 +2,7 @@ package io.primacy.lab.bench;
 
 import io.primacy.election.Timing;
 import io.primacy.lab.bench.LibraryParticipant.Behavior;
+import io.primacy.lab.bench.library.ElectionLibraries;
 import io.primacy.lab.bench.library.ElectionLibrary;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
 import io.primacy.lab.bench.report.Comparison;
@@ -66,11 +67,11 @@ final class KubernetesElections extends BackendComparison {
 
   @Override
   List<Figure> run(boolean quick, Progress progress) throws Exception {
-    try (Cluster cluster = Cluster.in(MeasurementProcess.createFolder())) {
+    try (Cluster cluster = Cluster.in(ScratchFolders.create())) {
       server.start(cluster, Timing.ofLease(IDLE_LEASE), START_LIMIT);
       List<Figure> figures = new ArrayList<>(super.run(quick, progress));
       Samples samples = new Samples();
-      for (ElectionLibrary library : ElectionLibrary.on(Backend.KUBERNETES)) {
+      for (ElectionLibrary library : ElectionLibraries.on(Backend.KUBERNETES)) {
         measureIdle(library, idleTime(quick), samples);
       }
       figures.addAll(samples.figures());
@@ -99,7 +100,7 @@ final class KubernetesElections extends BackendComparison {
   @Override
   Group group(ElectionLibrary library, String election, Duration timeout, Behavior behavior)
       throws IOException {
-    Path folder = MeasurementProcess.createFolder();
+    Path folder = ScratchFolders.create();
     // The groups share one server, where names must be unique, in lower case and without spaces.
     String unique = (election + "-" + library.name()).toLowerCase(Locale.ROOT).replace(' ', '-');
     return new Group(
@@ -116,7 +117,7 @@ final class KubernetesElections extends BackendComparison {
     List<String> peers = new ArrayList<>();
     List<Callable<OptionalLong>> trials = new ArrayList<>();
     for (int i = 0; i < (quick ? 1 : FREEZES); i++) {
-      for (ElectionLibrary library : ElectionLibrary.on(Backend.KUBERNETES)) {
+      for (ElectionLibrary library : ElectionLibraries.on(Backend.KUBERNETES)) {
         Duration before = steps.randomPart(LEASE);
         Group group = group(library, "frozen" + i, LEASE, Behavior.POLLS);
         peers.add(library.name());

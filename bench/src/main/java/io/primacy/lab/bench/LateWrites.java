@@ -2,6 +2,7 @@ package io.primacy.lab.bench;
 
 import io.primacy.fence.jdbc.JdbcFence;
 import io.primacy.lab.bench.LibraryParticipant.Behavior;
+import io.primacy.lab.bench.library.ElectionLibraries;
 import io.primacy.lab.bench.library.ElectionLibrary;
 import io.primacy.lab.bench.report.Comparison;
 import io.primacy.lab.bench.report.Comparison.Row;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** The transactions that a leader still commits after it was frozen and replaced. */
 final class LateWrites extends Measurement {
@@ -70,14 +72,14 @@ final class LateWrites extends Measurement {
     Samples samples = new Samples();
     List<ElectionLibrary> libraries = new ArrayList<>();
     List<Group> groups = new ArrayList<>();
-    Path folder = MeasurementProcess.createFolder();
+    Path folder = ScratchFolders.create();
     try (PostgresServer database = PostgresServer.start();
         ZooKeeperServer server = new ZooKeeperServer();
         Steps steps = new Steps()) {
       createTable(database.url());
       try {
         for (int i = 0; i < (quick ? 1 : AT_ONCE); i++) {
-          for (ElectionLibrary library : ElectionLibrary.withFence()) {
+          for (ElectionLibrary library : ElectionLibraries.withFence()) {
             String election = library.name().replace(' ', '-') + i;
             libraries.add(library);
             groups.add(
@@ -167,12 +169,12 @@ final class LateWrites extends Measurement {
   private static OptionalLong freeze(Group group, Duration before, String url) throws Exception {
     Pause.take(before);
     LibraryParticipant leader = group.leader();
-    long[] written = new long[1];
-    boolean replaced = group.freeze(leader, () -> written[0] = written(url, leader.node()));
-    if (written[0] == 0) {
+    AtomicLong whileFrozen = new AtomicLong();
+    boolean replaced = group.freeze(leader, () -> whileFrozen.set(written(url, leader.node())));
+    if (whileFrozen.get() == 0) {
       throw new IllegalStateException(leader.node() + " wrote nothing; see " + leader.log());
     }
-    long late = written(url, leader.node()) - written[0];
+    long late = written(url, leader.node()) - whileFrozen.get();
     return replaced ? OptionalLong.of(late) : OptionalLong.empty();
   }
 

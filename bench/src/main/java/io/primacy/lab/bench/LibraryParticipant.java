@@ -1,5 +1,6 @@
 package io.primacy.lab.bench;
 
+import io.primacy.lab.bench.library.ElectionLibraries;
 import io.primacy.lab.bench.library.ElectionLibrary;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
 import io.primacy.lab.bench.library.ElectionLibrary.LeaderTask;
@@ -15,7 +16,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /** A process that is a candidate of one election with a library. */
@@ -179,7 +179,7 @@ final class LibraryParticipant extends Participant {
   /** The program of the process. It ends when its standard input ends. */
   static final class Main {
 
-    private static final long POLLING_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long POLLING_MILLIS = 1;
 
     private final Behavior behavior;
     private final BlockingQueue<String> commands = new LinkedBlockingQueue<>();
@@ -201,7 +201,7 @@ final class LibraryParticipant extends Participant {
     private void run(String[] arguments) throws Exception {
       readCommands(commands::add, this::end);
       ElectionLibrary.Client client =
-          ElectionLibrary.named(Backend.valueOf(arguments[0]), arguments[1])
+          ElectionLibraries.named(Backend.valueOf(arguments[0]), arguments[1])
               .withDatabase(arguments[7])
               .connect(arguments[2], arguments[3], Duration.ofMillis(Long.parseLong(arguments[4])));
       ElectionLibrary.Candidate candidate = campaign(client, arguments[5]);
@@ -260,8 +260,16 @@ final class LibraryParticipant extends Participant {
     }
 
     private void block() {
+      boolean isInterrupted = false;
       while (behavior == Behavior.BLOCKS && over.getCount() > 0) {
-        LockSupport.parkNanos(POLLING_NANOS);
+        try {
+          over.await();
+        } catch (InterruptedException e) {
+          isInterrupted = true; // The task that is simulated does not react to an interrupt.
+        }
+      }
+      if (isInterrupted) {
+        Thread.currentThread().interrupt();
       }
     }
 
@@ -276,10 +284,10 @@ final class LibraryParticipant extends Participant {
             if (candidate.isLeader()) {
               candidate.begin(connection);
               insert.execute();
-              LockSupport.parkNanos(TRANSACTION.toNanos());
+              Thread.sleep(TRANSACTION.toMillis());
               candidate.commit(connection);
             }
-            LockSupport.parkNanos(TRANSACTION.toNanos());
+            Thread.sleep(TRANSACTION.toMillis());
           }
         } catch (Exception e) {
           System.err.println(e); // For example, the fence has rejected the commit.
@@ -287,13 +295,13 @@ final class LibraryParticipant extends Participant {
       }
     }
 
-    private void poll(ElectionLibrary.Candidate candidate) {
+    private void poll(ElectionLibrary.Candidate candidate) throws InterruptedException {
       LeaderIntervals led = new LeaderIntervals(one -> print(LED, one.from(), one.to()));
       while (over.getCount() > 0) {
         long called = System.nanoTime();
         boolean leads = candidate.isLeader();
         led.add(called, System.nanoTime(), leads);
-        LockSupport.parkNanos(POLLING_NANOS);
+        Thread.sleep(POLLING_MILLIS);
       }
       led.end();
     }

@@ -1,5 +1,6 @@
 package io.primacy.lab.bench;
 
+import io.primacy.lab.bench.library.ElectionLibraries;
 import io.primacy.lab.bench.library.ElectionLibrary;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
 import io.primacy.lab.bench.library.ElectionLibrary.Candidate;
@@ -61,7 +62,7 @@ final class ManyElections extends Measurement {
   /** A row for Primacy, and one for each recipe of Curator. */
   static Comparison ofAllRecipes(String title, String quantity, Duration session) {
     Comparison comparison = Comparison.of(title, quantity, Row.primacy(session));
-    List<ElectionLibrary> libraries = ElectionLibrary.withAllRecipes();
+    List<ElectionLibrary> libraries = ElectionLibraries.withAllRecipes();
     for (ElectionLibrary recipe : libraries.subList(1, libraries.size())) {
       comparison = comparison.and(Row.rival(recipe.name(), Lease.of(session)));
     }
@@ -74,7 +75,7 @@ final class ManyElections extends Measurement {
     int rounds = quick ? 1 : ROUNDS;
     for (int round = 0; round < rounds; round++) {
       progress.at(round, rounds, "round " + (round + 1) + " of " + rounds);
-      for (ElectionLibrary library : Steps.order(round, ElectionLibrary.withAllRecipes())) {
+      for (ElectionLibrary library : Steps.order(round, ElectionLibraries.withAllRecipes())) {
         measure(library, samples);
       }
     }
@@ -88,7 +89,7 @@ final class ManyElections extends Measurement {
   /** The only candidate leads each lost election again, so each further leadership is a loss. */
   private static int lostInBusyStart() throws Exception {
     ElectionLibrary primacy = new PrimacyLibrary(Backend.ZOOKEEPER);
-    Path folder = MeasurementProcess.createFolder();
+    Path folder = ScratchFolders.create();
     try (ZooKeeperServer server = new ZooKeeperServer()) {
       BusyProcessors busy = BusyProcessors.start(LIMIT);
       try (busy;

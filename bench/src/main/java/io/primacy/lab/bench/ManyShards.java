@@ -64,7 +64,7 @@ final class ManyShards extends Measurement {
     int warmUp = quick ? WARM_UP_QUICK : WARM_UP;
     int all = warmUp + (quick ? ROUNDS_QUICK : ROUNDS);
     Samples samples = new Samples();
-    Path folder = MeasurementProcess.createFolder();
+    Path folder = ScratchFolders.create();
     FencedResource resource = new FencedResource();
     List<ShardParticipant> members = new ArrayList<>();
     try (ZooKeeperServer server = new ZooKeeperServer();

@@ -1,7 +1,6 @@
 package io.primacy.lab.bench;
 
 import io.primacy.lab.bench.report.Comparison;
-import io.primacy.lab.bench.report.Report;
 import io.primacy.lab.bench.report.Result;
 import io.primacy.lab.bench.report.Result.Figure;
 import io.primacy.lab.bench.report.Section;
@@ -25,47 +24,7 @@ abstract class Measurement {
     this.title = title;
   }
 
-  /** All measurements, in the order in which they run. */
-  static List<Measurement> all() {
-    return List.of(
-        new PlannedHandover(),
-        new CrashFailover(),
-        new ShortLeases(),
-        new Stability(),
-        new TwoLeaders(),
-        new LateWrites(),
-        new PostgresElections(),
-        new MysqlElections(),
-        new KubernetesElections(),
-        new ManyElections(),
-        new FailoverOfMany(),
-        new ManyShards(),
-        new ApplicationStart(),
-        new Jobs(),
-        new CostOfCalls(),
-        new FencedTransactions());
-  }
-
-  /** The names of all measurements, in the same order. */
-  static List<String> names() {
-    return all().stream().map(Measurement::name).toList();
-  }
-
-  /** The measurement with a name from {@link #names()}. */
-  static Measurement named(String name) {
-    return all().stream().filter(one -> one.name().equals(name)).findFirst().orElseThrow();
-  }
-
-  /**
-   * Presents stored results. The texts and leases are those of this build, so that they can be
-   * corrected without measuring again; whoever changes what is measured must repeat it.
-   */
-  static Report report(List<Result> results) {
-    return new Report(
-        results.stream().map(result -> named(result.name()).section(result)).toList());
-  }
-
-  private Section section(Result result) {
+  final Section section(Result result) {
     return new Section(title, about(), comparisons(result.setting().quick()), result);
   }
 

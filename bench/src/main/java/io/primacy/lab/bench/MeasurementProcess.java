@@ -7,9 +7,9 @@ import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.service.health.ProcessTree;
-import io.primacy.lab.bench.BenchCommand.Settings;
 import io.primacy.lab.bench.report.Result;
 import io.primacy.lab.bench.report.Result.Figure;
+import io.primacy.lab.cluster.Threads;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -44,35 +44,26 @@ import picocli.CommandLine.Spec;
  */
 final class MeasurementProcess implements AutoCloseable {
 
-  /** The system property with the parent folder of {@link #createFolder()}. */
-  private static final String SCRATCH = "bench.scratch";
-
   private final Path scratch;
   private final Process process;
   private final Thread hook;
 
   /** Starts the process. */
-  MeasurementProcess(String measurement, Settings settings) throws IOException {
+  MeasurementProcess(String measurement, BenchSettings settings) throws IOException {
     scratch = Files.createTempDirectory("primacy-bench");
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("-Dprimacy.log=ERROR"); // Warnings of the measured libraries are no results.
     command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
     command.add("-Djdk.serialFilter="); // JMH sends serialized objects between its processes.
-    command.add("-D" + SCRATCH + "=" + scratch);
+    command.add("-D" + ScratchFolders.PARENT_PROPERTY + "=" + scratch);
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
     command.add(MeasureCommand.class.getName());
     command.addAll(settings.asArguments());
     command.add(measurement);
     process = new ProcessBuilder(command).inheritIO().start();
-    hook = new Thread(this::abort, "ends-measurement");
+    hook = Threads.create("ends-measurement", this::abort);
     Runtime.getRuntime().addShutdownHook(hook);
-  }
-
-  /** Creates a temporary folder for the data of a server or the logs of processes. */
-  static Path createFolder() throws IOException {
-    String parent = System.getProperty(SCRATCH, System.getProperty("java.io.tmpdir"));
-    return Files.createTempDirectory(Path.of(parent), "primacy-bench");
   }
 
   /** Returns the exit code after the end of the process. */
@@ -103,11 +94,7 @@ final class MeasurementProcess implements AutoCloseable {
   @Override
   public void close() {
     ProcessTree.kill(process.toHandle());
-    try {
-      Runtime.getRuntime().removeShutdownHook(hook);
-    } catch (IllegalStateException stopping) {
-      // The hook already runs.
-    }
+    Threads.removeShutdownHook(hook);
   }
 
   /** The program of the process: runs one measurement, stores its result and prints it. */
@@ -119,39 +106,33 @@ final class MeasurementProcess implements AutoCloseable {
     @Parameters(paramLabel = "NAME")
     private String name = "";
 
-    @Mixin private final Settings settings = new Settings();
+    @Mixin private final BenchSettings settings = new BenchSettings();
 
     @Spec private @Nullable CommandSpec spec;
 
     public static void main(String[] arguments) {
       ProcessHandle.current()
           .parent()
-          .ifPresent(
-              parent -> {
-                Thread watch =
-                    new Thread(
-                        () -> {
-                          parent.onExit().join();
-                          System.exit(ExitCode.SOFTWARE);
-                        },
-                        "parent-watch");
-                watch.setDaemon(true);
-                watch.start();
-              });
+          .ifPresent(parent -> Threads.daemon("parent-watch", () -> exitAfter(parent)).start());
       System.exit(
           Main.reportFailures(new CommandLine(new MeasureCommand()), arguments).execute(arguments));
     }
 
+    private static void exitAfter(ProcessHandle parent) {
+      parent.onExit().join();
+      System.exit(ExitCode.SOFTWARE);
+    }
+
     @Override
     public Integer call() throws Exception {
-      Result result = measure(Measurement.named(name));
+      Result result = measure(Measurements.named(name));
       settings.store(result);
       warnIfDisturbed(result.setting());
       var console = requireNonNull(spec).commandLine().getOut();
       console.println(
           settings.output.json()
               ? Json.line(Json.object(result))
-              : Measurement.report(List.of(result)).text(Ansi.AUTO));
+              : Measurements.report(List.of(result)).text(Ansi.AUTO));
       console.flush();
       List<String> busy = JvmStatistics.busyThreads(IDLE_WITHIN);
       if (!busy.isEmpty()) {
@@ -206,7 +187,7 @@ final class MeasurementProcess implements AutoCloseable {
 
     private static Path stackTrace(Exception failure) {
       try {
-        Path file = createFolder().resolve("stack-trace");
+        Path file = ScratchFolders.create().resolve("stack-trace");
         try (PrintWriter writer = new PrintWriter(file.toFile(), StandardCharsets.UTF_8)) {
           failure.printStackTrace(writer);
         }

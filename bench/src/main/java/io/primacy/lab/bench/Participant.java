@@ -2,6 +2,7 @@ package io.primacy.lab.bench;
 
 import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.election.service.health.ProcessTree;
+import io.primacy.lab.cluster.Threads;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -38,7 +39,7 @@ abstract class Participant implements AutoCloseable {
   private final Path log;
   private final Process process;
   private final Thread reader;
-  private final Thread killAtExit = new Thread(this::close, "kills-frozen-process");
+  private final Thread killAtExit = Threads.create("kills-frozen-process", this::close);
   private boolean candidate; // This and the following fields are guarded by this.
   private final List<Long> leaderTimes = new ArrayList<>();
   private long stopped = LONG_AGO;
@@ -66,8 +67,7 @@ abstract class Participant implements AutoCloseable {
         new ProcessBuilder(command)
             .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
             .start();
-    reader = new Thread(this::read, "reads-" + name);
-    reader.setDaemon(true);
+    reader = Threads.daemon("reads-" + name, this::read);
   }
 
   /** Begins to read the output; the last call of each constructor. */
@@ -262,23 +262,20 @@ abstract class Participant implements AutoCloseable {
    * @param ended called when the measurement closed the pipe or ended
    */
   static void readCommands(Consumer<String> commands, Runnable ended) {
-    Thread reader =
-        new Thread(
-            () -> {
-              try {
-                BufferedReader lines =
-                    new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
-                for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                  commands.accept(line);
-                }
-              } catch (IOException e) {
-                // Has the same meaning as the end of the input.
-              }
-              ended.run();
-            },
-            "parent-watch");
-    reader.setDaemon(true);
-    reader.start();
+    Runnable read =
+        () -> {
+          try {
+            BufferedReader lines =
+                new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+              commands.accept(line);
+            }
+          } catch (IOException e) {
+            // Has the same meaning as the end of the input.
+          }
+          ended.run();
+        };
+    Threads.daemon("parent-watch", read).start();
   }
 
   /** A main program that can fail. */

@@ -1,6 +1,7 @@
 package io.primacy.lab.bench;
 
 import io.primacy.lab.bench.library.BareZooKeeper;
+import io.primacy.lab.bench.library.ElectionLibraries;
 import io.primacy.lab.bench.library.ElectionLibrary;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
 import io.primacy.lab.bench.library.ElectionLibrary.Candidate;
@@ -84,7 +85,7 @@ final class PlannedHandover extends Measurement {
     try (ZooKeeperServer server = new ZooKeeperServer();
         BareZooKeeper.Transfer bare = new BareZooKeeper.Transfer(server.connect())) {
       try {
-        for (ElectionLibrary library : ElectionLibrary.on(Backend.ZOOKEEPER)) {
+        for (ElectionLibrary library : ElectionLibraries.on(Backend.ZOOKEEPER)) {
           contests.add(new Contest(library, server.connect()));
         }
         List<Turn> turns = new ArrayList<>();

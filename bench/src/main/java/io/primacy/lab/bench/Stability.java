@@ -7,6 +7,7 @@ import io.primacy.lab.bench.report.Comparison;
 import io.primacy.lab.bench.report.Lease;
 import io.primacy.lab.bench.report.Result.Figure;
 import io.primacy.lab.cluster.Pause;
+import io.primacy.lab.cluster.Threads;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -115,7 +116,8 @@ final class Stability extends Measurement {
   private static void runHour(List<Disturbance> plan, Duration hour, Samples samples)
       throws Exception {
     List<Observed> all = new ArrayList<>();
-    ScheduledExecutorService reports = Executors.newSingleThreadScheduledExecutor();
+    ScheduledExecutorService reports =
+        Executors.newSingleThreadScheduledExecutor(Threads.named("stability-report"));
     try (StalledStores stores = new StalledStores()) {
       for (Backend backend : List.of(Backend.ZOOKEEPER, Backend.POSTGRES)) {
         String service =
@@ -129,9 +131,8 @@ final class Stability extends Measurement {
         observed.pair.start(); // One after the other: the processes need the processors.
       }
       long begin = System.nanoTime();
-      var unused =
-          reports.scheduleAtFixedRate(
-              () -> report(begin, all), REPORT.toSeconds(), REPORT.toSeconds(), TimeUnit.SECONDS);
+      reports.scheduleAtFixedRate(
+          () -> report(begin, all), REPORT.toSeconds(), REPORT.toSeconds(), TimeUnit.SECONDS);
       int failures = disturb(plan, stores, begin);
       Pause.take(Duration.ofNanos(begin + hour.toNanos() - System.nanoTime()));
       if (failures > 0) {

@@ -20,7 +20,7 @@ final class StalledStores implements AutoCloseable {
 
   private static final Duration LIMIT = Duration.ofMinutes(2); // The machine can be busy.
 
-  private final Cluster cluster = Cluster.in(MeasurementProcess.createFolder());
+  private final Cluster cluster = Cluster.in(ScratchFolders.create());
   private final ZooKeeperStore zooKeeper =
       new ZooKeeperStore(3, ZooKeeperServer.DEFAULT_TICK, "-XX:TieredStopAtLevel=4", "-Xmx512m");
   private final PostgresStore postgres = new PostgresStore();

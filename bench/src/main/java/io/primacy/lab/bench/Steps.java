@@ -1,5 +1,6 @@
 package io.primacy.lab.bench;
 
+import io.primacy.lab.cluster.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,7 +19,8 @@ final class Steps implements AutoCloseable {
   static final long SEED = 8;
 
   private final Random random = new Random(SEED);
-  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final ExecutorService threads =
+      Executors.newCachedThreadPool(Threads.named("bench-step"));
 
   /** An action on one of several subjects. */
   interface Action<S> {

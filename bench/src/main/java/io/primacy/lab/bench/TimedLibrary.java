@@ -1,6 +1,7 @@
 package io.primacy.lab.bench;
 
 import io.primacy.lab.bench.LibraryParticipant.Behavior;
+import io.primacy.lab.bench.library.ElectionLibraries;
 import io.primacy.lab.bench.library.ElectionLibrary;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
 import io.primacy.lab.bench.library.PrimacyLibrary;
@@ -71,12 +72,12 @@ record TimedLibrary(String name, ElectionLibrary library, Duration timeout) {
   }
 
   private static ElectionLibrary named(Backend backend, String name) {
-    return ElectionLibrary.named(backend, name);
+    return ElectionLibraries.named(backend, name);
   }
 
   /** Starts processes in an election of their own. */
   Pair.Starter<Participant> starter(String service) throws IOException {
-    Path folder = MeasurementProcess.createFolder();
+    Path folder = ScratchFolders.create();
     String unique = "-" + name.replace(' ', '-'); // All use the same service.
     return node ->
         new LibraryParticipant(

@@ -3,6 +3,7 @@ package io.primacy.lab.bench;
 import io.primacy.election.tck.wire.TcpProxy;
 import io.primacy.lab.bench.LibraryParticipant.Behavior;
 import io.primacy.lab.bench.LibraryParticipant.Interval;
+import io.primacy.lab.bench.library.ElectionLibraries;
 import io.primacy.lab.bench.library.ElectionLibrary;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
 import io.primacy.lab.bench.report.Comparison;
@@ -87,7 +88,7 @@ final class TwoLeaders extends Measurement {
   @Override
   List<Figure> run(boolean quick, Progress progress) throws Exception {
     int rounds = quick ? 1 : 10;
-    Path folder = MeasurementProcess.createFolder();
+    Path folder = ScratchFolders.create();
     Samples samples = new Samples();
     try (ZooKeeperServer server = new ZooKeeperServer();
         Steps steps = new Steps()) {
@@ -95,7 +96,7 @@ final class TwoLeaders extends Measurement {
         progress.at(round, rounds, "fault " + (round + 1) + " of " + rounds);
         List<Trial> trials = new ArrayList<>();
         for (Fault fault : Fault.values()) {
-          for (ElectionLibrary library : ElectionLibrary.on(Backend.ZOOKEEPER)) {
+          for (ElectionLibrary library : ElectionLibraries.on(Backend.ZOOKEEPER)) {
             String election = fault.name() + round;
             Duration before = steps.randomPart(SESSION);
             trials.add(new Trial(library, fault, election, before, server.port(), folder));

@@ -14,7 +14,7 @@ final class ZooKeeperServer implements AutoCloseable {
   private static final int SHORT_TICK = 500; // All libraries can have the same short session.
   private static final Duration START_LIMIT = Duration.ofMinutes(2); // The machine can be busy.
 
-  private final Cluster cluster = Cluster.in(MeasurementProcess.createFolder());
+  private final Cluster cluster = Cluster.in(ScratchFolders.create());
   private final ZooKeeperStore servers;
 
   /** Starts a single server; returns when it is ready. */

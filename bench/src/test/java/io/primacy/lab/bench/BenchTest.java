@@ -50,15 +50,15 @@ class BenchTest {
   /** A user asks for the measurement of two hours by its name. */
   @Test
   void theCompleteRunTakesLessThanAnHour() {
-    assertThat(Measurement.names()).contains("stability");
+    assertThat(Measurements.names()).contains("stability");
     assertEquals(
         List.of("stability"),
-        Measurement.all().stream().filter(one -> !one.isUsual()).map(Measurement::name).toList());
+        Measurements.all().stream().filter(one -> !one.isUsual()).map(Measurement::name).toList());
   }
 
   @Test
   void namesAreUnique() {
-    List<String> names = Measurement.names();
+    List<String> names = Measurements.names();
     assertEquals(names.size(), new HashSet<>(names).size());
   }
 
@@ -66,7 +66,7 @@ class BenchTest {
   @Test
   void pagesAreThoseOfTheFigures() throws IOException {
     Path published = ROOT.resolve("docs/bench");
-    for (String name : Measurement.names()) {
+    for (String name : Measurements.names()) {
       Path result = published.resolve(name + ".json");
       if (Files.exists(result)) { // A new measurement has no published result yet.
         Files.copy(result, folder.resolve(name + ".json"));
@@ -74,8 +74,8 @@ class BenchTest {
     }
     Path page = folder.resolve(ResultFolder.PAGE);
     Files.copy(published.resolve(ResultFolder.PAGE), page);
-    ResultFolder results = new ResultFolder(folder, Measurement.names());
-    Report report = Measurement.report(results.read());
+    ResultFolder results = new ResultFolder(folder, Measurements.names());
+    Report report = Measurements.report(results.read());
     results.writePage(report);
     List<String> files = names(published);
     assertEquals(files, names(folder));

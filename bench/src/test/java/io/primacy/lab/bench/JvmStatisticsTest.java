@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.lab.bench.PlannedHandover.TimedTask;
+import io.primacy.lab.bench.library.ElectionLibraries;
 import io.primacy.lab.bench.library.ElectionLibrary;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
 import io.primacy.lab.bench.library.ElectionLibrary.Client;
@@ -48,7 +49,7 @@ class JvmStatisticsTest {
   @Tag("service")
   void aClosedClientLeavesNoBusyThread() throws Exception {
     try (ZooKeeperServer server = new ZooKeeperServer()) {
-      for (ElectionLibrary library : ElectionLibrary.on(Backend.ZOOKEEPER)) {
+      for (ElectionLibrary library : ElectionLibraries.on(Backend.ZOOKEEPER)) {
         Client leads = connect(library, server, "a");
         TimedTask task = new TimedTask();
         leads.campaignAndWait("left", task);

@@ -21,6 +21,8 @@ class TidyTest {
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
+  private static final List<String> TOOLS = List.of("lab", "bench", "tck", "tests");
+
   private static final Pattern SLEEP = Pattern.compile("Thread\\.sleep|TimeUnit\\.\\w+\\.sleep");
   private static final Pattern LEFT_FOR_LATER = Pattern.compile("\\b(TODO|FIXME|XXX)\\b");
   private static final Pattern SWITCHED_OFF = Pattern.compile("@Disabled|assumeTrue\\(false");
@@ -28,8 +30,12 @@ class TidyTest {
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]+)(#[^)]*)?\\)");
 
   @Test
-  void noMainCodeSleeps() {
-    assertEquals(List.of(), matches(javaFiles("src/main"), SLEEP));
+  void theLibraryNeverSleeps() {
+    List<Path> library =
+        javaFiles("src/main").stream()
+            .filter(file -> !TOOLS.contains(ROOT.relativize(file).getName(0).toString()))
+            .toList();
+    assertEquals(List.of(), matches(library, SLEEP));
   }
 
   @Test

@@ -33,6 +33,12 @@ public final class Cluster implements AutoCloseable {
   /** The environment variable with the number of the run of a process, counted by its name. */
   static final String RUN = "PRIMACY_LAB_RUN";
 
+  /**
+   * The main class of nodes and operator commands. The upgrade test also starts it in released
+   * builds, so the name must not change.
+   */
+  static final String MAIN_CLASS = "io.primacy.lab.Main";
+
   private static final Path MEMORY = Path.of("/dev/shm");
   private static final long REQUIRED_BYTES = 1L << 30;
   private static final Duration KILL_LIMIT = Duration.ofSeconds(5);
@@ -40,7 +46,7 @@ public final class Cluster implements AutoCloseable {
   private final Path directory;
   private final ProcessLauncher launcher;
   private final Timeline timeline = new Timeline();
-  private final Thread hook = new Thread(this::stop, "stop-cluster");
+  private final Thread hook = Threads.create("stop-cluster", this::stop);
   private final List<LaunchedProcess> started = new ArrayList<>(); // Guarded by this.
   private @Nullable LedgerFollower follower; // Guarded by this.
   private final Map<String, Path> builds = new HashMap<>(); // By process. Guarded by this.
@@ -221,11 +227,7 @@ public final class Cluster implements AutoCloseable {
   @Override
   public void close() {
     stop();
-    try {
-      Runtime.getRuntime().removeShutdownHook(hook);
-    } catch (IllegalStateException shuttingDown) {
-      // The hook runs by itself and finds nothing to do.
-    }
+    Threads.removeShutdownHook(hook);
   }
 
   private synchronized void stop() {
@@ -271,16 +273,10 @@ public final class Cluster implements AutoCloseable {
     private final Ledger.Tail accepted = new Ledger.Tail(ledger());
     private final Ledger.Tail refused = new Ledger.Tail(Ledger.refusedFile(ledger()));
     private final ScheduledExecutorService thread =
-        Executors.newSingleThreadScheduledExecutor(
-            work -> {
-              Thread created = new Thread(work, "follow-ledger");
-              created.setDaemon(true);
-              return created;
-            });
+        Executors.newSingleThreadScheduledExecutor(task -> Threads.daemon("follow-ledger", task));
 
     LedgerFollower() {
-      var unused =
-          thread.scheduleWithFixedDelay(this::read, 0, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+      thread.scheduleWithFixedDelay(this::read, 0, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void read() {

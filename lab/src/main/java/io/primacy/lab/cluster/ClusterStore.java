@@ -1,17 +1,12 @@
 package io.primacy.lab.cluster;
 
 import io.primacy.election.Timing;
-import io.primacy.election.spi.Nearest;
 import io.primacy.election.tck.wire.TcpProxy;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** The coordination service of a cluster. */
 public interface ClusterStore {
@@ -98,93 +93,6 @@ public interface ClusterStore {
 
   /** The provider's settings for a node, without the prefix {@code election.<provider>}. */
   Map<String, String> settings(String node);
-
-  /** All stores, each with as few processes as possible. */
-  static List<ClusterStore> minimal() {
-    return List.of(
-        new ZooKeeperStore(1),
-        new PostgresStore(),
-        new MysqlStore(),
-        new KubernetesStore(),
-        new EmbeddedStore(EmbeddedStore.Provider.RAFT),
-        new EmbeddedStore(EmbeddedStore.Provider.ATOMIX));
-  }
-
-  /**
-   * All stores as in production: each except PostgreSQL, MariaDB and Kubernetes survives the loss
-   * of one process.
-   */
-  static List<ClusterStore> redundant() {
-    return List.of(
-        new ZooKeeperStore(3),
-        new PostgresStore(),
-        new MysqlStore(),
-        new KubernetesStore(),
-        new EmbeddedStore(EmbeddedStore.Provider.RAFT),
-        new EmbeddedStore(EmbeddedStore.Provider.ATOMIX));
-  }
-
-  /** The values of the option {@code --backend}. */
-  final class Names extends ArrayList<String> {
-
-    private static final long serialVersionUID = 1L;
-
-    Names() {
-      super(minimal().stream().map(ClusterStore::provider).toList());
-    }
-  }
-
-  /** The option {@code --backend} of commands. */
-  final class BackendOption {
-
-    @Option(
-        names = "--backend",
-        paramLabel = "NAME",
-        defaultValue = "zookeeper",
-        completionCandidates = Names.class,
-        description =
-            "The coordination service: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
-    public String name = "";
-  }
-
-  /** Finds the store for the value of the option {@code --backend}. */
-  static ClusterStore find(List<ClusterStore> stores, String provider, CommandSpec command) {
-    List<String> names = stores.stream().map(ClusterStore::provider).toList();
-    int index = names.indexOf(provider);
-    if (index < 0) {
-      String closest = Nearest.to(provider, names).map(n -> "Closest: " + n + ". ").orElse("");
-      throw new ParameterException(
-          command.commandLine(),
-          "Unknown backend '"
-              + provider
-              + "'. "
-              + closest
-              + "Available: "
-              + String.join(", ", names)
-              + ".");
-    }
-    ClusterStore found = stores.get(index);
-    found
-        .missing()
-        .ifPresent(
-            missing -> {
-              throw new ParameterException(command.commandLine(), missing);
-            });
-    return found;
-  }
-
-  /**
-   * The configuration file of a node that is a candidate in {@link LedgerNode#ELECTION}.
-   *
-   * @param election more options of the election, each with a leading comma; may be empty
-   */
-  default String nodeConfig(String node, Timing timing, String election) {
-    return config(node, provider(), settings(node), timing)
-        + "primacy.elections = [ { name = "
-        + LedgerNode.ELECTION
-        + election
-        + " } ]\n";
-  }
 
   /** A configuration file without elections, as a witness has it. */
   static String config(String node, String provider, Map<String, String> settings, Timing timing) {

@@ -119,7 +119,7 @@ final class ContainerLauncher implements ProcessLauncher {
     tryDocker("ps", "--all", "--quiet", "--filter", "label=" + label).stream()
         .flatMap(String::lines)
         .forEach(id -> tryDocker("rm", "--force", id));
-    var unused = tryDocker("network", "rm", label);
+    tryDocker("network", "rm", label);
   }
 
   /* A new name for each run, because the engine removes an ended container with some delay. */

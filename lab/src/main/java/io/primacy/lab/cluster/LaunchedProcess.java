@@ -26,9 +26,7 @@ class LaunchedProcess {
    */
   LaunchedProcess(Process process, Consumer<String> output) {
     this.process = process;
-    Thread reader = new Thread(() -> read(output), "output-of-" + process.pid());
-    reader.setDaemon(true);
-    reader.start();
+    Threads.daemon("output-of-" + process.pid(), () -> read(output)).start();
   }
 
   private void read(Consumer<String> output) {

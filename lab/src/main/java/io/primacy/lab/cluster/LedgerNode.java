@@ -11,7 +11,6 @@ import io.primacy.election.node.run.NodeProcess;
 import io.primacy.election.node.supervise.Supervisor;
 import io.primacy.election.tck.history.Event.Kind;
 import io.primacy.election.tck.history.HistoryFile;
-import io.primacy.lab.Main;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -68,7 +67,7 @@ public final class LedgerNode implements Callable<Integer> {
   /**
    * Describes the process of a node without starting it, and writes its configuration file.
    *
-   * @param election more options of the election, see {@link ClusterStore#nodeConfig}
+   * @param election more options of the election, see {@link #config}
    * @param options of this command
    */
   public static ClusterProcess process(
@@ -81,7 +80,7 @@ public final class LedgerNode implements Callable<Integer> {
     Path config = configure(cluster, store, name, timing, election);
     List<String> arguments =
         new ArrayList<>(
-            List.of(Main.class.getName(), NAME, "--config", config.toString(), "--ledger"));
+            List.of(Cluster.MAIN_CLASS, NAME, "--config", config.toString(), "--ledger"));
     arguments.add(cluster.ledger().toString());
     arguments.addAll(List.of(options));
     Consumer<String> output =
@@ -107,10 +106,24 @@ public final class LedgerNode implements Callable<Integer> {
   public static Path configure(
       Cluster cluster, ClusterStore store, String name, Timing timing, String election) {
     try {
-      return Files.writeString(cluster.configFile(name), store.nodeConfig(name, timing, election));
+      return Files.writeString(
+          cluster.configFile(name), LedgerNode.config(store, name, timing, election));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /**
+   * The configuration file of a node that is a candidate in {@link #ELECTION}.
+   *
+   * @param election more options of the election, each with a leading comma; may be empty
+   */
+  public static String config(ClusterStore store, String node, Timing timing, String election) {
+    return ClusterStore.config(node, store.provider(), store.settings(node), timing)
+        + "primacy.elections = [ { name = "
+        + ELECTION
+        + election
+        + " } ]\n";
   }
 
   @Override
@@ -138,7 +151,7 @@ public final class LedgerNode implements Callable<Integer> {
   /* The command line of the supervised node: this one without the option. */
   private List<String> unsupervised() {
     return Stream.concat(
-            Stream.of(Main.class.getName()),
+            Stream.of(Cluster.MAIN_CLASS),
             requireNonNull(spec).commandLine().getParseResult().originalArgs().stream()
                 .filter(argument -> !argument.equals("--supervised")))
         .toList();

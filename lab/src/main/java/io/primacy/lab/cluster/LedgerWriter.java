@@ -77,6 +77,11 @@ final class LedgerWriter implements Contender, NodeExtension {
    */
   record Recorder(HistoryFile history, String member, String election) {
 
+    /** Records whether the leadership is held now, and returns that. */
+    boolean sample(Leadership leadership) {
+      return history.sampleNow(member, leadership);
+    }
+
     void add(Kind kind, long token, String detail) {
       history.add(member, election, kind, token, detail);
     }
@@ -150,7 +155,7 @@ final class LedgerWriter implements Contender, NodeExtension {
   public void revoked(Leadership leadership, EndReason reason) throws InterruptedException {
     long token = leadership.token().value();
     if (recorder != null) {
-      var unused = isHeld(leadership);
+      recorder.sample(leadership);
       recorder.add(Kind.REVOKED, token, reason.name());
     }
     try {
@@ -165,9 +170,7 @@ final class LedgerWriter implements Contender, NodeExtension {
   }
 
   private boolean isHeld(Leadership leadership) {
-    return recorder == null
-        ? leadership.isHeld()
-        : recorder.history.sampleNow(recorder.member, leadership);
+    return recorder == null ? leadership.isHeld() : recorder.sample(leadership);
   }
 
   private long leaseMillis() {
@@ -186,8 +189,7 @@ final class LedgerWriter implements Contender, NodeExtension {
 
     Term(Leadership leadership) {
       this.leadership = leadership;
-      this.thread = new Thread(this::run, "ledger-" + leadership.token());
-      this.thread.setDaemon(true);
+      this.thread = Threads.daemon("ledger-" + leadership.token(), this::run);
     }
 
     void end(EndReason reason) throws InterruptedException {
@@ -223,11 +225,11 @@ final class LedgerWriter implements Contender, NodeExtension {
       if (recorder == null) {
         outcome = ledger.append(token, node, id);
       } else {
-        var unused = isHeld(leadership);
+        recorder.sample(leadership);
         long begin = HistoryFile.now();
         outcome = ledger.append(token, node, id);
         recorder.add(outcome, begin, HistoryFile.now());
-        unused = isHeld(leadership);
+        recorder.sample(leadership);
       }
       events.accept(
           outcome.accepted()

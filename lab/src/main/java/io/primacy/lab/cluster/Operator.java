@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Json;
-import io.primacy.lab.Main;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -51,7 +50,7 @@ public final class Operator {
     LaunchedProcess process =
         cluster.start(
             PROCESS,
-            List.of(Main.class.getName(), CommandLoop.NAME),
+            List.of(Cluster.MAIN_CLASS, CommandLoop.NAME),
             line -> Json.parse(line).ifPresent(results::add));
     return new Operator(cluster, process, results);
   }

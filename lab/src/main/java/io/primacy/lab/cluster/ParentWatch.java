@@ -28,9 +28,7 @@ public final class ParentWatch {
   }
 
   static void begin() {
-    Thread watch = new Thread(ParentWatch::awaitEnd, "parent-watch");
-    watch.setDaemon(true);
-    watch.start();
+    Threads.daemon("parent-watch", ParentWatch::awaitEnd).start();
   }
 
   private static void awaitEnd() {

@@ -1,7 +1,7 @@
 package io.primacy.lab.cluster;
 
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.TimeUnit;
 
 /** Lets time pass, for a fault that must last or a condition that nothing announces. */
 public final class Pause {
@@ -10,12 +10,6 @@ public final class Pause {
 
   /** Returns at once if the time is not positive. */
   public static void take(Duration time) throws InterruptedException {
-    long deadline = System.nanoTime() + time.toNanos();
-    for (long left = time.toNanos(); left > 0; left = deadline - System.nanoTime()) {
-      LockSupport.parkNanos(left);
-      if (Thread.interrupted()) {
-        throw new InterruptedException();
-      }
-    }
+    TimeUnit.NANOSECONDS.sleep(time.toNanos());
   }
 }

@@ -64,6 +64,7 @@ final class SilentPorts implements AutoCloseable {
         if (System.nanoTime() - end > 0) {
           throw e;
         }
+        // Thread.sleep takes at least 1 ms, in which peers would see refused connections.
         LockSupport.parkNanos(RETRY_NANOS);
       }
     }

@@ -28,7 +28,7 @@ final class ThreadLimit implements AutoCloseable {
 
   /** Whether this works here: on Linux, and for root only with control groups for threads. */
   static boolean isSupported() {
-    return ClusterProcess.CAN_FILL_DISKS && (!IS_ROOT || GROUPS.isPresent());
+    return "Linux".equals(System.getProperty("os.name")) && (!IS_ROOT || GROUPS.isPresent());
   }
 
   static ThreadLimit of(long pid) {

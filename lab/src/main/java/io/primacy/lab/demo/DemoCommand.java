@@ -8,6 +8,7 @@ import io.primacy.election.node.console.Output;
 import io.primacy.lab.cluster.Cluster;
 import io.primacy.lab.cluster.ClusterException;
 import io.primacy.lab.cluster.ClusterStore;
+import io.primacy.lab.cluster.ClusterStores;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -32,7 +33,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 public final class DemoCommand implements Callable<Integer> {
 
-  @Mixin private final ClusterStore.BackendOption backend = new ClusterStore.BackendOption();
+  @Mixin private final ClusterStores.BackendOption backend = new ClusterStores.BackendOption();
 
   @Option(
       names = "--report",
@@ -52,12 +53,12 @@ public final class DemoCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     CommandSpec command = requireNonNull(spec);
-    ClusterStore store = ClusterStore.find(ClusterStore.minimal(), backend.name, command);
+    ClusterStore store = ClusterStores.find(ClusterStores.minimal(), backend.name, command);
     requireWritable();
     PrintWriter out = command.commandLine().getOut();
     DemoOutput printer = output.json() ? DemoOutput.json(out) : DemoOutput.text(out, Ansi.AUTO);
     try (Cluster cluster = Cluster.open()) {
-      Demo.Result result;
+      DemoResult result;
       try {
         result = new Demo(store, printer, cluster, open).play();
       } catch (ClusterException e) {
@@ -89,7 +90,7 @@ public final class DemoCommand implements Callable<Integer> {
     }
   }
 
-  private void writeReport(Demo.Result result) {
+  private void writeReport(DemoResult result) {
     if (report == null) {
       return;
     }

@@ -17,8 +17,6 @@ import io.primacy.lab.cluster.Timeline.Event;
 import io.primacy.lab.cluster.Timeline.NodeEvent;
 import io.primacy.lab.cluster.Timeline.ProcessEvent;
 import io.primacy.lab.cluster.Timeline.Refused;
-import io.primacy.lab.demo.Demo.Result;
-import io.primacy.lab.demo.Demo.ScenarioResult;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.HashMap;
@@ -86,7 +84,7 @@ abstract class DemoOutput {
 
   abstract void scenarioEnded(ScenarioResult result);
 
-  abstract void ended(Result result);
+  abstract void ended(DemoResult result);
 
   private Optional<Line> line(Event event) {
     if (event instanceof Accepted accepted) {
@@ -208,9 +206,9 @@ abstract class DemoOutput {
               + ". The ledger refuses old tokens.");
       print(
           "The lease is "
-              + Timeline.text(Demo.TIMING.lease())
+              + Timeline.text(DemoCluster.TIMING.lease())
               + ". After a crash, the next node leads within "
-              + Timeline.text(Demo.TIMING.worstCaseFailover(0))
+              + Timeline.text(DemoCluster.TIMING.worstCaseFailover(0))
               + ".");
       print("");
     }
@@ -244,7 +242,7 @@ abstract class DemoOutput {
     }
 
     @Override
-    synchronized void ended(Result result) {
+    synchronized void ended(DemoResult result) {
       print("");
       print("@|bold The complete ledger|@");
       print(result.ledger());
@@ -297,8 +295,8 @@ abstract class DemoOutput {
       print(
           object("demo")
               .put("backend", store.provider())
-              .put("lease_ms", Demo.TIMING.lease().toMillis())
-              .put("worst_case_ms", Demo.TIMING.worstCaseFailover(0).toMillis()));
+              .put("lease_ms", DemoCluster.TIMING.lease().toMillis())
+              .put("worst_case_ms", DemoCluster.TIMING.worstCaseFailover(0).toMillis()));
     }
 
     @Override
@@ -321,7 +319,7 @@ abstract class DemoOutput {
     }
 
     @Override
-    synchronized void ended(Result result) {
+    synchronized void ended(DemoResult result) {
       ObjectNode object = object("result").put("held", result.held());
       object.put("took_ms", result.duration().toMillis());
       ArrayNode scenarios = object.putArray("acts");

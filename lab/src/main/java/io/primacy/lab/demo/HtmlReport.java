@@ -1,12 +1,11 @@
 package io.primacy.lab.demo;
 
+import static io.primacy.lab.demo.TimelineSvg.escape;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.lab.cluster.Check;
 import io.primacy.lab.cluster.LedgerNode;
 import io.primacy.lab.cluster.Timeline;
-import io.primacy.lab.demo.Demo.Result;
-import io.primacy.lab.demo.Demo.ScenarioResult;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -20,7 +19,7 @@ final class HtmlReport {
 
   private HtmlReport() {}
 
-  static String of(Result result) {
+  static String of(DemoResult result) {
     return """
     <!DOCTYPE html>
     <html lang="en">
@@ -67,21 +66,21 @@ final class HtmlReport {
   }
 
   /** Only the diagram, as an SVG file. */
-  static String diagram(Result result) {
+  static String diagram(DemoResult result) {
     return TimelineSvg.of(result)
         .replace("<svg ", "<svg xmlns='http://www.w3.org/2000/svg' ")
         .replace("<defs>", "<style>\n" + css() + "</style>\n<defs>");
   }
 
-  private static String summary(Result result) {
+  private static String summary(DemoResult result) {
     return "Two nodes and "
         + result.store()
         + " on one machine, for "
         + Timeline.text(result.duration())
         + ". The lease is "
-        + Timeline.text(Demo.TIMING.lease())
+        + Timeline.text(DemoCluster.TIMING.lease())
         + ". After a crash, the next node leads within "
-        + Timeline.text(Demo.TIMING.worstCaseFailover(0))
+        + Timeline.text(DemoCluster.TIMING.worstCaseFailover(0))
         + ". The ledger accepted "
         + Timeline.only(result.events(), Timeline.Accepted.class).count()
         + " appends and refused "
@@ -125,12 +124,5 @@ final class HtmlReport {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  static String escape(String text) {
-    return text.replace("&", "&amp;")
-        .replace("<", "&lt;")
-        .replace(">", "&gt;")
-        .replace("'", "&#39;");
   }
 }

@@ -10,10 +10,10 @@ import java.util.List;
 enum Scenario {
   FIRST_ELECTION("First election", "first", "Both nodes start.") {
     @Override
-    void play(Demo demo) throws InterruptedException {
+    void play(DemoCluster demo) throws InterruptedException {
       demo.nodes().forEach(ClusterProcess::start);
       for (ClusterProcess node : demo.nodes()) {
-        demo.awaitCandidate(node, Demo.PROCESS_LIMIT);
+        demo.awaitCandidate(node, DemoCluster.PROCESS_LIMIT);
       }
       demo.awaitLeader("a node leads", node -> true);
     }
@@ -22,7 +22,7 @@ enum Scenario {
     List<Check> check(ScenarioEvents events) {
       return List.of(
           events.oneLeader(),
-          events.gapWithin(Demo.TIMING.lease(), "one lease"),
+          events.gapWithin(DemoCluster.TIMING.lease(), "one lease"),
           events.nothingRefused());
     }
   },
@@ -32,7 +32,7 @@ enum Scenario {
       "power failure",
       "The leader is killed, and its ports do not answer any more.") {
     @Override
-    void play(Demo demo) throws InterruptedException {
+    void play(DemoCluster demo) throws InterruptedException {
       ClusterProcess leader = demo.leader();
       demo.awaitAppend();
       demo.powerOff(leader);
@@ -44,17 +44,17 @@ enum Scenario {
       return List.of(
           events.oneLeader(),
           events.otherNodeLeads(),
-          events.gapWithin(Demo.TIMING.worstCaseFailover(0), "the worst case"),
+          events.gapWithin(DemoCluster.TIMING.worstCaseFailover(0), "the worst case"),
           events.nothingRefused());
     }
   },
 
   RESTART("Restart after the power failure", "restart", "The killed node starts again.") {
     @Override
-    void play(Demo demo) throws InterruptedException {
+    void play(DemoCluster demo) throws InterruptedException {
       ClusterProcess killed = demo.other(demo.leader());
       killed.start();
-      demo.awaitCandidate(killed, Demo.PROCESS_LIMIT);
+      demo.awaitCandidate(killed, DemoCluster.PROCESS_LIMIT);
       demo.awaitMoreAppends();
     }
 
@@ -73,12 +73,12 @@ enum Scenario {
       "freeze",
       "The leader is suspended until the other node leads. Then it continues.") {
     @Override
-    void play(Demo demo) throws InterruptedException {
+    void play(DemoCluster demo) throws InterruptedException {
       ClusterProcess leader = demo.leader();
       demo.awaitAppend();
       leader.whileFrozen(() -> demo.awaitOtherLeader(leader));
       demo.awaitRefusal(leader);
-      demo.awaitCandidate(leader, Demo.FAILOVER_LIMIT);
+      demo.awaitCandidate(leader, DemoCluster.FAILOVER_LIMIT);
       demo.awaitMoreAppends();
     }
 
@@ -89,17 +89,17 @@ enum Scenario {
           events.otherNodeLeads(),
           events.lateAppendRefused(),
           events.tokensNeverDecrease(),
-          events.gapWithin(Demo.TIMING.worstCaseFailover(0), "the worst case"),
+          events.gapWithin(DemoCluster.TIMING.worstCaseFailover(0), "the worst case"),
           events.candidatesAgain(1));
     }
   },
 
   TERMINATE("Orderly stop of the leader", "stop", "The leader receives SIGTERM.") {
     @Override
-    void play(Demo demo) throws InterruptedException {
+    void play(DemoCluster demo) throws InterruptedException {
       ClusterProcess leader = demo.leader();
       demo.awaitAppend();
-      leader.terminate(Demo.PROCESS_LIMIT);
+      leader.terminate(DemoCluster.PROCESS_LIMIT);
       demo.awaitOtherLeader(leader);
     }
 
@@ -114,11 +114,11 @@ enum Scenario {
       "failback",
       "The stopped node starts again. The operator makes it the preferred node.") {
     @Override
-    void play(Demo demo) throws InterruptedException {
+    void play(DemoCluster demo) throws InterruptedException {
       ClusterProcess leader = demo.leader();
       ClusterProcess preferred = demo.other(leader);
       preferred.start();
-      demo.awaitCandidate(preferred, Demo.PROCESS_LIMIT);
+      demo.awaitCandidate(preferred, DemoCluster.PROCESS_LIMIT);
       demo.run(
           preferred, "prefer", LedgerNode.ELECTION, preferred.name(), "--reason", "faster machine");
       demo.awaitOtherLeader(leader);
@@ -135,7 +135,7 @@ enum Scenario {
       "handover",
       "The operator removes the preference and names the other node as the leader.") {
     @Override
-    void play(Demo demo) throws InterruptedException {
+    void play(DemoCluster demo) throws InterruptedException {
       ClusterProcess leader = demo.leader();
       ClusterProcess target = demo.other(leader);
       demo.run(leader, "prefer", LedgerNode.ELECTION, "--none", "--reason", "maintenance");
@@ -161,14 +161,14 @@ enum Scenario {
       "rolling restart",
       "Both nodes are drained and restarted with a supervisor, first the one that does not lead.") {
     @Override
-    void play(Demo demo) throws InterruptedException {
+    void play(DemoCluster demo) throws InterruptedException {
       ClusterProcess leader = demo.leader();
       for (ClusterProcess node : List.of(demo.other(leader), leader)) {
         demo.run(node, "drain", node.name(), "--yes", "--reason", "upgrade");
         demo.run(node, "stop-check", node.name());
-        node.terminate(Demo.PROCESS_LIMIT);
+        node.terminate(DemoCluster.PROCESS_LIMIT);
         node.start("--supervised");
-        demo.awaitCandidate(node, Demo.PROCESS_LIMIT);
+        demo.awaitCandidate(node, DemoCluster.PROCESS_LIMIT);
         demo.run(node, "undrain", node.name(), "--reason", "upgraded");
       }
       demo.awaitMoreAppends();
@@ -189,12 +189,12 @@ enum Scenario {
       "supervised",
       "The leader is killed. Its supervisor closes its session and starts it again.") {
     @Override
-    void play(Demo demo) throws InterruptedException {
+    void play(DemoCluster demo) throws InterruptedException {
       ClusterProcess leader = demo.leader();
       demo.awaitAppend();
       leader.killSupervised();
       demo.awaitOtherLeader(leader);
-      demo.awaitCandidate(leader, Demo.PROCESS_LIMIT);
+      demo.awaitCandidate(leader, DemoCluster.PROCESS_LIMIT);
       demo.awaitMoreAppends();
     }
 
@@ -203,7 +203,7 @@ enum Scenario {
       return List.of(
           events.oneLeader(),
           events.otherNodeLeads(),
-          events.gapWithinTenthOf(Demo.TIMING.lease()),
+          events.gapWithinTenthOf(DemoCluster.TIMING.lease()),
           events.fasterThanWithoutSupervisor(),
           events.candidatesAgain(1),
           events.nothingRefused());
@@ -244,7 +244,7 @@ enum Scenario {
    *
    * @throws ClusterException if an expected event does not occur in time
    */
-  abstract void play(Demo demo) throws InterruptedException;
+  abstract void play(DemoCluster demo) throws InterruptedException;
 
   /** Checks the events of the scenario. */
   abstract List<Check> check(ScenarioEvents events);
@@ -253,7 +253,8 @@ enum Scenario {
   private static List<Check> checkTransfer(ScenarioEvents events, Check... more) {
     List<Check> checks = new ArrayList<>(List.of(events.oneLeader(), events.otherNodeLeads()));
     checks.addAll(List.of(more));
-    checks.add(events.gapWithin(Demo.TIMING.callTimeout().multipliedBy(2), "two store calls"));
+    checks.add(
+        events.gapWithin(DemoCluster.TIMING.callTimeout().multipliedBy(2), "two store calls"));
     checks.add(events.nothingRefused());
     return checks;
   }

@@ -9,8 +9,6 @@ import io.primacy.lab.cluster.Timeline.Event;
 import io.primacy.lab.cluster.Timeline.NodeEvent;
 import io.primacy.lab.cluster.Timeline.ProcessEvent;
 import io.primacy.lab.cluster.Timeline.Refused;
-import io.primacy.lab.demo.Demo.Result;
-import io.primacy.lab.demo.Demo.ScenarioResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,14 +41,14 @@ final class TimelineSvg {
   /** The accepted appends with one token. */
   record Term(long token, Span span, int appends) {}
 
-  private final Result result;
+  private final DemoResult result;
   private final List<Accepted> accepted;
   private final List<Refused> refused;
   private final List<String> nodes;
   private final int ledgerTop;
   private final StringBuilder svg = new StringBuilder();
 
-  private TimelineSvg(Result result) {
+  private TimelineSvg(DemoResult result) {
     this.result = result;
     this.accepted = Timeline.only(result.events(), Accepted.class).toList();
     this.refused = Timeline.only(result.events(), Refused.class).toList();
@@ -63,7 +61,7 @@ final class TimelineSvg {
     this.ledgerTop = FIRST_LANE + nodes.size() * LANE_HEIGHT;
   }
 
-  static String of(Result result) {
+  static String of(DemoResult result) {
     return new TimelineSvg(result).draw();
   }
 
@@ -167,7 +165,7 @@ final class TimelineSvg {
     boolean fits = x - half >= free;
     add(
         "<g class='%s'><title>%s at %s</title><circle cx='%.1f' cy='%d' r='4'/>",
-        style, HtmlReport.escape(detail), Timeline.text(event.at()), x, y);
+        style, escape(detail), Timeline.text(event.at()), x, y);
     text("label", x, labelY, fits ? label : "");
     add("</g>");
     return fits ? x + half + 4 : free;
@@ -192,7 +190,7 @@ final class TimelineSvg {
       add(
           "<g class='refused'><title>%s refused at %s: token %d is lower than %d</title>"
               + "<circle cx='%.1f' cy='%d' r='10'/><path d='M%.1f %d l8 8 m0 -8 l-8 8'/>",
-          HtmlReport.escape(entry.id()),
+          escape(entry.id()),
           Timeline.text(attempt.at()),
           entry.token(),
           entry.highest(),
@@ -292,11 +290,18 @@ final class TimelineSvg {
 
   private void text(String style, double x, int y, String text) {
     if (!text.isEmpty()) {
-      add("<text class='%s' x='%.1f' y='%d'>%s</text>", style, x, y, HtmlReport.escape(text));
+      add("<text class='%s' x='%.1f' y='%d'>%s</text>", style, x, y, escape(text));
     }
   }
 
   private void add(String format, Object... values) {
     svg.append(String.format(Locale.ROOT, format, values)).append('\n');
+  }
+
+  static String escape(String text) {
+    return text.replace("&", "&amp;")
+        .replace("<", "&lt;")
+        .replace(">", "&gt;")
+        .replace("'", "&#39;");
   }
 }

@@ -17,7 +17,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -100,8 +99,18 @@ public final class FlowNode {
           more = false; // Another node owns the shard.
         } catch (Exception e) {
           System.err.println(node + " repeats a flow of " + owned.shard() + ": " + e.getMessage());
-          LockSupport.parkNanos(PAUSE.toNanos());
+          more = pauseBeforeRetry();
         }
+      }
+    }
+
+    /** Returns false if the thread was interrupted because the shard is revoked. */
+    private static boolean pauseBeforeRetry() {
+      try {
+        Thread.sleep(PAUSE.toMillis());
+        return true;
+      } catch (InterruptedException e) {
+        return false;
       }
     }
 

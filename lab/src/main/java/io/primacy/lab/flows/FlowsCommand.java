@@ -21,7 +21,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
@@ -58,7 +57,7 @@ public final class FlowsCommand implements Callable<Integer> {
   @Spec private @Nullable CommandSpec spec;
 
   @Override
-  public Integer call() throws IOException, SQLException {
+  public Integer call() throws IOException, SQLException, InterruptedException {
     PrintWriter out = requireNonNull(spec).commandLine().getOut();
     if (backend == FlowDatabase.MYSQL) {
       try (MysqlServer server = MysqlServer.start()) {
@@ -71,7 +70,7 @@ public final class FlowsCommand implements Callable<Integer> {
   }
 
   private static int run(String url, DataSource source, PrintWriter out)
-      throws IOException, SQLException {
+      throws IOException, SQLException, InterruptedException {
     try (Connection connection = source.getConnection();
         Statement database = connection.createStatement()) {
       JdbcFence.migrate(connection);
@@ -87,7 +86,7 @@ public final class FlowsCommand implements Callable<Integer> {
   }
 
   private static int run(String url, Statement database, PrintWriter out)
-      throws IOException, SQLException {
+      throws IOException, SQLException, InterruptedException {
     List<Process> nodes = new ArrayList<>();
     try {
       for (String node : List.of("n1", "n2", "n3")) {
@@ -117,7 +116,8 @@ public final class FlowsCommand implements Callable<Integer> {
         .start();
   }
 
-  private static void await(Statement database, long count) throws SQLException {
+  private static void await(Statement database, long count)
+      throws SQLException, InterruptedException {
     long deadline = System.nanoTime() + LIMIT.toNanos();
     while (processed(database) < count) {
       if (System.nanoTime() - deadline > 0) {
@@ -125,7 +125,7 @@ public final class FlowsCommand implements Callable<Integer> {
             ExitCode.NO,
             "Only " + processed(database) + " flows were processed within " + LIMIT + ".");
       }
-      LockSupport.parkNanos(POLLING.toNanos());
+      Thread.sleep(POLLING.toMillis());
     }
   }
 

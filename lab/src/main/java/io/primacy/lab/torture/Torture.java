@@ -18,6 +18,8 @@ import io.primacy.lab.cluster.Timeline;
 import io.primacy.lab.torture.FaultSchedule.Fault;
 import io.primacy.lab.torture.FaultSchedule.Target;
 import io.primacy.lab.torture.FaultSchedule.Window;
+import io.primacy.lab.torture.TortureResult.Effect;
+import io.primacy.lab.torture.TortureResult.Figures;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,58 +43,6 @@ final class Torture {
   private static final Duration APPEND_INTERVAL = Duration.ofMillis(20);
   private static final int STABLE_APPENDS = 3;
 
-  /**
-   * The effect of one kind of fault.
-   *
-   * @param longestGap the longest time without an accepted append, from the begin of the fault
-   *     until a node leads after its repair; empty if it never occurred alone
-   */
-  record Effect(int times, Optional<Duration> longestGap) {
-
-    static final Effect NONE = new Effect(0, Optional.empty());
-
-    Effect add(Optional<Duration> gap) {
-      return new Effect(
-          times + 1, Stream.concat(longestGap.stream(), gap.stream()).max(Duration::compareTo));
-    }
-  }
-
-  /**
-   * The appends up to a certain time.
-   *
-   * @param lease of the leader
-   * @param leaders the number of those that have appended
-   */
-  record Figures(
-      String leader, Duration lease, int leaders, long highestToken, long accepted, long refused) {}
-
-  /**
-   * The result of a run.
-   *
-   * @param store its title
-   * @param leases of the leader when each period with faults began
-   * @param longestQuietGap the longest time without an accepted append in periods without faults
-   * @param longestRecovery the longest time from the end of a fault until a node leads, including
-   *     the start of processes
-   * @param failure why the run ended early; empty if it did not
-   */
-  record Result(
-      String store,
-      FaultSchedule schedule,
-      List<Duration> leases,
-      Map<String, Effect> faults,
-      Figures figures,
-      Duration longestQuietGap,
-      Duration longestRecovery,
-      List<Check> checks,
-      Optional<String> failure,
-      Duration duration) {
-
-    boolean held() {
-      return failure.isEmpty() && checks.stream().allMatch(Check::held);
-    }
-  }
-
   /** Counts appends. Events and requests come from different threads. */
   private static final class AppendCounter {
 
@@ -110,29 +60,29 @@ final class Torture {
         figures =
             new Figures(
                 append.entry().node(),
-                figures.lease,
+                figures.lease(),
                 tokens.size(),
-                Math.max(figures.highestToken, append.entry().token()),
-                figures.accepted + 1,
-                figures.refused);
+                Math.max(figures.highestToken(), append.entry().token()),
+                figures.accepted() + 1,
+                figures.refused());
       } else if (event instanceof Timeline.Refused) {
         figures =
             new Figures(
-                figures.leader,
-                figures.lease,
-                figures.leaders,
-                figures.highestToken,
-                figures.accepted,
-                figures.refused + 1);
+                figures.leader(),
+                figures.lease(),
+                figures.leaders(),
+                figures.highestToken(),
+                figures.accepted(),
+                figures.refused() + 1);
       } else if (event instanceof Timeline.NodeEvent printed && printed.name().equals("appended")) {
         figures =
             new Figures(
-                figures.leader,
+                figures.leader(),
                 Duration.ofMillis(printed.details().path("leaseMillis").asLong()),
-                figures.leaders,
-                figures.highestToken,
-                figures.accepted,
-                figures.refused);
+                figures.leaders(),
+                figures.highestToken(),
+                figures.accepted(),
+                figures.refused());
       }
     }
 
@@ -185,7 +135,7 @@ final class Torture {
   }
 
   /** Runs for a time, and until the end of the window that is open then. */
-  Result run(Duration length) throws InterruptedException, IOException {
+  TortureResult run(Duration length) throws InterruptedException, IOException {
     Optional<String> failure = Optional.empty();
     try {
       start();
@@ -204,7 +154,7 @@ final class Torture {
     } catch (ClusterException e) {
       failure = Optional.of(String.valueOf(e.getMessage()));
     }
-    return new Result(
+    return new TortureResult(
         store.title(),
         schedule,
         leases,

@@ -6,6 +6,7 @@ import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Output;
 import io.primacy.lab.cluster.Cluster;
 import io.primacy.lab.cluster.ClusterStore;
+import io.primacy.lab.cluster.ClusterStores;
 import io.primacy.lab.torture.FaultSchedule.Network;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -37,7 +38,7 @@ public final class TortureCommand implements Callable<Integer> {
   private static final long MAX_LEASE_MILLIS = 60_000;
   private static final int LONGEST_PER_SHORTEST = 4;
 
-  @Mixin private final ClusterStore.BackendOption backend = new ClusterStore.BackendOption();
+  @Mixin private final ClusterStores.BackendOption backend = new ClusterStores.BackendOption();
 
   @Option(
       names = "--minutes",
@@ -88,7 +89,7 @@ public final class TortureCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     CommandSpec command = requireNonNull(spec);
-    ClusterStore store = ClusterStore.find(ClusterStore.redundant(), backend.name, command);
+    ClusterStore store = ClusterStores.find(ClusterStores.redundant(), backend.name, command);
     long seconds = Math.round(minutes * 60);
     if (seconds <= 0 || minutes > MAX_MINUTES) {
       throw new ParameterException(
@@ -120,7 +121,7 @@ public final class TortureCommand implements Callable<Integer> {
     try (Cluster cluster = containers ? Cluster.openInContainers() : Cluster.open()) {
       Duration length = Duration.ofSeconds(seconds);
       printer.started(store.title(), schedule, length);
-      Torture.Result result = new Torture(store, schedule, cluster, printer).run(length);
+      TortureResult result = new Torture(store, schedule, cluster, printer).run(length);
       printer.ended(result);
       if (keep || !result.held()) {
         PrintWriter err = command.commandLine().getErr();

@@ -7,8 +7,7 @@ import io.primacy.election.node.console.Table;
 import io.primacy.lab.cluster.Timeline;
 import io.primacy.lab.torture.FaultSchedule.Fault;
 import io.primacy.lab.torture.FaultSchedule.Window;
-import io.primacy.lab.torture.Torture.Figures;
-import io.primacy.lab.torture.Torture.Result;
+import io.primacy.lab.torture.TortureResult.Figures;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +21,7 @@ interface TortureOutput {
 
   void windowStarted(Window window, Figures figures, Duration now);
 
-  void ended(Result result);
+  void ended(TortureResult result);
 
   /** Text: one line for each window. On a terminal, each line replaces the previous one. */
   final class Text implements TortureOutput {
@@ -67,7 +66,7 @@ interface TortureOutput {
     }
 
     @Override
-    public void ended(Result result) {
+    public void ended(TortureResult result) {
       out.println(ansi.enabled() ? "\r\033[K" : "");
       Table faults = new Table("fault", "times#", "longest time without a leader#");
       result
@@ -156,7 +155,7 @@ interface TortureOutput {
     }
 
     @Override
-    public void ended(Result result) {
+    public void ended(TortureResult result) {
       ObjectNode object = Json.object().put("event", "result").put("held", result.held());
       object.put("store", result.store()).put("seed", result.schedule().seed());
       object.put("lease_ms", result.schedule().lease().toMillis());

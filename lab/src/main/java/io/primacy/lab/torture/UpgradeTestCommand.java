@@ -14,6 +14,7 @@ import io.primacy.lab.cluster.Cluster;
 import io.primacy.lab.cluster.ClusterException;
 import io.primacy.lab.cluster.ClusterProcess;
 import io.primacy.lab.cluster.ClusterStore;
+import io.primacy.lab.cluster.ClusterStores;
 import io.primacy.lab.cluster.EmbeddedStore;
 import io.primacy.lab.cluster.Ledger;
 import io.primacy.lab.cluster.LedgerNode;
@@ -81,7 +82,7 @@ public final class UpgradeTestCommand implements Callable<Integer> {
               + " each build while both run.")
   private boolean adaptive;
 
-  @Mixin private final ClusterStore.BackendOption backend = new ClusterStore.BackendOption();
+  @Mixin private final ClusterStores.BackendOption backend = new ClusterStores.BackendOption();
 
   @Spec private @Nullable CommandSpec spec;
 
@@ -89,7 +90,7 @@ public final class UpgradeTestCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     CommandSpec command = requireNonNull(spec);
     Path earlier = requireNonNull(from).toAbsolutePath().normalize();
-    ClusterStore store = ClusterStore.find(ClusterStore.redundant(), backend.name, command);
+    ClusterStore store = ClusterStores.find(ClusterStores.redundant(), backend.name, command);
     String build = "Run './primacy demo --backend " + store.provider() + " --help' there";
     if (!Files.isDirectory(earlier.resolve("lab/target/dist/lib"))) {
       throw new ParameterException(

@@ -11,8 +11,6 @@ import io.primacy.lab.cluster.Timeline;
 import io.primacy.lab.cluster.Timeline.Accepted;
 import io.primacy.lab.cluster.Timeline.Action;
 import io.primacy.lab.cluster.Timeline.ProcessEvent;
-import io.primacy.lab.demo.Demo.Result;
-import io.primacy.lab.demo.Demo.ScenarioResult;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
@@ -98,7 +96,7 @@ class DemoOutputTest {
         .toList();
   }
 
-  private Result result() {
+  private DemoResult result() {
     ScenarioEvents events = new ScenarioEvents(timeline.before(), timeline.during(), Duration.ZERO);
     ScenarioResult frozen =
         new ScenarioResult(
@@ -109,7 +107,7 @@ class DemoOutputTest {
             Scenario.FREEZE.check(events),
             Optional.empty());
     List<Check> ledger = Check.ofLedger(timeline.ledger(), timeline.events());
-    return new Result("a store", List.of(frozen), ledger, timeline.events(), LENGTH);
+    return new DemoResult("a store", List.of(frozen), ledger, timeline.events(), LENGTH);
   }
 
   private static TimelineSvg.Span span(long begin, long end) {

@@ -1,11 +1,11 @@
 package io.primacy.lab.bench.library;
 
+import io.primacy.lab.cluster.Threads;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
@@ -87,7 +87,7 @@ public final class BareZooKeeper {
     private static final Duration PAUSE = Duration.ofMillis(10);
 
     private final ZooKeeper client;
-    private final Thread thread = new Thread(this::write, "writes-to-zookeeper");
+    private final Thread thread = Threads.create("writes-to-zookeeper", this::write);
     private volatile boolean closed;
     private final AtomicLong writes = new AtomicLong();
 
@@ -107,7 +107,11 @@ public final class BareZooKeeper {
         } catch (InterruptedException e) {
           return;
         }
-        LockSupport.parkNanos(PAUSE.toNanos());
+        try {
+          Thread.sleep(PAUSE.toMillis());
+        } catch (InterruptedException e) {
+          return;
+        }
       }
     }
 

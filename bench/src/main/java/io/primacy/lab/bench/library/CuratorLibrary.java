@@ -88,7 +88,7 @@ record CuratorLibrary() implements ElectionLibrary {
           throw new TimeoutException(
               "ZooKeeper has not recorded candidate " + latch.getId() + " within " + LIMIT);
         }
-        LockSupport.parkNanos(POLLING_NANOS);
+        LockSupport.parkNanos(POLLING_NANOS); // Thread.sleep would add 1 ms to the measurement.
       }
     }
 

@@ -1,5 +1,6 @@
 package io.primacy.lab.bench.library;
 
+import io.primacy.lab.cluster.Threads;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,7 +10,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.leader.LeaderSelector;
 import org.apache.curator.framework.recipes.leader.LeaderSelectorListenerAdapter;
@@ -101,7 +101,8 @@ record CuratorRecipe(String name) implements ElectionLibrary {
   private static final class Selector extends Blocking {
 
     // What a LeaderSelector creates by default, but with a way to wait for its end.
-    private final ExecutorService thread = Executors.newSingleThreadExecutor();
+    private final ExecutorService thread =
+        Executors.newSingleThreadExecutor(Threads.named("leader-selector"));
     private final LeaderSelector selector;
 
     Selector(CuratorFramework curator, String path, String node, LeaderTask task) {
@@ -133,7 +134,7 @@ record CuratorRecipe(String name) implements ElectionLibrary {
           throw new TimeoutException(
               "ZooKeeper has not recorded candidate " + selector.getId() + " within " + LIMIT);
         }
-        LockSupport.parkNanos(POLLING.toNanos());
+        Thread.sleep(POLLING.toMillis());
       }
     }
 
@@ -178,7 +179,7 @@ record CuratorRecipe(String name) implements ElectionLibrary {
                   return created;
                 }
               });
-      thread = new Thread(() -> hold(mutex, path), "holds-mutex");
+      thread = Threads.create("holds-mutex", () -> hold(mutex, path));
       thread.start();
     }
 

@@ -3,60 +3,10 @@ package io.primacy.lab.bench.library;
 import io.primacy.lab.bench.library.ElectionLibrary.LeaderTask;
 import java.sql.Connection;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** A library that elects a leader, used as its documentation shows. */
 public interface ElectionLibrary {
-
-  /** The libraries on a backend: Primacy first, then the one with which others are compared. */
-  static List<ElectionLibrary> on(Backend backend) {
-    return switch (backend) {
-      case ZOOKEEPER -> List.of(new PrimacyLibrary(backend), new CuratorLibrary());
-      case POSTGRES, MYSQL ->
-          List.of(
-              new PrimacyLibrary(backend),
-              LockTableLibrary.shedLock(backend),
-              LockTableLibrary.spring(backend),
-              new FencedLibrary(backend, ""));
-      case KUBERNETES -> List.of(new PrimacyLibrary(backend), new KubernetesLibrary());
-    };
-  }
-
-  /** The libraries on ZooKeeper, and Primacy with a fence in the database of the leader. */
-  static List<ElectionLibrary> withFence() {
-    return Stream.concat(
-            on(Backend.ZOOKEEPER).stream(), Stream.of(new FencedLibrary(Backend.ZOOKEEPER, "")))
-        .toList();
-  }
-
-  /** Primacy on ZooKeeper, and each recipe of Curator that can elect a leader. */
-  static List<ElectionLibrary> withAllRecipes() {
-    return Stream.concat(
-            on(Backend.ZOOKEEPER).stream(), Stream.of(CuratorRecipe.SELECTOR, CuratorRecipe.MUTEX))
-        .toList();
-  }
-
-  /** The library on a backend with a name. */
-  static ElectionLibrary named(Backend backend, String name) {
-    return Stream.of(on(backend), withFence(), withAllRecipes(), AdaptiveLibrary.on(backend))
-        .flatMap(List::stream)
-        .filter(library -> library.backend() == backend && library.name().equals(name))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "No library on "
-                        + backend.provider()
-                        + " is named "
-                        + name
-                        + ". Known libraries: "
-                        + on(backend).stream()
-                            .map(ElectionLibrary::name)
-                            .collect(Collectors.joining(", "))));
-  }
 
   /** The name in reports; unique on one backend. */
   String name();

@@ -6,6 +6,7 @@ import io.primacy.lab.bench.library.ElectionLibrary.Candidate;
 import io.primacy.lab.bench.library.ElectionLibrary.Client;
 import io.primacy.lab.bench.library.ElectionLibrary.LeaderTask;
 import io.primacy.lab.bench.library.ElectionLibrary.LeaderTaskSwitch;
+import io.primacy.lab.cluster.Threads;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -124,8 +125,7 @@ public record LockTableLibrary(Backend backend, String name, Recipe recipe)
       this.election = election;
       this.session = session;
       this.task = new LeaderTaskSwitch(task);
-      thread = new Thread(this::work, "lock-" + election);
-      thread.setDaemon(true);
+      thread = Threads.daemon("lock-" + election, this::work);
       thread.start();
     }
 

@@ -15,13 +15,13 @@ class ElectionLibraryTest {
   @Test
   void eachBackendHasPrimacyFirstAndAnotherLibrary() {
     for (Backend backend : Backend.values()) {
-      List<ElectionLibrary> libraries = ElectionLibrary.on(backend);
+      List<ElectionLibrary> libraries = ElectionLibraries.on(backend);
       List<String> names = names(libraries);
       assertEquals("Primacy", names.get(0));
       assertThat(names.size()).isGreaterThan(1);
       assertEquals(names.size(), new HashSet<>(names).size());
       libraries.forEach(library -> assertEquals(backend, library.backend()));
-      names.forEach(name -> assertEquals(name, ElectionLibrary.named(backend, name).name()));
+      names.forEach(name -> assertEquals(name, ElectionLibraries.named(backend, name).name()));
     }
   }
 
@@ -30,7 +30,7 @@ class ElectionLibraryTest {
     IllegalArgumentException error =
         assertThrows(
             IllegalArgumentException.class,
-            () -> ElectionLibrary.named(Backend.KUBERNETES, "LeaderLatch"));
+            () -> ElectionLibraries.named(Backend.KUBERNETES, "LeaderLatch"));
     assertEquals(
         "No library on kubernetes is named LeaderLatch. Known libraries: Primacy, fabric8 LeaderElector",
         error.getMessage());

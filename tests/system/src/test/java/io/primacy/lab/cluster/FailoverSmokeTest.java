@@ -31,7 +31,7 @@ class FailoverSmokeTest {
   @ValueSource(strings = {"zookeeper", "raft", "atomix", "postgres", "mysql"})
   void theStandbyContinuesTheLedgerWhenTheLeaderIsKilled(String provider) throws Exception {
     ClusterStore store =
-        ClusterStore.minimal().stream()
+        ClusterStores.minimal().stream()
             .filter(each -> each.provider().equals(provider))
             .findFirst()
             .orElseThrow();

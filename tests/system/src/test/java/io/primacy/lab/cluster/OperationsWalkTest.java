@@ -45,11 +45,11 @@ class OperationsWalkTest {
   @Test
   @Tag("service")
   void allCommandsPrintTheDocumentedOutput() throws Exception {
-    walk(ClusterStore.minimal().get(0));
+    walk(ClusterStores.minimal().get(0));
   }
 
   static Stream<ClusterStore> otherStores() {
-    return ClusterStore.minimal().stream().skip(1);
+    return ClusterStores.minimal().stream().skip(1);
   }
 
   @ParameterizedTest
@@ -153,7 +153,7 @@ class OperationsWalkTest {
   }
 
   private Path config(String node, ClusterStore store, String options) throws IOException {
-    String text = store.nodeConfig(node, TIMING, ", " + options);
+    String text = LedgerNode.config(store, node, TIMING, ", " + options);
     return Files.writeString(directory.resolve(node + ".conf"), text);
   }
 

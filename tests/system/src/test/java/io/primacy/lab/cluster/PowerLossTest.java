@@ -42,7 +42,7 @@ class PowerLossTest {
   @ValueSource(strings = {"raft", "atomix"})
   void anotherNodeLeadsWithinTheLimit(String provider) throws Exception {
     ClusterStore store =
-        ClusterStore.redundant().stream()
+        ClusterStores.redundant().stream()
             .filter(candidate -> candidate.provider().equals(provider))
             .findFirst()
             .orElseThrow();

@@ -149,7 +149,10 @@ class ReaderCommandsTest {
   private Path config(String name, ClusterStore store, Timing timing, String access)
       throws Exception {
     String text =
-        store.nodeConfig("n1", timing, "") + "primacy.election.zookeeper { " + access + " }\n";
+        LedgerNode.config(store, "n1", timing, "")
+            + "primacy.election.zookeeper { "
+            + access
+            + " }\n";
     return Files.writeString(directory.resolve(name + ".conf"), text);
   }
 

@@ -41,13 +41,13 @@ class RepairCommandTest {
   private String config = "";
 
   static Stream<ClusterStore> otherStores() {
-    return ClusterStore.minimal().stream().skip(1);
+    return ClusterStores.minimal().stream().skip(1);
   }
 
   @Test
   @Tag("service")
   void commandsNameAndReplaceAnUnreadableRecord() throws Exception {
-    requireRepaired(ClusterStore.minimal().get(0));
+    requireRepaired(ClusterStores.minimal().get(0));
   }
 
   @ParameterizedTest
@@ -63,10 +63,10 @@ class RepairCommandTest {
     try (Cluster cluster = Cluster.in(directory)) {
       store.start(cluster, TIMING, LIMIT);
       Path file = directory.resolve("n1.conf");
-      Files.writeString(file, store.nodeConfig("n1", TIMING, ""));
+      Files.writeString(file, LedgerNode.config(store, "n1", TIMING, ""));
       config = file.toString();
       Path other = directory.resolve("n2.conf");
-      Files.writeString(other, store.nodeConfig("n2", TIMING, ""));
+      Files.writeString(other, LedgerNode.config(store, "n2", TIMING, ""));
       // The first start of Atomix voters needs all of them.
       try (Elections n1 = Elections.open(NodeConfig.read(file).elections());
           Elections n2 = Elections.open(NodeConfig.read(other).elections())) {

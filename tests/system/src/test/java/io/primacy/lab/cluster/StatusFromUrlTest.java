@@ -41,7 +41,7 @@ class StatusFromUrlTest {
   }
 
   static Stream<ClusterStore> otherStores() {
-    return ClusterStore.minimal().stream().filter(store -> !(store instanceof PostgresStore));
+    return ClusterStores.minimal().stream().filter(store -> !(store instanceof PostgresStore));
   }
 
   @ParameterizedTest
@@ -84,7 +84,8 @@ class StatusFromUrlTest {
 
   private Elections open(ClusterStore store, String node) throws IOException {
     Path file =
-        Files.writeString(directory.resolve(node + ".conf"), store.nodeConfig(node, TIMING, ""));
+        Files.writeString(
+            directory.resolve(node + ".conf"), LedgerNode.config(store, node, TIMING, ""));
     return Elections.open(NodeConfig.read(file).elections());
   }
 }

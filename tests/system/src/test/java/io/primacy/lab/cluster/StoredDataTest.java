@@ -76,7 +76,7 @@ class StoredDataTest {
   void leaderTokensOrdersAndHistoryAreRead(Path state) throws Exception {
     String data = state.getFileName().toString().replace(".json", "");
     ClusterStore store =
-        ClusterStore.minimal().stream()
+        ClusterStores.minimal().stream()
             .filter(candidate -> data.startsWith(candidate.provider()))
             .findFirst()
             .orElseThrow();
@@ -94,7 +94,8 @@ class StoredDataTest {
       } else if (store instanceof KubernetesStore kubernetes) {
         restore(kubernetes, state.resolveSibling(data + ".leases"));
       }
-      Path config = Files.writeString(cluster.configFile("n1"), store.nodeConfig("n1", TIMING, ""));
+      Path config =
+          Files.writeString(cluster.configFile("n1"), LedgerNode.config(store, "n1", TIMING, ""));
       NodeConfig node = NodeConfig.read(config);
       try (Elections n1 = Elections.open(node.elections())) {
         JsonNode stored = ledger(Files.readString(state));

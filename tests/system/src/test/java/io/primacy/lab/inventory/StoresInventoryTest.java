@@ -12,6 +12,7 @@ import io.primacy.election.spi.Environment;
 import io.primacy.fence.jdbc.JdbcFence;
 import io.primacy.lab.cluster.Cluster;
 import io.primacy.lab.cluster.ClusterStore;
+import io.primacy.lab.cluster.LedgerNode;
 import io.primacy.lab.cluster.PostgresStore;
 import io.primacy.lab.cluster.ZooKeeperStore;
 import io.primacy.postgres.PostgresServer;
@@ -89,7 +90,8 @@ class StoresInventoryTest {
 
   private void writeRecords(ClusterStore store, Cluster cluster) throws Exception {
     store.start(cluster, TIMING, LIMIT);
-    Path file = Files.writeString(cluster.configFile("n1"), store.nodeConfig("n1", TIMING, ""));
+    Path file =
+        Files.writeString(cluster.configFile("n1"), LedgerNode.config(store, "n1", TIMING, ""));
     ElectionsConfig config = NodeConfig.read(file).elections();
     try (ElectionBackend backend =
         config.provider().open(config.backendContext(Environment.system()))) {
