@@ -52,8 +52,7 @@ public final class SimulatedStore implements ElectionProvider, AutoCloseable {
   private final Environment world;
   private final EventLoop loop;
   private final Random random; // Guarded by this.
-  private final Map<Place, StoredRecord> records = new HashMap<>(); // Guarded by itself.
-  private long lastVersion; // Guarded by records. Never reset, so it also increases over deletions.
+  private final RecordTable<Place> records = new RecordTable<>();
   private final Set<SimulatedConnection> connections = new LinkedHashSet<>(); // Guarded by this.
   private final Map<String, Machine> machines = new HashMap<>(); // Guarded by this.
   private final Map<String, Network> networks = new ConcurrentHashMap<>(); // By node.
@@ -218,11 +217,7 @@ public final class SimulatedStore implements ElectionProvider, AutoCloseable {
 
   /** Deletes a record, like an operator with the store's own tools. */
   public void deleteRecord(String namespace, RecordKey key) {
-    boolean existed;
-    synchronized (records) {
-      existed = records.remove(new Place(namespace, key)) != null;
-    }
-    if (existed) {
+    if (records.delete(new Place(namespace, key))) {
       allConnections().forEach(connection -> connection.changed(namespace, key, Hint.UNKNOWN));
     }
   }
@@ -262,27 +257,19 @@ public final class SimulatedStore implements ElectionProvider, AutoCloseable {
   }
 
   Optional<StoredRecord> read(String namespace, RecordKey key) {
-    synchronized (records) {
-      return Optional.ofNullable(records.get(new Place(namespace, key)))
-          .map(found -> new StoredRecord(found.version(), found.value().clone()));
-    }
+    return records.read(new Place(namespace, key));
   }
 
   WriteOutcome write(String namespace, RecordKey key, long expectedVersion, byte[] value) {
     if (readOnly.contains(namespace)) {
       return new WriteOutcome.Unknown(new BackendException("The store refuses writes"));
     }
-    long version;
-    synchronized (records) {
-      Optional<StoredRecord> current = read(namespace, key);
-      if (current.map(StoredRecord::version).orElse(0L) != expectedVersion) {
-        return new WriteOutcome.Conflict(current);
-      }
-      version = ++lastVersion;
-      records.put(new Place(namespace, key), new StoredRecord(version, value.clone()));
+    WriteOutcome outcome = records.write(new Place(namespace, key), expectedVersion, value);
+    if (outcome instanceof WriteOutcome.Committed committed) {
+      allConnections()
+          .forEach(connection -> connection.changed(namespace, key, committed.version()));
     }
-    allConnections().forEach(connection -> connection.changed(namespace, key, version));
-    return new WriteOutcome.Committed(version);
+    return outcome;
   }
 
   void countSent(String node, byte[] value) {

@@ -9,9 +9,7 @@ import io.primacy.election.spi.TimeSource;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -38,27 +36,20 @@ public final class VirtualTime implements Environment {
   /** The shortest timer. Otherwise code that sets expired timers would never see time pass. */
   private static final int MIN_DELAY_NANOS = 1_000;
 
-  private static final long WALL_START_MILLIS = 1_700_000_000_000L;
-
   private final Random random;
   private final Callbacks callbacks = new Callbacks();
-  private final PriorityQueue<Due> queue = // Guarded by this.
-      new PriorityQueue<>(Comparator.comparingLong(Due::at).thenComparingLong(Due::order));
-  private long order; // Guarded by this.
-  private volatile long now; // Written under this.
-
-  private record Due(long at, long order, Runnable task) {}
+  private final EventQueue events = new EventQueue(); // Guarded by this, except for its time.
 
   private final TimeSource clock =
       new TimeSource() {
         @Override
         public long nanoTime() {
-          return now;
+          return events.now();
         }
 
         @Override
         public long wallMillis() {
-          return WALL_START_MILLIS + TimeUnit.NANOSECONDS.toMillis(now);
+          return EventQueue.WALL_START_MILLIS + TimeUnit.NANOSECONDS.toMillis(events.now());
         }
       };
 
@@ -84,11 +75,11 @@ public final class VirtualTime implements Environment {
    * @return whether the condition holds
    */
   public boolean runUntil(BooleanSupplier condition, Duration limit) {
-    long end = now + limit.toNanos();
-    BooleanSupplier over = () -> condition.getAsBoolean() || now >= end;
+    long end = events.now() + limit.toNanos();
+    BooleanSupplier over = () -> condition.getAsBoolean() || events.now() >= end;
     if (callbacks.isCallback()) {
       synchronized (this) {
-        add(end, () -> {}); // Makes the clock reach the end.
+        events.add(end, () -> {}); // Makes the clock reach the end.
       }
       callbacks.park(over);
       return condition.getAsBoolean();
@@ -136,28 +127,15 @@ public final class VirtualTime implements Environment {
   }
 
   private synchronized @Nullable Runnable takeUntil(long end) {
-    Due due = queue.peek();
-    if (due == null || due.at > end) {
-      now = Math.max(now, end);
-      return null;
-    }
-    queue.remove();
-    now = Math.max(now, due.at);
-    return due.task;
+    return events.takeUntil(end);
   }
 
   private synchronized void addNow(Runnable task) {
-    add(now + random.nextInt(JITTER_NANOS), task);
+    events.add(events.now() + random.nextInt(JITTER_NANOS), task);
   }
 
-  private synchronized Due add(long when, Runnable task) {
-    Due due = new Due(when, order++, task);
-    queue.add(due);
-    return due;
-  }
-
-  private synchronized void cancel(Due due) {
-    queue.remove(due);
+  private synchronized void cancel(EventQueue.Event event) {
+    events.cancel(event);
   }
 
   /* Each posted task adds one turn. A turn runs the oldest task, which keeps their order. */
@@ -179,9 +157,9 @@ public final class VirtualTime implements Environment {
     @Override
     public Registration schedule(Duration delay, Runnable task) {
       synchronized (VirtualTime.this) {
-        long when = now + Math.max(MIN_DELAY_NANOS, delay.toNanos());
-        Due due = add(when, () -> runUnlessClosed(task));
-        return () -> cancel(due);
+        long when = events.now() + Math.max(MIN_DELAY_NANOS, delay.toNanos());
+        EventQueue.Event timer = events.add(when, () -> runUnlessClosed(task));
+        return () -> cancel(timer);
       }
     }
 
