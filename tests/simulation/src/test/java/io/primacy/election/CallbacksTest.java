@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.primacy.election.tck.sim.ManualStore;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,10 +21,10 @@ import org.junit.jupiter.api.Test;
 /** What user code may do, and what it cannot harm. */
 class CallbacksTest {
 
-  private final MemoryStore store = new MemoryStore();
-  private final MemoryStore.Client client = store.new Client();
-  private final Elections one = store.open("n1", client, MemoryStore.TIMING);
-  private final Elections two = store.open("n2");
+  private final ThreadedCluster cluster = new ThreadedCluster();
+  private final ManualStore.Connection client = cluster.store.connect();
+  private final Elections one = cluster.open("n1", client, ThreadedCluster.TIMING);
+  private final Elections two = cluster.open("n2");
   private final RecordingContender first = new RecordingContender();
   private final RecordingContender second = new RecordingContender();
   private final CountDownLatch release = new CountDownLatch(1);
@@ -124,8 +125,8 @@ class CallbacksTest {
   @Test
   void aContenderThatNeverReturnsLosesItsLeadershipOnTimeAndDelaysNobody() {
     Stuck stuck = new Stuck();
-    MemoryStore.Client unreachable = store.new Client();
-    Elections lost = store.open("n3", unreachable);
+    ManualStore.Connection unreachable = cluster.store.connect();
+    Elections lost = cluster.open("n3", unreachable);
     lost.election("stuck").campaign(Candidacy.plain(), stuck);
     lost.election("other").campaign(Candidacy.plain(), first);
     Leadership held = lead(lost.election("stuck"));

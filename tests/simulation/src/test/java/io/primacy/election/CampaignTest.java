@@ -26,9 +26,9 @@ import org.junit.jupiter.api.Test;
 /** Standing, leading, leaving; in real time over a store in memory. */
 class CampaignTest {
 
-  private final MemoryStore store = new MemoryStore();
-  private final Elections one = store.open("n1");
-  private final Elections two = store.open("n2");
+  private final ThreadedCluster cluster = new ThreadedCluster();
+  private final Elections one = cluster.open("n1");
+  private final Elections two = cluster.open("n2");
   private final RecordingContender first = new RecordingContender();
   private final RecordingContender second = new RecordingContender();
 
@@ -158,7 +158,7 @@ class CampaignTest {
   void aNodeThatIsNoCandidateCanWithdraw() {
     get(one.election("ledger").eligible(false));
     get(one.election("ledger").withdraw());
-    assertEquals(Optional.empty(), store.records.find(new RecordKey("elections", "ledger")));
+    assertEquals(Optional.empty(), cluster.store.find(new RecordKey("elections", "ledger")));
     assertEquals(SessionView.State.NONE, one.session().state());
   }
 
@@ -209,10 +209,10 @@ class CampaignTest {
 
   @Test
   void aSecondProcessOfTheSameNodeWaitsAndTakesOverWhenTheFirstCloses() {
-    Elections earlier = store.open("n3", store.new Client());
+    Elections earlier = cluster.open("n3", cluster.store.connect());
     get(earlier.election("ledger").campaign(Candidacy.plain(), first));
     Leadership held = lead(earlier.election("ledger"));
-    Elections again = store.open("n3", store.new Client());
+    Elections again = cluster.open("n3", cluster.store.connect());
     try {
       CompletionStage<Void> campaign = again.election("ledger").campaign(Candidacy.plain(), second);
       await()
@@ -226,7 +226,7 @@ class CampaignTest {
               + "); this one takes over when that one ends. If both should run, give one of them"
               + " another election.node",
           again.session().detail());
-      Duration lease = MemoryStore.SHORT.lease();
+      Duration lease = ThreadedCluster.SHORT.lease();
       TimeoutException late =
           assertThrows(
               TimeoutException.class,
@@ -250,7 +250,7 @@ class CampaignTest {
   void aSecondProcessOfTheSameNodeThatWaitsCanBeClosedAtOnce() {
     get(one.election("ledger").campaign(Candidacy.plain(), first));
     Leadership held = lead(one.election("ledger"));
-    Elections again = store.open("n1");
+    Elections again = cluster.open("n1");
     again.election("ledger").campaign(Candidacy.plain(), second);
     await()
         .atMost(PATIENCE)
@@ -259,7 +259,7 @@ class CampaignTest {
     long begun = System.nanoTime();
     again.close();
 
-    long limit = MemoryStore.TIMING.callTimeout().toNanos();
+    long limit = ThreadedCluster.TIMING.callTimeout().toNanos();
     assertTrue(System.nanoTime() - begun < limit, "nothing is left to wait for");
     assertTrue(held.isHeld());
     assertEquals(List.of(), second.told);

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.tck.sim.ManualStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -26,11 +27,11 @@ import org.junit.jupiter.api.Test;
 /** Handing over, closing, and what comes after. */
 class HandoverAndCloseTest {
 
-  private final MemoryStore store = new MemoryStore();
-  private final MemoryStore.Client client = store.new Client();
-  private final Elections one = store.open("n1");
-  private final Elections two = store.open("n2");
-  private final Elections three = store.open("n3", client);
+  private final ThreadedCluster cluster = new ThreadedCluster();
+  private final ManualStore.Connection client = cluster.store.connect();
+  private final Elections one = cluster.open("n1");
+  private final Elections two = cluster.open("n2");
+  private final Elections three = cluster.open("n3", client);
   private final RecordingContender first = new RecordingContender();
   private final RecordingContender second = new RecordingContender();
   private final RecordingContender third = new RecordingContender();
@@ -99,7 +100,7 @@ class HandoverAndCloseTest {
 
   @Test
   void aLeaderDoesNotHandOverToADeadCandidate() {
-    try (Elections leader = store.open("n4", store.new Client())) {
+    try (Elections leader = cluster.open("n4", cluster.store.connect())) {
       get(leader.election("orders").campaign(Candidacy.plain(), first));
       Leadership orders = lead(leader.election("orders"));
       get(three.election("orders").campaign(Candidacy.plain(), third));
@@ -137,7 +138,7 @@ class HandoverAndCloseTest {
         List.of("granted " + held.token(), "revoked " + held.token() + " CLOSED"), first.told);
     assertTrue(next.token().compareTo(held.token()) > 0);
     assertEquals(SessionView.State.CLOSED, one.session().state());
-    assertThat(store.records.find(new RecordKey("sessions", "n1")).orElseThrow().toString())
+    assertThat(cluster.store.find(new RecordKey("sessions", "n1")).orElseThrow().toString())
         .contains("=closed");
   }
 
@@ -199,8 +200,8 @@ class HandoverAndCloseTest {
 
   @Test
   void aHandoverThatIsCutOffIsAnswered() {
-    MemoryStore.Client silent = store.new Client();
-    Elections four = store.open("n4", silent);
+    ManualStore.Connection silent = cluster.store.connect();
+    Elections four = cluster.open("n4", silent);
     try {
       get(four.election("solo").campaign(Candidacy.plain(), third));
       lead(four.election("solo"));

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Many elections, many observers. */
 class ScaleTest {
 
-  private final MemoryStore store = new MemoryStore();
+  private final ThreadedCluster cluster = new ThreadedCluster();
 
   private static long threads() {
     return Thread.getAllStackTraces().keySet().stream()
@@ -42,13 +42,13 @@ class ScaleTest {
   @Test
   void aThousandElectionsNeedNoMoreThreadsThanOne() {
     await("the threads of other tests end").atMost(PATIENCE).until(() -> threads() == 0);
-    try (Elections node = store.open("many")) {
+    try (Elections node = cluster.open("many")) {
       campaign(node, 1_000);
       // The loop, two for user code, and what watches them or stood in for a moment.
       assertThat(threads()).as(threads() + " threads").isLessThanOrEqualTo(6);
     }
     await().atMost(PATIENCE).until(() -> threads(), count -> count == 0);
-    assertEquals(0, store.records.watches());
+    assertEquals(0, cluster.store.watches());
   }
 
   @Test
@@ -61,26 +61,26 @@ class ScaleTest {
   }
 
   private static long callsInThreeSeconds(int elections) {
-    MemoryStore store = new MemoryStore();
-    try (Elections one = store.open("n1");
-        Elections two = store.open("n2")) {
+    ThreadedCluster cluster = new ThreadedCluster();
+    try (Elections one = cluster.open("n1");
+        Elections two = cluster.open("n2")) {
       campaign(one, elections);
       for (int i = 0; i < elections; i++) {
         get(two.election("e" + i).campaign(Candidacy.plain(), new RecordingContender()));
       }
       RecordingContender.pause(300);
-      long before = store.calls.get();
+      long before = cluster.store.calls();
       RecordingContender.pause(3_000);
       // A busy machine renews more slowly.
-      await("the nodes renew").atMost(PATIENCE).until(() -> store.calls.get() - before >= 60);
-      return store.calls.get() - before;
+      await("the nodes renew").atMost(PATIENCE).until(() -> cluster.store.calls() - before >= 60);
+      return cluster.store.calls() - before;
     }
   }
 
   @Test
   void anObserverWritesNothing() {
-    try (Elections one = store.open("n1");
-        Elections observer = store.open("watching")) {
+    try (Elections one = cluster.open("n1");
+        Elections observer = cluster.open("watching")) {
       List<Optional<ElectionView.Holder>> leaders = new ArrayList<>();
       List<Long> versions = new ArrayList<>();
       LeaderElection ledger = observer.election("ledger");
@@ -107,14 +107,14 @@ class ScaleTest {
         assertEquals(versions.stream().sorted().distinct().toList(), versions);
         assertEquals(Optional.empty(), leaders.get(leaders.size() - 1));
       }
-      assertEquals(Optional.empty(), store.records.find(new RecordKey("sessions", "watching")));
+      assertEquals(Optional.empty(), cluster.store.find(new RecordKey("sessions", "watching")));
       assertEquals(SessionView.State.NONE, observer.session().state());
     }
   }
 
   @Test
   void aSlowObserverMissesViewsInBetweenAndNeverTheLatest() throws InterruptedException {
-    try (Elections node = store.open("n1")) {
+    try (Elections node = cluster.open("n1")) {
       LeaderElection ledger = node.election("ledger");
       CountDownLatch first = new CountDownLatch(1);
       CountDownLatch go = new CountDownLatch(1);
@@ -154,7 +154,7 @@ class ScaleTest {
 
   @Test
   void aClosedObserverIsNotCalled() {
-    try (Elections node = store.open("n1")) {
+    try (Elections node = cluster.open("n1")) {
       List<ElectionView> views = new ArrayList<>();
       LeaderElection ledger = node.election("ledger");
       await().atMost(PATIENCE).until(ledger::view, view -> view.isPresent());

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.primacy.election.tck.sim.ManualStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ class ShardLocksTest {
   private static final ShardLocks.Key COIN = new ShardLocks.Key("alice", "coin-1");
   private static final ShardLocks.Key OTHER = new ShardLocks.Key("alice", "coin-2");
 
-  private final MemoryStore store = new MemoryStore();
+  private final ThreadedCluster cluster = new ThreadedCluster();
 
   /** The flows that have not ended, as an application keeps them in its database. */
   private final Map<String, Set<ShardLocks.Key>> unfinished = new ConcurrentHashMap<>();
@@ -71,7 +72,7 @@ class ShardLocksTest {
 
   @Test
   void aFlowLocksAllKeysOrNone() throws Exception {
-    try (Elections one = store.open("n1")) {
+    try (Elections one = cluster.open("n1")) {
       Shards shards = join(one);
       await().atMost(PATIENCE).until(shards::owned, owned -> owned.size() == 1);
       assertTrue(tryHold(shards, "flow-1", COIN));
@@ -93,7 +94,7 @@ class ShardLocksTest {
 
   @Test
   void aKeyOfAnotherShardIsRejected() throws Exception {
-    try (Elections one = store.open("n1")) {
+    try (Elections one = cluster.open("n1")) {
       ShardGroup banks =
           ShardGroup.named("banks", Map.of("a", 1, "b", 1)).withRebalanceAfter(Duration.ZERO);
       Shards shards = one.shards(banks, shard -> new ReadyWorker());
@@ -118,22 +119,22 @@ class ShardLocksTest {
 
   @Test
   void aSuspendedFlowKeepsItsLocksInAHandover() {
-    MemoryStore.Client first = store.new Client();
+    ManualStore.Connection first = cluster.store.connect();
     requireKept(first, shards -> get(shards.closeAsync()));
   }
 
   @Test
   void aSuspendedFlowKeepsItsLocksWhenItsOwnerFails() {
-    MemoryStore.Client first = store.new Client();
+    ManualStore.Connection first = cluster.store.connect();
     requireKept(first, shards -> first.cutOff = true);
   }
 
   private void requireKept(
-      MemoryStore.Client client, java.util.function.Consumer<Shards> endOwnership) {
-    Elections one = store.open("n1", client);
+      ManualStore.Connection client, java.util.function.Consumer<Shards> endOwnership) {
+    Elections one = cluster.open("n1", client);
     // New flows wait for one lease of the second node, also on a busy machine.
     Timing patient = Timing.ofLease(Duration.ofSeconds(20));
-    try (Elections two = store.open("n2", store.new Client(), patient)) {
+    try (Elections two = cluster.open("n2", cluster.store.connect(), patient)) {
       Shards first = join(one);
       await().atMost(PATIENCE).until(first::owned, owned -> owned.size() == 1);
       Shards second = join(two);

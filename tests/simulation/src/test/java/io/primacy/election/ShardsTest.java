@@ -31,7 +31,7 @@ class ShardsTest {
 
   private static final int SHARDS = 30;
 
-  private final MemoryStore store = new MemoryStore();
+  private final ThreadedCluster cluster = new ThreadedCluster();
   private final Map<String, String> workingOn = new ConcurrentHashMap<>();
   private final AtomicInteger overlaps = new AtomicInteger();
 
@@ -70,14 +70,14 @@ class ShardsTest {
   private List<Integer> followers() {
     return IntStream.range(0, SHARDS)
         .mapToObj(i -> new RecordKey("elections", "flows." + i))
-        .map(store.records::watches)
+        .map(cluster.store::watches)
         .toList();
   }
 
   @Test
   void shardsFollowTheNodesThatJoinAndLeave() throws Exception {
-    try (Elections one = store.open("n1");
-        Elections two = store.open("n2")) {
+    try (Elections one = cluster.open("n1");
+        Elections two = cluster.open("n2")) {
       Shards first = join(one);
       Shards second = join(two);
       get(first.joined());
@@ -99,7 +99,7 @@ class ShardsTest {
           Map.of("n1", SHARDS / 2, "n2", SHARDS / 2),
           get(one.operations().shards("flows")).owned());
 
-      try (Elections three = store.open("n3")) {
+      try (Elections three = cluster.open("n3")) {
         Shards third = join(three);
         requireSpread(first, second, third);
         await()
@@ -124,7 +124,7 @@ class ShardsTest {
 
   @Test
   void aNodeCanJoinAgainAsSoonAsItHasLeft() {
-    try (Elections node = store.open("n1")) {
+    try (Elections node = cluster.open("n1")) {
       Shards first = join(node);
       requireSpread(first);
       Shards second = get(first.closeAsync().thenApply(left -> join(node)));
@@ -134,8 +134,8 @@ class ShardsTest {
 
   @Test
   void aNodeWithAnotherNumberOfShardsIsRefused() {
-    try (Elections one = store.open("n1");
-        Elections two = store.open("n2")) {
+    try (Elections one = cluster.open("n1");
+        Elections two = cluster.open("n2")) {
       requireSpread(join(one));
       Shards wrong = two.shards("flows", SHARDS + 1, shard -> worker(two));
       ExecutionException refused =
@@ -148,8 +148,8 @@ class ShardsTest {
 
   @Test
   void shardsWithNamesAreSpreadByTheirWeight() {
-    try (Elections one = store.open("n1");
-        Elections two = store.open("n2")) {
+    try (Elections one = cluster.open("n1");
+        Elections two = cluster.open("n2")) {
       ShardGroup banks =
           ShardGroup.named("banks", Map.of("a", 3, "b", 1, "c", 1, "d", 1))
               .withRebalanceAfter(Duration.ofMillis(200));
@@ -167,8 +167,8 @@ class ShardsTest {
   /** One of them must not plan for the other, because an id would belong to two shards. */
   @Test
   void ofTwoNumbersOfShardsOneIsRefusedAlsoIfBothNodesStartTogether() {
-    try (Elections one = store.open("n1");
-        Elections two = store.open("n2")) {
+    try (Elections one = cluster.open("n1");
+        Elections two = cluster.open("n2")) {
       Shards first = join(one);
       Shards second =
           two.shards(
@@ -190,12 +190,16 @@ class ShardsTest {
 
   @Test
   void aPlanForAnotherNumberOfShardsMovesNothing() {
-    try (Elections node = store.open("n1")) {
+    try (Elections node = cluster.open("n1")) {
       Shards shards = join(node);
       requireSpread(shards);
       RecordKey plan = new RecordKey("plans", "flows");
       byte[] wrong = "primacy/1\nplan epoch=99 shards=31\nowner n2 -=30\n".getBytes(UTF_8);
-      get(store.new Client().write(plan, store.records.find(plan).orElseThrow().version(), wrong));
+      get(
+          cluster
+              .store
+              .connect()
+              .write(plan, cluster.store.find(plan).orElseThrow().version(), wrong));
       RecordingContender.pause(500);
       assertEquals(SHARDS, shards.owned().size());
     }
@@ -204,7 +208,7 @@ class ShardsTest {
   @Test
   void aListenerThatBlocksDelaysNoShard() {
     CountDownLatch end = new CountDownLatch(1);
-    try (Elections node = store.open("n1")) {
+    try (Elections node = cluster.open("n1")) {
       Shards shards = join(node);
       Registration unused = shards.observe(owned -> awaitEnd(end));
       requireSpread(shards);
@@ -223,10 +227,10 @@ class ShardsTest {
   /** Each of these once kept one of the few places for calls to the store. */
   @Test
   void shardsThatThisNodeCannotOwnDelayNoOthers() {
-    try (Elections one = store.open("n1")) {
+    try (Elections one = cluster.open("n1")) {
       for (int shard = 0; shard < 5; shard++) {
         RecordKey damaged = new RecordKey("elections", "flows." + shard);
-        get(store.new Client().write(damaged, 0, "something else".getBytes(UTF_8)));
+        get(cluster.store.connect().write(damaged, 0, "something else".getBytes(UTF_8)));
         get(one.election("flows." + (10 + shard)).campaign(Candidacy.plain()));
       }
       Shards shards = join(one);
@@ -236,8 +240,8 @@ class ShardsTest {
 
   @Test
   void anOwnerThatAnOperatorWithdrawsBecomesACandidateAgain() {
-    try (Elections one = store.open("n1");
-        Elections two = store.open("n2")) {
+    try (Elections one = cluster.open("n1");
+        Elections two = cluster.open("n2")) {
       Shards first = join(one);
       Shards second = join(two);
       requireSpread(first, second);
@@ -257,8 +261,8 @@ class ShardsTest {
 
   @Test
   void requestsGoToTheStandbyWhileThePlannedOwnerCannotStart() {
-    try (Elections one = store.open("n1");
-        Elections two = store.open("n2")) {
+    try (Elections one = cluster.open("n1");
+        Elections two = cluster.open("n2")) {
       ShardWorker failing =
           new ShardWorker() {
             @Override
@@ -289,7 +293,7 @@ class ShardsTest {
 
   @Test
   void aGroupThatCannotBeJoinedLeavesTheApplicationsOwnCandidacyAlone() {
-    try (Elections node = store.open("n1")) {
+    try (Elections node = cluster.open("n1")) {
       get(node.election("flows").campaign(Candidacy.plain()));
       Shards shards = join(node);
       assertThrows(ExecutionException.class, () -> shards.joined().toCompletableFuture().get());
@@ -313,7 +317,7 @@ class ShardsTest {
 
   @Test
   void anOwnedActionMustReturnSomething() {
-    try (Elections node = store.open("n1")) {
+    try (Elections node = cluster.open("n1")) {
       Shards shards = join(node);
       requireSpread(shards);
       NullPointerException thrown =

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.primacy.election.spi.EventLoop;
+import io.primacy.election.tck.sim.ManualLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Urgent tasks and timers overtake others, and both go on. */
 class UrgentLoopTest {
 
-  private final HandLoop hand = new HandLoop();
+  private final ManualLoop hand = new ManualLoop();
   private final NodeLoop loop = new NodeLoop(hand, hand);
   private final EventLoop urgent = loop.urgent();
   private final List<String> ran = new ArrayList<>();

@@ -9,15 +9,15 @@ import io.primacy.election.Candidacy;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.SessionView;
 import io.primacy.election.ShardGroup;
-import io.primacy.election.core.store.TestProvider;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.tck.sim.TestProvider;
 import java.time.Duration;
 import java.util.List;
 import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
 
 /** The lease of a leader follows the interruptions of its renewals. */
-class AdaptiveLeaseTest extends HandDriven {
+class AdaptiveLeaseTest extends ManualNodeFixture {
 
   private static final Duration SHORTEST = Duration.ofSeconds(1);
   private static final Duration LONGEST = Duration.ofSeconds(10);
@@ -33,7 +33,7 @@ class AdaptiveLeaseTest extends HandDriven {
             .adaptiveLease(SHORTEST, LONGEST)
             .provider(new TestProvider(store))
             .build(),
-        new HandEnvironment(loop, threadsThatStay));
+        loop.environment(threadsThatStay));
   }
 
   @Test
@@ -57,10 +57,10 @@ class AdaptiveLeaseTest extends HandDriven {
     String election = text(new RecordKey("elections", "ledger"));
     assertThat(election).contains("node=a1 incarnation=").doesNotContain("=1000ms");
 
-    store.readOnly = new Exception("thrown by a test");
+    store.writeFailure = new Exception("thrown by a test");
     pass(1_100); // The leader cannot renew its session any more.
     assertThat(adaptive.election("ledger").leadership()).isEmpty();
-    store.readOnly = null;
+    store.writeFailure = null;
     pass(1_500);
     assertTrue(leads(adaptive) != leads(next), "one of them leads");
   }
@@ -68,9 +68,9 @@ class AdaptiveLeaseTest extends HandDriven {
   @Test
   void anInterruptionLengthensTheLeaseAtOnce() {
     leadAfterACalmWeek();
-    store.frozen = true;
+    store.ignoresWrites = true;
     pass(500);
-    store.frozen = false;
+    store.ignoresWrites = false;
     pass(2_000);
     SessionView session = adaptive.session();
     assertTrue(leads(adaptive));

@@ -8,17 +8,12 @@ import io.primacy.election.ElectionsConfig;
 import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
 import io.primacy.election.Timing;
-import io.primacy.election.core.store.HandStore;
-import io.primacy.election.core.store.TestProvider;
-import io.primacy.election.spi.ElectionBackend;
-import io.primacy.election.spi.Registration;
+import io.primacy.election.tck.sim.ManualLoop;
+import io.primacy.election.tck.sim.ManualStore;
+import io.primacy.election.tck.sim.TestProvider;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** The elections of a node start on a machine that needs longer for that than the lease. */
@@ -26,21 +21,26 @@ class BusyMachineTest {
 
   private static final int ELECTIONS = 1_000;
 
-  private final BusyLoop loop = new BusyLoop();
-  private final HandStore store = new HandStore();
-  private final SlowCalls calls = new SlowCalls(store, loop);
-  private final Node node = open("n1", calls);
+  private final ManualLoop loop = new ManualLoop();
+  private final ManualStore store = new ManualStore();
+  private final ManualStore.Connection connection = store.connect();
+  private final Node node = open("n1", connection);
   private final List<Leadership> granted = new ArrayList<>();
   private final List<EndReason> revoked = new ArrayList<>();
 
-  private Node open(String name, ElectionBackend backend) {
+  private void occupyTheMachineInEachCall(ManualStore.Connection slow, long millis) {
+    slow.beforeCall = () -> loop.block(Duration.ofMillis(millis));
+  }
+
+  private Node open(String name, ManualStore.Connection backend) {
+    occupyTheMachineInEachCall(backend, 5);
     return Node.open(
         ElectionsConfig.builder()
             .node(name)
             .timing(Timing.ofLease(Duration.ofSeconds(4)))
             .provider(new TestProvider(backend))
             .build(),
-        loop);
+        loop.environment(loop));
   }
 
   private void campaign(String election) {
@@ -89,7 +89,7 @@ class BusyMachineTest {
 
   @Test
   void aLeaderLosesNothingWhileItTakesOverTheElectionsOfAnother() {
-    SlowCalls ofOther = new SlowCalls(store, loop);
+    ManualStore.Connection ofOther = store.connect();
     Node other = open("n2", ofOther);
     for (int i = 0; i < ELECTIONS; i++) {
       other.election("e" + i).campaign(Candidacy.plain());
@@ -99,51 +99,11 @@ class BusyMachineTest {
     campaignInAll();
     assertEquals(1, granted.size());
 
-    calls.each = Duration.ofMillis(10);
+    occupyTheMachineInEachCall(connection, 10);
     ofOther.cutOff = true;
     loop.pass(Duration.ofMinutes(1));
 
     assertEquals(List.of(), revoked);
     assertEquals(1 + ELECTIONS, granted.stream().filter(Leadership::isHeld).count());
-  }
-
-  /** Each call occupies the loop for a while. */
-  private static final class SlowCalls implements ElectionBackend {
-
-    private final HandStore store;
-    private final BusyLoop loop;
-    private Duration each = Duration.ofMillis(5);
-    private boolean cutOff;
-
-    SlowCalls(HandStore store, BusyLoop loop) {
-      this.store = store;
-      this.loop = loop;
-    }
-
-    @Override
-    public CompletionStage<Optional<StoredRecord>> read(RecordKey key) {
-      return call(() -> store.read(key));
-    }
-
-    @Override
-    public CompletionStage<WriteOutcome> write(RecordKey key, long expected, byte[] value) {
-      return call(() -> store.write(key, expected, value));
-    }
-
-    private <T> CompletionStage<T> call(Supplier<CompletionStage<T>> request) {
-      if (cutOff) {
-        return new CompletableFuture<>();
-      }
-      loop.work(each);
-      return request.get();
-    }
-
-    @Override
-    public Registration watch(RecordKey key, Hint hint) {
-      return store.watch(key, hint);
-    }
-
-    @Override
-    public void close() {}
   }
 }

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Operators see the elections of all nodes, also those that their configuration does not name. */
-class ElectionListTest extends HandDriven {
+class ElectionListTest extends ManualNodeFixture {
 
   private List<String> listed() {
     var answer = node.operations().elections().toCompletableFuture();

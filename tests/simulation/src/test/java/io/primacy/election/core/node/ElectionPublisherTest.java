@@ -6,14 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.primacy.election.ElectionView;
 import io.primacy.election.Timing;
-import io.primacy.election.core.loop.HandLoop;
 import io.primacy.election.core.record.ElectionRecord;
 import io.primacy.election.core.rules.ElectionState;
 import io.primacy.election.core.rules.Safety;
 import io.primacy.election.core.store.CoreContext;
-import io.primacy.election.core.store.HandStore;
 import io.primacy.election.core.store.StoreClient;
 import io.primacy.election.spi.Registration;
+import io.primacy.election.tck.sim.ManualLoop;
+import io.primacy.election.tck.sim.ManualStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,9 +74,9 @@ class ElectionPublisherTest {
   }
 
   private static Publisher publisher() {
-    HandLoop loop = new HandLoop(0);
+    ManualLoop loop = new ManualLoop(0);
     Timing timing = Timing.ofLease(Duration.ofSeconds(1));
-    StoreClient store = new StoreClient(new HandStore(), loop, loop, loop, timing.callTimeout());
+    StoreClient store = new StoreClient(new ManualStore(), loop, loop, loop, timing.callTimeout());
     CoreContext context = new CoreContext(store, loop, loop, timing, Safety.CHECKS, Runnable::run);
     return new Publisher("ledger", context);
   }

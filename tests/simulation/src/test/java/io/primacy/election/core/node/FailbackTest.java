@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  * been eligible and alive for the hold-off. {@link
  * io.primacy.election.core.rules.ElectionRules#failBack} decides this.
  */
-class FailbackTest extends HandDriven {
+class FailbackTest extends ManualNodeFixture {
 
   private static final RecordKey LEDGER = new RecordKey("elections", "ledger");
   private static final Failback AFTER_30_SECONDS = Failback.after(Duration.ofSeconds(30));

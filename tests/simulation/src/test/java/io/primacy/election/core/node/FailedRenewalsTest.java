@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The log and the status say why renewals fail, even if the store still answers reads. */
-class FailedRenewalsTest extends HandDriven {
+class FailedRenewalsTest extends ManualNodeFixture {
 
   private static final String NOT_WRITTEN = "The record sessions/n1 cannot be written: ";
 
@@ -36,7 +36,7 @@ class FailedRenewalsTest extends HandDriven {
 
   @Test
   void theErrorOfTheStoreIsLoggedOnceAndExplainsTheLostSession() {
-    store.readOnly = new BackendException("the webhook timed out");
+    store.writeFailure = new BackendException("the webhook timed out");
     pass(10_000);
 
     String cause = NOT_WRITTEN + "the webhook timed out";
@@ -45,14 +45,14 @@ class FailedRenewalsTest extends HandDriven {
     assertThat(losses.lines().get(0)).endsWith(cause);
     assertThat(node.session().detail()).contains(cause);
 
-    store.readOnly = null;
+    store.writeFailure = null;
     pass(1_000);
     assertEquals("", node.session().detail());
   }
 
   @Test
   void writesWithoutAnAnswerExplainTheLostSession() {
-    store.frozen = true;
+    store.ignoresWrites = true;
     pass(4_000);
 
     assertEquals(1, losses.lines().size());

@@ -32,7 +32,7 @@ class FreezeTest {
     assertThat(readings).as("the clock was read " + readings + " times").isGreaterThan(100);
   }
 
-  private static final class World extends HandDriven {
+  private static final class World extends ManualNodeFixture {
 
     private final List<String> told = new ArrayList<>();
     private final Contender contender =

@@ -11,7 +11,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** Every node measures for how long its renewals are interrupted, and remembers it. */
-class InterruptionsOfRenewalsTest extends HandDriven {
+class InterruptionsOfRenewalsTest extends ManualNodeFixture {
 
   private static final RecordKey SESSION = new RecordKey("sessions", "n1");
 
@@ -19,11 +19,11 @@ class InterruptionsOfRenewalsTest extends HandDriven {
   void anInterruptionLastsFromTheTimeOfARenewalUntilOneIsConfirmed() {
     lead();
     assertThat(longest().toMillis()).as(longest().toString()).isLessThanOrEqualTo(20);
-    store.refusal = new Exception("thrown by a test");
-    store.readOnly = store.refusal;
+    store.readFailure = new Exception("thrown by a test");
+    store.writeFailure = store.readFailure;
     pass(2_000); // A renewal is due after each second.
-    store.refusal = null;
-    store.readOnly = null;
+    store.readFailure = null;
+    store.writeFailure = null;
     pass(3_000);
 
     assertBetween(950, longest(), 2_150);

@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.primacy.election.Contender;
-import io.primacy.election.core.loop.HandLoop;
 import io.primacy.election.core.rules.Lease;
 import io.primacy.election.core.rules.Lease.Moment;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.TimeSource;
+import io.primacy.election.tck.sim.ManualLoop;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ class LeaseTest {
 
   private static final long SECOND = 1_000_000_000L;
 
-  private final HandLoop clock = new HandLoop();
+  private final ManualLoop clock = new ManualLoop();
 
   private Lease lease() {
     return new Lease(clock, SECOND, Moment.now(clock), () -> {});
@@ -47,7 +47,7 @@ class LeaseTest {
   @Test
   void itLastsAcrossTheOverflowOfTheClock() {
     for (long before : new long[] {0, 1, SECOND / 2, SECOND}) {
-      HandLoop overflowing = new HandLoop(Long.MAX_VALUE - before);
+      ManualLoop overflowing = new ManualLoop(Long.MAX_VALUE - before);
       Lease lease = new Lease(overflowing, SECOND, Moment.now(overflowing), () -> {});
       overflowing.pass(999);
       assertTrue(lease.extend(Moment.now(overflowing), SECOND));
@@ -124,7 +124,7 @@ class LeaseTest {
 
   @Test
   void aWallClockThatIsSetForwardChangesNothingIfTheUptimeIsKnown() {
-    clock.knowUptime();
+    clock.reportUptime();
     Lease lease = lease();
     clock.pass(200);
     clock.stepWallClock(Duration.ofDays(1));
@@ -138,7 +138,7 @@ class LeaseTest {
 
   @Test
   void aRenewalThatWasSentBeforeTheClockWasSetCounts() {
-    clock.knowUptime();
+    clock.reportUptime();
     Lease lease = lease();
     clock.pass(200);
     Moment sent = Moment.now(clock);
@@ -149,7 +149,7 @@ class LeaseTest {
 
   @Test
   void theTimeOfSuspensionsCountsOnce() {
-    clock.knowUptime();
+    clock.reportUptime();
     Lease lease = lease();
     clock.suspend(Duration.ofMillis(300));
     assertRemaining(700, lease);
@@ -165,8 +165,8 @@ class LeaseTest {
   @Test
   void theEndOfALeaseIsNeverLateAfterASuspension() {
     for (int before = 0; before < 30; before++) {
-      HandLoop machine = new HandLoop(0);
-      machine.knowUptime();
+      ManualLoop machine = new ManualLoop(0);
+      machine.reportUptime();
       machine.pass(before);
       Lease lease = new Lease(machine, SECOND, Moment.now(machine), () -> {});
       machine.pass(17);

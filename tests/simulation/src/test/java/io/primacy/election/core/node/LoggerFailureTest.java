@@ -63,7 +63,7 @@ class LoggerFailureTest {
     assertThat(messages).as(messages + " messages").isGreaterThan(8);
   }
 
-  private static final class World extends HandDriven {
+  private static final class World extends ManualNodeFixture {
 
     private final List<String> told = new ArrayList<>();
     private String thrown = "no exception";
@@ -76,10 +76,10 @@ class LoggerFailureTest {
           new RecordKey("elections", "ledger"),
           "primacy/1\nelection epoch=1 reborn=0ms\nholder node=n2 incarnation=3 lease=4000ms\n");
       putSession("n2", "open");
-      store.refusal = new BackendException("the store is away");
+      store.readFailure = new BackendException("the store is away");
       node.election("ledger").campaign(Candidacy.plain(), contender);
       passThrough(500);
-      store.refusal = null;
+      store.readFailure = null;
       passThrough(8_000);
       requireTold("granted"); // After it has closed the session of n2.
 

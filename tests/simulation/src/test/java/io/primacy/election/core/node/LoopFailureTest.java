@@ -14,8 +14,8 @@ import io.primacy.election.Leadership;
 import io.primacy.election.SessionView;
 import io.primacy.election.core.loop.NodeLoop;
 import io.primacy.election.core.loop.Timer;
-import io.primacy.election.core.store.TestProvider;
 import io.primacy.election.spi.EventLoop;
+import io.primacy.election.tck.sim.TestProvider;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,7 @@ import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 
 /** What an error on the loop, or in the store's client, does to a node: it ends everything. */
-class LoopFailureTest extends HandDriven {
+class LoopFailureTest extends ManualNodeFixture {
 
   private static final String WHY =
       "The elections of node 'n1' failed and end: java.lang.OutOfMemoryError: thrown by a test."
@@ -139,7 +139,7 @@ class LoopFailureTest extends HandDriven {
                           return store;
                         }))
                 .build(),
-            new HandEnvironment(loop, threadsThatStay));
+            loop.environment(threadsThatStay));
     lead(other);
     ofStore[0].execute(LoopFailureTest::fail);
     assertThrows(OutOfMemoryError.class, loop::run);
@@ -159,7 +159,7 @@ class LoopFailureTest extends HandDriven {
         });
     Level before = logger.getLevel();
     logger.setLevel(Level.ALL);
-    store.frozen = true;
+    store.ignoresWrites = true;
     try {
       assertThrows(IllegalStateException.class, () -> loop.pass(5_000));
     } finally {

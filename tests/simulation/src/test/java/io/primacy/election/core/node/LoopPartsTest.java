@@ -9,9 +9,9 @@ import io.primacy.election.Candidacy;
 import io.primacy.election.ElectionException;
 import io.primacy.election.Timing;
 import io.primacy.election.core.loop.BackOff;
-import io.primacy.election.core.loop.HandLoop;
 import io.primacy.election.core.loop.Timer;
 import io.primacy.election.core.node.PendingOperations.Result;
+import io.primacy.election.tck.sim.ManualLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** Timer, back-off, pending. */
 class LoopPartsTest {
 
-  private final HandLoop loop = new HandLoop();
+  private final ManualLoop loop = new ManualLoop();
   private final List<Long> rung = new ArrayList<>();
   private final long begin = loop.nanoTime();
   private final Timer timer = new Timer(loop, loop, () -> rung.add(millis()));
@@ -49,7 +49,7 @@ class LoopPartsTest {
     timer.set(at(100));
     timer.set(at(300));
     timer.set(at(200));
-    assertEquals(1, loop.alarms());
+    assertEquals(1, loop.timers());
     loop.pass(1000);
     assertEquals(List.of(200L), rung);
   }

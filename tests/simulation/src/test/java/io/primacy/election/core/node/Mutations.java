@@ -7,6 +7,9 @@ import io.primacy.election.core.record.ElectionRecord;
 import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.rules.Lease.Moment;
 import io.primacy.election.core.rules.Safety;
+import io.primacy.election.tck.sim.FaultyMachine;
+import io.primacy.election.tck.sim.FaultyStore;
+import io.primacy.election.tck.sim.SeededScheduler;
 import java.util.Optional;
 
 /**
@@ -23,7 +26,7 @@ public record Mutations(
     boolean wallStandsStill,
     boolean versionsIgnored,
     boolean hintsLost,
-    SimSupervisor.Manner supervisors) {
+    SimulatedSupervisor.Manner supervisors) {
 
   static final Mutations NONE = of(Safety.CHECKS);
 
@@ -31,13 +34,28 @@ public record Mutations(
     return new Mutations(safety, false, false, false);
   }
 
-  static Mutations of(SimSupervisor.Manner supervisors) {
+  static Mutations of(SimulatedSupervisor.Manner supervisors) {
     return new Mutations(Safety.CHECKS, false, false, false, supervisors);
   }
 
   /** With supervisors as they should be. */
   Mutations(Safety safety, boolean wallStandsStill, boolean versionsIgnored, boolean hintsLost) {
-    this(safety, wallStandsStill, versionsIgnored, hintsLost, SimSupervisor.Manner.SOUND);
+    this(safety, wallStandsStill, versionsIgnored, hintsLost, SimulatedSupervisor.Manner.SOUND);
+  }
+
+  FaultyStore newStore(SeededScheduler scheduler) {
+    FaultyStore store = new FaultyStore(scheduler);
+    store.faults.ignoresVersions = versionsIgnored;
+    store.faults.losesHints = hintsLost;
+    return store;
+  }
+
+  FaultyMachine newMachine(SeededScheduler scheduler, double rate) {
+    FaultyMachine machine = new FaultyMachine(scheduler, rate);
+    if (wallStandsStill) {
+      machine.hideSuspensions();
+    }
+    return machine;
   }
 
   /** A stale read, or the last write of the dead, is taken for life. */

@@ -8,6 +8,8 @@ import io.primacy.election.Candidacy;
 import io.primacy.election.SessionView.State;
 import io.primacy.election.Timing;
 import io.primacy.election.core.rules.Safety;
+import io.primacy.election.tck.sim.FaultyStore;
+import io.primacy.election.tck.sim.SeededScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -43,12 +45,12 @@ class NodeNamesSimulationTest {
     assertDetected(Mutations.of(new Mutations.NoPatience()));
   }
 
-  private static void assertDetected(Mutations flaws) {
+  private static void assertDetected(Mutations mutations) {
     assertThrows(
         AssertionError.class,
         () -> {
           for (long seed = 1; seed <= RUNS; seed++) {
-            new Life(seed, flaws).run();
+            new Life(seed, mutations).run();
           }
         });
   }
@@ -56,38 +58,38 @@ class NodeNamesSimulationTest {
   private static final class Life {
 
     private final long seed;
-    private final SimAgenda agenda;
-    private final Mutations flaws;
-    private final SimStore store;
-    private final SimJudge judge;
-    private final SimLedger ledger = new SimLedger();
-    private final List<SimNode> processes = new ArrayList<>();
-    private final List<SimNode> replaced = new ArrayList<>(); // Some are still closing.
+    private final SeededScheduler scheduler;
+    private final SimulatedCluster cluster;
+    private final FaultyStore store;
+    private final SafetyChecker checker;
+    private final SimulatedLedger ledger = new SimulatedLedger();
+    private final List<SimulatedNode> processes = new ArrayList<>();
+    private final List<SimulatedNode> replaced = new ArrayList<>(); // Some are still closing.
 
-    Life(long seed, Mutations flaws) {
+    Life(long seed, Mutations mutations) {
       this.seed = seed;
-      this.flaws = flaws;
-      agenda = new SimAgenda(seed);
-      store = new SimStore(agenda, flaws);
-      judge = new SimJudge(agenda, false);
+      cluster = new SimulatedCluster(seed, mutations, false);
+      scheduler = cluster.scheduler;
+      store = cluster.store;
+      checker = cluster.checker;
     }
 
     void run() {
       for (int i = 0; i < PROCESSES; i++) {
         start();
       }
-      store.weather.loss = agenda.chance(0.5) ? 0.1 : 0;
-      store.weather.staleness = agenda.chance(0.5) ? 0.3 : 0;
+      store.faults.loss = scheduler.chance(0.5) ? 0.1 : 0;
+      store.faults.staleness = scheduler.chance(0.5) ? 0.3 : 0;
       for (int i = 0; i < 12; i++) {
-        disturb(processes.get(agenda.random.nextInt(processes.size())));
-        runFor(agenda.delay(LEASE));
+        disturb(processes.get(scheduler.random.nextInt(processes.size())));
+        runFor(scheduler.delay(LEASE));
       }
-      store.weather.loss = 0;
-      store.weather.staleness = 0;
-      processes.forEach(process -> process.cutOff[0] = false);
+      store.faults.loss = 0;
+      store.faults.staleness = 0;
+      processes.forEach(process -> process.link.cutOff = false);
       runFor(12 * LEASE);
       Set<String> names = new HashSet<>();
-      for (SimNode process : processes) {
+      for (SimulatedNode process : processes) {
         assertEquals(State.OPEN, process.process.session().state(), this::describe);
         names.add(process.process.node());
       }
@@ -95,33 +97,30 @@ class NodeNamesSimulationTest {
     }
 
     private void start() {
-      SimNode process =
-          new SimNode(
+      SimulatedNode process =
+          new SimulatedNode(
+              cluster,
               "process" + processes.size(),
               "n",
               Timing.ofLease(Duration.ofNanos(LEASE)),
-              1 + (agenda.random.nextDouble() - 0.5) * 0.009,
-              agenda,
-              store,
-              judge,
-              ledger,
-              flaws);
+              1 + (scheduler.random.nextDouble() - 0.5) * 0.009,
+              ledger);
       process.campaign("ledger", Candidacy.plain());
       processes.add(process);
     }
 
-    private void disturb(SimNode process) {
-      switch (agenda.random.nextInt(5)) {
+    private void disturb(SimulatedNode process) {
+      switch (scheduler.random.nextInt(5)) {
         case 0 -> replace(process, process::kill);
         case 1 -> replace(process, process::close);
-        case 2 -> process.machine.pause(agenda.delay(2 * LEASE));
-        case 3 -> process.cutOff[0] = !process.cutOff[0];
-        default -> process.machine.suspend(agenda.delay(LEASE));
+        case 2 -> process.machine.pause(scheduler.delay(2 * LEASE));
+        case 3 -> process.link.cutOff = !process.link.cutOff;
+        default -> process.machine.suspend(scheduler.delay(LEASE));
       }
     }
 
     /** The platform starts the next process before or after the end of the old one. */
-    private void replace(SimNode process, Runnable end) {
+    private void replace(SimulatedNode process, Runnable end) {
       processes.remove(process);
       replaced.add(process);
       end.run();
@@ -129,12 +128,13 @@ class NodeNamesSimulationTest {
     }
 
     private void runFor(long time) {
-      long until = agenda.now() + time;
-      while (agenda.step(until)) {
-        judge.check();
-        requireDifferentNames();
-        assertNull(judge.violation(), this::describe);
-      }
+      scheduler.runFor(
+          time,
+          () -> {
+            checker.check();
+            requireDifferentNames();
+            assertNull(checker.violation(), this::describe);
+          });
     }
 
     private void requireDifferentNames() {
@@ -146,11 +146,11 @@ class NodeNamesSimulationTest {
           .map(process -> process.process)
           .filter(process -> !process.session().remaining().isZero())
           .filter(process -> !names.add(process.node()))
-          .forEach(process -> judge.fail("two processes are " + process.node()));
+          .forEach(process -> checker.fail("two processes are " + process.node()));
     }
 
     private String describe() {
-      return "seed " + seed + ": " + judge.violation() + "\n" + store.describe();
+      return "seed " + seed + ": " + checker.violation() + "\n" + store.describe();
     }
   }
 }

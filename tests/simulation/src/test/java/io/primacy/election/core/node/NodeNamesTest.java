@@ -9,14 +9,14 @@ import io.primacy.election.ElectionsConfig;
 import io.primacy.election.Leadership;
 import io.primacy.election.SessionView.State;
 import io.primacy.election.Timing;
-import io.primacy.election.core.store.TestProvider;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.tck.sim.TestProvider;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Which name a node takes that has only the name of its application. */
-class NodeNamesTest extends HandDriven {
+class NodeNamesTest extends ManualNodeFixture {
 
   private final Node pod =
       Node.open(
@@ -25,7 +25,7 @@ class NodeNamesTest extends HandDriven {
               .timing(Timing.ofLease(Duration.ofSeconds(4)))
               .provider(new TestProvider(store))
               .build(),
-          new HandEnvironment(loop, threadsThatStay));
+          loop.environment(threadsThatStay));
 
   private static RecordKey session(int number) {
     return new RecordKey("sessions", "pay-" + number);
@@ -55,7 +55,7 @@ class NodeNamesTest extends HandDriven {
   void theFirstProcessCreatesTheFirstName() {
     assertEquals("pay", pod.node());
     pass(100);
-    assertThat(store.records).as("only candidates need a session").isEmpty();
+    assertThat(store.lastVersion()).as("only candidates need a session").isZero();
     campaign();
     pass(100);
     assertRuns("pay-1");
@@ -96,7 +96,7 @@ class NodeNamesTest extends HandDriven {
     assertEquals(State.OPENING, pod.session().state());
     pass(1_000);
     assertRuns("pay-1");
-    assertThat(store.records).doesNotContainKey(session(2));
+    assertThat(store.find(session(2))).isEmpty();
   }
 
   @Test

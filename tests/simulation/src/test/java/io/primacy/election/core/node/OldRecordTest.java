@@ -12,7 +12,7 @@ import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
 
 /** Somebody writes back an old copy of a record, which gets a new version. */
-class OldRecordTest extends HandDriven {
+class OldRecordTest extends ManualNodeFixture {
 
   private static final RecordKey LEDGER = new RecordKey("elections", "ledger");
   private static final RecordKey SESSION = new RecordKey("sessions", "n1");

@@ -37,19 +37,17 @@ class OperatorTest {
   private static final Actor ALICE = new Actor("alice", "a reason");
   private static final long LONG_ENOUGH = 8 * Simulation.LEASE;
 
-  private final SimAgenda agenda = new SimAgenda(1);
-  private final SimStore store = new SimStore(agenda, Mutations.NONE);
-  private final SimJudge judge = new SimJudge(agenda, true);
-  private final SimNode leader = node("n1");
-  private final SimNode other = node("n2");
-  private final SimNode desk = node("desk");
+  private final SimulatedCluster cluster = new SimulatedCluster(1);
+  private final SimulatedNode leader = node("n1");
+  private final SimulatedNode other = node("n2");
+  private final SimulatedNode desk = node("desk");
 
   @BeforeEach
   void oneNodeLeadsAndTheOtherIsACandidate() {
     leader.campaign("ledger", Candidacy.plain());
-    run(Simulation.LEASE);
+    cluster.runFor(Simulation.LEASE);
     other.campaign("ledger", Candidacy.plain());
-    run(Simulation.LEASE);
+    cluster.runFor(Simulation.LEASE);
     assertThat(leader.election("ledger").leadership()).isPresent();
   }
 
@@ -60,13 +58,13 @@ class OperatorTest {
     assertEquals("n2", view.leader().orElseThrow().node());
     assertTrue(view.confirmed());
     assertEquals(Optional.empty(), view.request());
-    assertNull(judge.violation());
+    assertNull(cluster.checker.violation());
   }
 
   @Test
   void aLeaderThatIsSilentGivesNoAnswerAndTheRequestIsTakenBack() {
-    leader.cutOff[0] = true;
-    other.cutOff[0] = true;
+    leader.link.cutOff = true;
+    other.link.cutOff = true;
 
     assertEquals(HandoverOutcome.NO_ANSWER, handOver("n2"));
     assertEquals(Optional.empty(), desk.election("ledger").view().orElseThrow().request());
@@ -74,13 +72,13 @@ class OperatorTest {
 
   @Test
   void aRequestThatCannotBeTakenBackIsNotReportedAsWithoutEffect() {
-    leader.cutOff[0] = true;
-    other.cutOff[0] = true;
+    leader.link.cutOff = true;
+    other.link.cutOff = true;
     CompletableFuture<HandoverOutcome> asked =
         desk.process.operations().handOver("ledger", "n2", ALICE).toCompletableFuture();
-    run(Simulation.LEASE);
-    desk.cutOff[0] = true;
-    run(2 * LONG_ENOUGH);
+    cluster.runFor(Simulation.LEASE);
+    desk.link.cutOff = true;
+    cluster.runFor(2 * LONG_ENOUGH);
 
     CompletionException failed = assertThrows(CompletionException.class, asked::join);
     assertThat(failed.getMessage()).contains("may still take effect");
@@ -88,10 +86,10 @@ class OperatorTest {
 
   @Test
   void aReadWithoutAnAnswerIsNotReportedAsAChange() {
-    desk.cutOff[0] = true;
+    desk.link.cutOff = true;
     CompletableFuture<ElectionView> asked =
         desk.process.operations().election("ledger").toCompletableFuture();
-    run(2 * LONG_ENOUGH);
+    cluster.runFor(2 * LONG_ENOUGH);
 
     Throwable failed = assertThrows(CompletionException.class, asked::join).getCause();
     String start = "The store did not answer when asked to read elections/ledger within ";
@@ -102,7 +100,7 @@ class OperatorTest {
   void simultaneousRequestsGetTheirOwnAnswers() {
     CompletionStage<HandoverOutcome> first =
         desk.process.operations().handOver("ledger", "n2", ALICE);
-    run(Simulation.LEASE / 50);
+    cluster.runFor(Simulation.LEASE / 50);
     CompletionStage<HandoverOutcome> second =
         other.process.operations().handOver("ledger", "n2", ALICE);
 
@@ -122,21 +120,21 @@ class OperatorTest {
   void aTargetThatDiesAfterTheTransferIsFollowedByTheNext() {
     CompletionStage<HandoverOutcome> asked =
         desk.process.operations().handOver("ledger", "n2", ALICE);
-    while (!leads("n2") && agenda.now() < 100 * Simulation.LEASE) {
-      agenda.step(agenda.now() + Simulation.LEASE);
+    while (!leads("n2") && cluster.scheduler.now() < 100 * Simulation.LEASE) {
+      cluster.scheduler.step(cluster.scheduler.now() + Simulation.LEASE);
     }
     other.kill();
 
     assertEquals(HandoverOutcome.TARGET_DID_NOT_CONFIRM, outcome(asked));
-    run(TIMING.worstCaseFailover(0).toNanos());
+    cluster.runFor(TIMING.worstCaseFailover(0).toNanos());
     assertThat(leader.election("ledger").leadership()).isPresent();
-    assertNull(judge.violation());
+    assertNull(cluster.checker.violation());
   }
 
   @Test
   void aSingleCandidateDoesNotStepDown() {
     other.kill();
-    run(3 * Simulation.LEASE);
+    cluster.runFor(3 * Simulation.LEASE);
 
     assertEquals(
         HandoverOutcome.NOBODY_ELSE,
@@ -166,10 +164,10 @@ class OperatorTest {
 
   @Test
   void aLeaderStepsDownForALivingCandidateThoughABetterOneHasJustDied() {
-    SimNode third = node("n3");
+    SimulatedNode third = node("n3");
     third.campaign("ledger", Candidacy.plain());
     other.election("ledger").change(Candidacy.plain().withPriority(5));
-    run(2 * Simulation.LEASE);
+    cluster.runFor(2 * Simulation.LEASE);
     other.kill();
 
     assertEquals(
@@ -183,7 +181,7 @@ class OperatorTest {
     assertEquals(
         HandoverOutcome.HANDED_OVER,
         outcome(desk.process.operations().stepDown("ledger", false, Duration.ZERO, ALICE)));
-    run(Simulation.LEASE);
+    cluster.runFor(Simulation.LEASE);
     ElectionView view = desk.election("ledger").view().orElseThrow();
     assertEquals(Optional.empty(), view.candidate("n1"));
     assertEquals("n2", view.leader().orElseThrow().node());
@@ -192,12 +190,12 @@ class OperatorTest {
   @Test
   void aChangedCandidacyDoesNotRevokeAWithdrawal() {
     leader.election("ledger").change(Candidacy.plain().withPriority(7));
-    run(Simulation.LEASE);
+    cluster.runFor(Simulation.LEASE);
     assertEquals(7, candidate("n1").map(ElectionView.Candidate::priority).orElseThrow());
     var unused = outcome(desk.process.operations().stepDown("ledger", false, Duration.ZERO, ALICE));
 
     leader.election("ledger").change(Candidacy.plain().withPriority(8));
-    run(Simulation.LEASE);
+    cluster.runFor(Simulation.LEASE);
 
     assertEquals(Optional.empty(), candidate("n1"));
   }
@@ -206,7 +204,7 @@ class OperatorTest {
   void aLeaderStopsWhenAnOperatorClosesItsSession() {
     CompletableFuture<NodeView> fenced = new CompletableFuture<>();
     desk.process.operations().fence("n1", ALICE).thenAccept(fenced::complete);
-    run(2 * Simulation.LEASE);
+    cluster.runFor(2 * Simulation.LEASE);
 
     assertEquals(false, fenced.getNow(null).open());
     assertThat(other.election("ledger").leadership()).isPresent();
@@ -220,14 +218,14 @@ class OperatorTest {
       laid.add(Directive.priority("node-" + priority, priority, ALICE, 0));
     }
     laid.forEach(directive -> desk.process.operations().set("ledger", directive));
-    run(Simulation.LEASE);
+    cluster.runFor(Simulation.LEASE);
     Actor bob = new Actor("bob", "over");
     laid.forEach(
         directive ->
             desk.process.operations().clear("ledger", directive.kind(), directive.node(), bob));
-    run(Simulation.LEASE);
+    cluster.runFor(Simulation.LEASE);
     desk.process.operations().clear("ledger", Directive.Kind.PAUSE, Optional.empty(), bob);
-    run(Simulation.LEASE);
+    cluster.runFor(Simulation.LEASE);
 
     ElectionView view = other.election("ledger").view().orElseThrow();
     assertEquals(List.of(), view.directives().all());
@@ -243,7 +241,7 @@ class OperatorTest {
   @Test
   void theHistoryNamesTheAuthorOfADirective() {
     desk.process.operations().set("ledger", Directive.drain("n1", ALICE, 0));
-    run(2 * Simulation.LEASE);
+    cluster.runFor(2 * Simulation.LEASE);
     ElectionView.Transition drained = lastChange();
     assertEquals("drain", drained.cause());
     assertEquals(Optional.of(ALICE), drained.by());
@@ -257,11 +255,11 @@ class OperatorTest {
         .clear("ledger", Directive.Kind.DRAIN, Optional.of("n1"), ALICE)
         .thenCompose(
             view -> desk.process.operations().set("ledger", Directive.prefer("n1", bob, 0)));
-    run(20 * Simulation.LEASE);
+    cluster.runFor(20 * Simulation.LEASE);
     ElectionView.Transition moved = lastChange();
     assertEquals("failback", moved.cause());
     assertEquals(Optional.of(bob), moved.by());
-    assertNull(judge.violation());
+    assertNull(cluster.checker.violation());
   }
 
   private ElectionView.Transition lastChange() {
@@ -279,13 +277,13 @@ class OperatorTest {
         .operations()
         .set("ledger", Directive.pause(Optional.empty(), length, ALICE, now))
         .thenAccept(laid::complete);
-    run(Simulation.LEASE / 2);
+    cluster.runFor(Simulation.LEASE / 2);
     assertEquals(1, laid.getNow(null).directives().all().size());
     leader.kill();
 
-    run(2 * Simulation.LEASE);
+    cluster.runFor(2 * Simulation.LEASE);
     assertThat(other.election("ledger").leadership()).isEmpty();
-    run(4 * Simulation.LEASE);
+    cluster.runFor(4 * Simulation.LEASE);
     assertThat(other.election("ledger").leadership()).isPresent();
   }
 
@@ -295,11 +293,11 @@ class OperatorTest {
     lines.begin();
     try {
       pause("n1", 20);
-      run(3 * Simulation.LEASE);
+      cluster.runFor(3 * Simulation.LEASE);
       assertEquals(List.of(), lines.lines());
 
       leader.kill();
-      run(3 * Simulation.LEASE);
+      cluster.runFor(3 * Simulation.LEASE);
       assertEquals(1, lines.lines().size());
       String line = lines.lines().get(0);
       assertThat(line)
@@ -308,7 +306,7 @@ class OperatorTest {
                   + " changes from and to node n1 \\(a reason\\)\\. End the pause with 'primacy resume"
                   + " ledger --node n1'\\.");
 
-      run(10 * Simulation.LEASE);
+      cluster.runFor(10 * Simulation.LEASE);
       assertEquals(1, lines.lines().size());
     } finally {
       lines.end();
@@ -323,9 +321,9 @@ class OperatorTest {
     assertEquals(
         HandoverOutcome.NOBODY_ELSE,
         outcome(desk.process.operations().stepDown("ledger", true, Duration.ZERO, ALICE)));
-    SimNode third = node("n3");
+    SimulatedNode third = node("n3");
     third.campaign("ledger", Candidacy.plain());
-    run(2 * Simulation.LEASE);
+    cluster.runFor(2 * Simulation.LEASE);
     assertEquals(
         HandoverOutcome.HANDED_OVER,
         outcome(desk.process.operations().stepDown("ledger", true, Duration.ZERO, ALICE)));
@@ -337,31 +335,31 @@ class OperatorTest {
     pause("n1", 5);
     leader.close();
 
-    run(3 * Simulation.LEASE);
+    cluster.runFor(3 * Simulation.LEASE);
     assertThat(other.election("ledger").leadership()).isEmpty();
-    run(4 * Simulation.LEASE);
+    cluster.runFor(4 * Simulation.LEASE);
     assertThat(other.election("ledger").leadership()).isPresent();
     ElectionView view = other.election("ledger").view().orElseThrow();
     long gap = view.transitions().get(view.transitions().size() - 1).gapMillis().orElseThrow();
     assertThat(gap).isGreaterThanOrEqualTo(Duration.ofNanos(4 * Simulation.LEASE).toMillis());
-    assertNull(judge.violation());
+    assertNull(cluster.checker.violation());
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void theTimeWithoutALeaderCountsWhileNoNodeRuns(boolean killed) {
-    for (SimNode node : List.of(other, leader)) {
+    for (SimulatedNode node : List.of(other, leader)) {
       if (killed) {
         node.kill();
       } else {
         node.close();
-        run(Simulation.LEASE);
+        cluster.runFor(Simulation.LEASE);
       }
     }
-    run(50 * Simulation.LEASE);
+    cluster.runFor(50 * Simulation.LEASE);
     leader.start(); // The same node, and nothing else knows when it led.
     leader.campaign("ledger", Candidacy.plain());
-    run(3 * Simulation.LEASE);
+    cluster.runFor(3 * Simulation.LEASE);
 
     assertThat(leader.election("ledger").leadership()).isPresent();
     ElectionView view = leader.election("ledger").view().orElseThrow();
@@ -372,9 +370,9 @@ class OperatorTest {
 
   @Test
   void leaderAndCandidatesKnowEachOtherWithoutTheStore() {
-    run(Simulation.LEASE);
+    cluster.runFor(Simulation.LEASE);
     for (String name : List.of("n1", "n2")) {
-      for (SimNode node : List.of(leader, other)) {
+      for (SimulatedNode node : List.of(leader, other)) {
         NodeView view = node.process.watched(name).orElseThrow();
         assertTrue(view.open(), name);
         long age = node.machine.time().wallMillis() - view.renewedAt().orElseThrow();
@@ -390,7 +388,7 @@ class OperatorTest {
   void refusedWritesAreVisibleToOthers() {
     leader.election("ledger").reportRefusedWrite();
     leader.election("ledger").reportRefusedWrite();
-    run(Simulation.LEASE);
+    cluster.runFor(Simulation.LEASE);
     assertEquals(2, leader.election("ledger").refusedWrites());
     assertEquals(Map.of("ledger", 2L), refusedWrites("n1"));
     assertEquals(Map.of(), refusedWrites("n2"));
@@ -398,18 +396,19 @@ class OperatorTest {
 
   @Test
   void aRequestThatWasTakenBackHasNoEffectLater() {
-    SimNode patient = node("patient", Timing.ofLease(Duration.ofNanos(20 * Simulation.LEASE)));
+    SimulatedNode patient =
+        node("patient", Timing.ofLease(Duration.ofNanos(20 * Simulation.LEASE)));
     patient.campaign("reports", Candidacy.plain());
-    run(Simulation.LEASE);
+    cluster.runFor(Simulation.LEASE);
     other.campaign("reports", Candidacy.plain());
-    run(Simulation.LEASE);
+    cluster.runFor(Simulation.LEASE);
     other.machine.pause(7 * Simulation.LEASE);
     CompletableFuture<HandoverOutcome> asked = new CompletableFuture<>();
     desk.process.operations().handOver("reports", "n2", ALICE).thenAccept(asked::complete);
-    run(6 * Simulation.LEASE);
+    cluster.runFor(6 * Simulation.LEASE);
     assertEquals(HandoverOutcome.NO_ANSWER, asked.getNow(null));
 
-    run(12 * Simulation.LEASE);
+    cluster.runFor(12 * Simulation.LEASE);
     assertThat(patient.election("reports").leadership()).isPresent();
     assertEquals(
         HandoverOutcome.HANDED_OVER,
@@ -419,36 +418,38 @@ class OperatorTest {
 
   @Test
   void aHandoverThatHasBegunContinuesAfterTheRequestWasTakenBack() {
-    SimNode patient = node("patient", Timing.ofLease(Duration.ofNanos(20 * Simulation.LEASE)));
+    SimulatedNode patient =
+        node("patient", Timing.ofLease(Duration.ofNanos(20 * Simulation.LEASE)));
     patient.campaign("reports", Candidacy.plain());
-    run(Simulation.LEASE);
+    cluster.runFor(Simulation.LEASE);
     other.campaign("reports", Candidacy.plain());
-    run(Simulation.LEASE);
+    cluster.runFor(Simulation.LEASE);
     CompletableFuture<HandoverOutcome> asked = new CompletableFuture<>();
     desk.process.operations().handOver("reports", "n2", ALICE).thenAccept(asked::complete);
-    while (patient.contenders.get("reports").active && agenda.now() < 100 * Simulation.LEASE) {
-      agenda.step(agenda.now() + Simulation.LEASE);
+    while (patient.contenders.get("reports").active
+        && cluster.scheduler.now() < 100 * Simulation.LEASE) {
+      cluster.scheduler.step(cluster.scheduler.now() + Simulation.LEASE);
     }
-    patient.cutOff[0] = true;
-    run(8 * Simulation.LEASE);
-    patient.cutOff[0] = false;
+    patient.link.cutOff = true;
+    cluster.runFor(8 * Simulation.LEASE);
+    patient.link.cutOff = false;
 
     HandoverOutcome outcome = asked.getNow(null);
     assertEquals(HandoverOutcome.NO_ANSWER, outcome);
     assertThat(outcome.sentence()).endsWith("may still complete");
-    run(8 * Simulation.LEASE);
+    cluster.runFor(8 * Simulation.LEASE);
     assertThat(other.election("reports").leadership()).isPresent();
   }
 
   @Test
   void aTargetWithALongerLeaseTakesOver() {
-    SimNode slow = node("slow", Timing.ofLease(Duration.ofNanos(20 * Simulation.LEASE)));
+    SimulatedNode slow = node("slow", Timing.ofLease(Duration.ofNanos(20 * Simulation.LEASE)));
     slow.campaign("ledger", Candidacy.plain());
-    run(12 * Simulation.LEASE);
+    cluster.runFor(12 * Simulation.LEASE);
     CompletableFuture<HandoverOutcome> asked = new CompletableFuture<>();
     leader.election("ledger").handOver("slow").thenAccept(asked::complete);
 
-    run(8 * Simulation.LEASE);
+    cluster.runFor(8 * Simulation.LEASE);
 
     assertEquals(HandoverOutcome.HANDED_OVER, asked.getNow(null));
     assertThat(slow.election("ledger").leadership()).isPresent();
@@ -466,7 +467,7 @@ class OperatorTest {
         .change(Candidacy.plain().withPriority(7))
         .thenRun(() -> changed.complete(null));
 
-    run(Simulation.LEASE);
+    cluster.runFor(Simulation.LEASE);
 
     assertEquals(7, candidate("n1").map(ElectionView.Candidate::priority).orElseThrow());
     assertTrue(changed.isDone());
@@ -479,7 +480,7 @@ class OperatorTest {
         .set(
             "ledger",
             Directive.pause(Optional.of(node), length, ALICE, desk.machine.time().wallMillis()));
-    run(Simulation.LEASE / 2);
+    cluster.runFor(Simulation.LEASE / 2);
   }
 
   private HandoverOutcome handOver(String target) {
@@ -487,7 +488,8 @@ class OperatorTest {
   }
 
   private boolean leads(String node) {
-    return store
+    return cluster
+        .store
         .current(new io.primacy.election.spi.ElectionBackend.RecordKey("elections", "ledger"))
         .orElseThrow()
         .toString()
@@ -502,29 +504,22 @@ class OperatorTest {
     desk.election("ledger");
     CompletableFuture<HandoverOutcome> outcome = new CompletableFuture<>();
     asked.thenAccept(outcome::complete);
-    run(LONG_ENOUGH);
+    cluster.runFor(LONG_ENOUGH);
     return outcome.getNow(null);
   }
 
   private Map<String, Long> refusedWrites(String node) {
     CompletableFuture<NodeView> asked = new CompletableFuture<>();
     desk.process.operations().node(node).thenAccept(asked::complete);
-    run(Simulation.LEASE);
+    cluster.runFor(Simulation.LEASE);
     return asked.join().refusedWrites();
   }
 
-  private SimNode node(String name) {
+  private SimulatedNode node(String name) {
     return node(name, TIMING);
   }
 
-  private SimNode node(String name, Timing timing) {
-    return new SimNode(name, timing, 1, agenda, store, judge, new SimLedger(), Mutations.NONE);
-  }
-
-  private void run(long time) {
-    long until = agenda.now() + time;
-    while (agenda.step(until)) {
-      judge.check();
-    }
+  private SimulatedNode node(String name, Timing timing) {
+    return cluster.start(name, timing, 1);
   }
 }

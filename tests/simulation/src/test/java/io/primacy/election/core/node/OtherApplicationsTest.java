@@ -7,8 +7,8 @@ import io.primacy.election.Candidacy;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.SessionView;
 import io.primacy.election.Timing;
-import io.primacy.election.core.store.TestProvider;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.tck.sim.TestProvider;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What a node says about other applications in its elections. */
-class OtherApplicationsTest extends HandDriven {
+class OtherApplicationsTest extends ManualNodeFixture {
 
   private static final RecordKey LEDGER = new RecordKey("elections", "ledger");
 
@@ -48,7 +48,7 @@ class OtherApplicationsTest extends HandDriven {
     for (String setting : settings) {
       config.set(setting, "true");
     }
-    return Node.open(config.build(), new HandEnvironment(loop, threadsThatStay));
+    return Node.open(config.build(), loop.environment(threadsThatStay));
   }
 
   /** The leader renews its session, which says this of its process. */

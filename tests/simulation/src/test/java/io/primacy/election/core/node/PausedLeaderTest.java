@@ -28,12 +28,10 @@ class PausedLeaderTest {
   private static final long LEASE = Simulation.LEASE;
   private static final Actor ALICE = new Actor("alice", "maintenance");
 
-  private final SimAgenda agenda = new SimAgenda(1);
-  private final SimStore store = new SimStore(agenda, Mutations.NONE);
-  private final SimJudge judge = new SimJudge(agenda, true);
-  private final SimNode leader = node("n1");
-  private final SimNode better = node("n2");
-  private final SimNode desk = node("desk");
+  private final SimulatedCluster cluster = new SimulatedCluster(1);
+  private final SimulatedNode leader = node("n1");
+  private final SimulatedNode better = node("n2");
+  private final SimulatedNode desk = node("desk");
 
   @BeforeEach
   void oneNodeLeadsAndABetterOneWaits() {
@@ -46,7 +44,7 @@ class PausedLeaderTest {
 
   @AfterEach
   void thereWasNeverASecondLeader() {
-    assertNull(judge.violation());
+    assertNull(cluster.checker.violation());
   }
 
   @ParameterizedTest
@@ -56,10 +54,10 @@ class PausedLeaderTest {
     pause(Optional.ofNullable(pausedNode));
     for (int outage = 0; outage < 3; outage++) {
       long before = token();
-      store.weather.stalled = true;
+      cluster.store.faults.stalled = true;
       run(3);
       assertEquals(List.of(), leaders());
-      store.resume();
+      cluster.store.resume();
       run(1);
       assertEquals(List.of(leader), leaders());
       assertThat(token()).isGreaterThan(before);
@@ -76,13 +74,13 @@ class PausedLeaderTest {
   @Test
   void theLeaderResumesAfterAllRecordsWereDeleted() {
     pause(Optional.empty());
-    Stream.of(leader, better).forEach(node -> node.cutOff[0] = true);
+    Stream.of(leader, better).forEach(node -> node.link.cutOff = true);
     run(2);
-    judge.operatorDeletes();
-    store.delete(new RecordKey("elections", "ledger"));
-    store.delete(new RecordKey("sessions", "n1"));
-    store.delete(new RecordKey("sessions", "n2"));
-    better.cutOff[0] = false;
+    cluster.checker.operatorDeletes();
+    cluster.store.delete(new RecordKey("elections", "ledger"));
+    cluster.store.delete(new RecordKey("sessions", "n1"));
+    cluster.store.delete(new RecordKey("sessions", "n2"));
+    better.link.cutOff = false;
     reconnect();
     assertEquals(List.of(leader), leaders());
   }
@@ -90,12 +88,12 @@ class PausedLeaderTest {
   @Test
   void theLeaderResumesAfterARecoveryHasRemovedItFromTheRecord() throws Exception {
     pause(Optional.empty());
-    leader.cutOff[0] = true;
+    leader.link.cutOff = true;
     run(2);
     RecordKey key = new RecordKey("elections", "ledger");
-    StoredRecord stored = store.current(key).orElseThrow();
+    StoredRecord stored = cluster.store.current(key).orElseThrow();
     ElectionRecord recovered = ElectionRecord.decode(stored.value()).recovered(1_000, 1);
-    store.apply(key, stored.version(), recovered.encode());
+    cluster.store.apply(key, stored.version(), recovered.encode());
     reconnect();
     assertEquals(List.of(leader), leaders());
   }
@@ -113,8 +111,8 @@ class PausedLeaderTest {
   @Test
   void aProcessWaitsIfAnotherOneUsedItsNameMeanwhile() {
     pause(Optional.empty());
-    leader.cutOff[0] = true;
-    SimNode twin = node("n1");
+    leader.link.cutOff = true;
+    SimulatedNode twin = node("n1");
     twin.campaign("ledger", Candidacy.plain());
     run(3);
     twin.kill();
@@ -125,13 +123,13 @@ class PausedLeaderTest {
   @Test
   void aFencedNodeWaitsEvenAfterAnotherOutage() {
     pause(Optional.empty());
-    leader.cutOff[0] = true;
+    leader.link.cutOff = true;
     run(2);
     fence();
     reconnect();
     assertEquals(List.of(), leaders());
 
-    leader.cutOff[0] = true;
+    leader.link.cutOff = true;
     run(2);
     reconnect();
     assertEquals(List.of(), leaders());
@@ -160,7 +158,7 @@ class PausedLeaderTest {
   @Test
   void aLeaderThatWasDrainedMeanwhileWaits() {
     pause(Optional.empty());
-    leader.cutOff[0] = true;
+    leader.link.cutOff = true;
     run(2);
     desk.process.operations().set("ledger", Directive.drain("n1", ALICE, 1));
     run(1);
@@ -174,7 +172,7 @@ class PausedLeaderTest {
     run(1);
     better.campaign("orders", Candidacy.plain());
     pause(Optional.empty());
-    leader.cutOff[0] = true;
+    leader.link.cutOff = true;
     run(3);
     assertThat(better.election("orders").leadership()).isPresent();
   }
@@ -191,11 +189,11 @@ class PausedLeaderTest {
   }
 
   private void reconnect() {
-    leader.cutOff[0] = false;
+    leader.link.cutOff = false;
     run(4);
   }
 
-  private List<SimNode> leaders() {
+  private List<SimulatedNode> leaders() {
     return Stream.of(leader, better)
         .filter(node -> node.election("ledger").leadership().isPresent())
         .toList();
@@ -205,15 +203,12 @@ class PausedLeaderTest {
     return leader.election("ledger").leadership().orElseThrow().token().value();
   }
 
-  private SimNode node(String name) {
+  private SimulatedNode node(String name) {
     Timing timing = Timing.ofLease(Duration.ofNanos(LEASE));
-    return new SimNode(name, timing, 1, agenda, store, judge, new SimLedger(), Mutations.NONE);
+    return cluster.start(name, timing, 1);
   }
 
   private void run(int leases) {
-    long until = agenda.now() + leases * LEASE;
-    while (agenda.step(until)) {
-      judge.check();
-    }
+    cluster.runFor(leases * LEASE);
   }
 }

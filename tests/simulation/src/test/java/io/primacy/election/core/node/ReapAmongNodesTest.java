@@ -16,17 +16,15 @@ class ReapAmongNodesTest {
 
   private static final Timing TIMING = Timing.ofLease(Duration.ofNanos(Simulation.LEASE));
 
-  private final SimAgenda agenda = new SimAgenda(1);
-  private final SimStore store = new SimStore(agenda, Mutations.NONE);
-  private final SimJudge judge = new SimJudge(agenda, true);
-  private final SimNode leader = node("n1");
-  private final SimNode other = node("n2");
+  private final SimulatedCluster cluster = new SimulatedCluster(1);
+  private final SimulatedNode leader = node("n1");
+  private final SimulatedNode other = node("n2");
 
   ReapAmongNodesTest() {
     leader.campaign("ledger", Candidacy.plain());
-    run(Simulation.LEASE);
+    cluster.runFor(Simulation.LEASE);
     other.campaign("ledger", Candidacy.plain());
-    run(Simulation.LEASE);
+    cluster.runFor(Simulation.LEASE);
     assertThat(leader.election("ledger").leadership()).isPresent();
   }
 
@@ -34,17 +32,17 @@ class ReapAmongNodesTest {
   void theNextLeadsWithinATenthOfTheLease() {
     leader.kill();
     CompletableFuture<ReapOutcome> reaped = reap(leader.process.runId());
-    run(Simulation.LEASE / 10);
+    cluster.runFor(Simulation.LEASE / 10);
 
     assertEquals(ReapOutcome.CLOSED, reaped.getNow(null));
     assertThat(other.election("ledger").leadership()).isPresent();
-    assertNull(judge.violation());
+    assertNull(cluster.checker.violation());
   }
 
   @Test
   void anotherProcessIsLeftAlone() {
     CompletableFuture<ReapOutcome> reaped = reap("5eed");
-    run(2 * Simulation.LEASE);
+    cluster.runFor(2 * Simulation.LEASE);
 
     assertEquals(ReapOutcome.ANOTHER_RUN, reaped.getNow(null));
     assertThat(leader.election("ledger").leadership()).isPresent();
@@ -55,41 +53,34 @@ class ReapAmongNodesTest {
     String dead = leader.process.runId();
     leader.kill();
     CompletableFuture<ReapOutcome> inTime = reap(dead);
-    run(Simulation.LEASE);
+    cluster.runFor(Simulation.LEASE);
     assertEquals(ReapOutcome.CLOSED, inTime.getNow(null));
     leader.start();
     leader.campaign("ledger", Candidacy.plain());
-    run(Simulation.LEASE);
+    cluster.runFor(Simulation.LEASE);
     other.kill();
     CompletableFuture<ReapOutcome> ofOther = reap(other.process.runId());
-    run(Simulation.LEASE);
+    cluster.runFor(Simulation.LEASE);
     assertEquals(ReapOutcome.CLOSED, ofOther.getNow(null));
     assertThat(leader.election("ledger").leadership()).isPresent();
 
     CompletableFuture<ReapOutcome> late = reap(dead);
-    run(2 * Simulation.LEASE);
+    cluster.runFor(2 * Simulation.LEASE);
 
     assertEquals(ReapOutcome.ANOTHER_RUN, late.getNow(null));
     assertThat(leader.election("ledger").leadership()).isPresent();
-    assertNull(judge.violation());
+    assertNull(cluster.checker.violation());
   }
 
-  private SimNode node(String name) {
-    return new SimNode(name, TIMING, 1, agenda, store, judge, new SimLedger(), Mutations.NONE);
+  private SimulatedNode node(String name) {
+    return cluster.start(name, TIMING, 1);
   }
 
   private CompletableFuture<ReapOutcome> reap(String run) {
     String node = run.equals(other.process.runId()) ? "n2" : "n1";
-    SimNode desk = node(node + "-watch");
+    SimulatedNode desk = node(node + "-watch");
     CompletableFuture<ReapOutcome> outcome = new CompletableFuture<>();
     desk.process.operations().reap(node, run).thenAccept(outcome::complete);
     return outcome;
-  }
-
-  private void run(long time) {
-    long until = agenda.now() + time;
-    while (agenda.step(until)) {
-      judge.check();
-    }
   }
 }

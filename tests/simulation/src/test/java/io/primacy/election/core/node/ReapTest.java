@@ -9,11 +9,11 @@ import io.primacy.election.ElectionException;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.ReapOutcome;
 import io.primacy.election.Timing;
-import io.primacy.election.core.loop.HandLoop;
-import io.primacy.election.core.store.HandStore;
-import io.primacy.election.core.store.TestProvider;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.tck.sim.ManualLoop;
+import io.primacy.election.tck.sim.ManualStore;
+import io.primacy.election.tck.sim.TestProvider;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -25,8 +25,8 @@ class ReapTest {
 
   private static final RecordKey SLOT = new RecordKey("sessions", "n1");
 
-  private final HandLoop loop = new HandLoop();
-  private final HandStore store = new HandStore();
+  private final ManualLoop loop = new ManualLoop();
+  private final ManualStore store = new ManualStore();
   private final Node node =
       Node.open(
           ElectionsConfig.builder()
@@ -34,7 +34,7 @@ class ReapTest {
               .timing(Timing.ofLease(Duration.ofSeconds(4)))
               .provider(new TestProvider(store))
               .build(),
-          new HandEnvironment(loop, Runnable::run));
+          loop.environment(Runnable::run));
 
   @Test
   void aRenewalThatLandsBeforeTheClosingIsClosedToo() {
@@ -68,7 +68,7 @@ class ReapTest {
   @Test
   void aStaleReadHidesNoSession() {
     store.put(SLOT, session("z", 1, "closed"));
-    StoredRecord before = store.records.get(SLOT);
+    StoredRecord before = store.get(SLOT);
     renewed(2);
     store.stale.put(SLOT, before);
 
@@ -80,11 +80,11 @@ class ReapTest {
   void aClosedSessionIsNotChanged() {
     renewed(1);
     assertEquals(ReapOutcome.CLOSED, reap("a").join());
-    StoredRecord closed = store.records.get(SLOT);
+    StoredRecord closed = store.get(SLOT);
 
     assertEquals(ReapOutcome.NOT_OPEN, reap("a").join());
     assertEquals(ReapOutcome.NOT_OPEN, reap("b").join());
-    assertEquals(closed, store.records.get(SLOT));
+    assertEquals(closed, store.get(SLOT));
   }
 
   @Test
@@ -95,7 +95,7 @@ class ReapTest {
   @Test
   void aSilentStoreHasNotConfirmedTheCandidacy() {
     renewed(1);
-    store.frozen = true;
+    store.ignoresWrites = true;
 
     CompletableFuture<ReapOutcome> reaped = reap("a");
 
@@ -118,7 +118,7 @@ class ReapTest {
   }
 
   private String slot() {
-    return new String(store.records.get(SLOT).value(), StandardCharsets.UTF_8);
+    return new String(store.get(SLOT).value(), StandardCharsets.UTF_8);
   }
 
   private CompletableFuture<ReapOutcome> reap(String run) {

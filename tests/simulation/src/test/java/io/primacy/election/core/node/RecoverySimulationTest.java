@@ -1,16 +1,16 @@
 package io.primacy.election.core.node;
 
-import static io.primacy.election.core.node.RecoveryWorld.ELECTION;
-import static io.primacy.election.core.node.RecoveryWorld.LEASE;
+import static io.primacy.election.core.node.RecoveryCluster.ELECTION;
+import static io.primacy.election.core.node.RecoveryCluster.LEASE;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Actor;
 import io.primacy.election.Timing;
-import io.primacy.election.core.node.RecoveryWorld.Instance;
-import io.primacy.election.core.node.SimServers.Data;
-import io.primacy.election.core.node.SimServers.Server;
+import io.primacy.election.core.node.RecoveryCluster.Instance;
+import io.primacy.election.core.node.ReplicatedDatabase.Data;
+import io.primacy.election.core.node.ReplicatedDatabase.Server;
 import io.primacy.election.core.record.RecoveryProgress;
 import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.rules.RecoverySafety;
@@ -52,7 +52,7 @@ class RecoverySimulationTest {
   @MethodSource
   void eachWrongStepIsFound(RecoverySafety wrong) {
     assertThrows(
-        RecoveryWorld.Unsafe.class,
+        RecoveryCluster.Unsafe.class,
         () -> {
           for (long seed = 0; seed < 60; seed++) {
             new History(seed, wrong).play();
@@ -139,24 +139,24 @@ class RecoverySimulationTest {
    */
   private static final class History {
 
-    private final RecoveryWorld world;
+    private final RecoveryCluster cluster;
     private final Set<Server> gone = new HashSet<>();
 
     History(long seed, RecoverySafety checks) {
-      world = new RecoveryWorld(seed, checks);
+      cluster = new RecoveryCluster(seed, checks);
     }
 
     void play() {
-      int policy = world.agenda.random.nextInt(4);
-      world.policy = policy == 0 ? Policy.ALWAYS : Policy.WHEN_SAFE;
-      NAMES.forEach(name -> world.start(name, gone));
-      world.run(LEASE);
+      int policy = cluster.scheduler.random.nextInt(4);
+      cluster.policy = policy == 0 ? Policy.ALWAYS : Policy.WHEN_SAFE;
+      NAMES.forEach(name -> cluster.start(name, gone));
+      cluster.run(LEASE);
       for (int disaster = 0; disaster < 3; disaster++) {
         changeLeader();
-        switch (world.agenda.random.nextInt(5)) {
+        switch (cluster.scheduler.random.nextInt(5)) {
           case 0 -> switchOver();
           case 1 -> failOver();
-          case 2 -> partition(world.newest().before(upTo(LEASE / 2)));
+          case 2 -> partition(cluster.newest().before(upTo(LEASE / 2)));
           case 3 -> failOverDuringRecovery();
           default -> restoreTwice();
         }
@@ -167,7 +167,7 @@ class RecoverySimulationTest {
     /* So that the lost writes contain tokens. */
     private void changeLeader() {
       for (int i = 0; i < 2; i++) {
-        world
+        cluster
             .leader()
             .ifPresent(
                 leader ->
@@ -175,100 +175,102 @@ class RecoverySimulationTest {
                         .node
                         .operations()
                         .stepDown(ELECTION, true, Duration.ZERO, new Actor("admin", "test")));
-        world.run(LEASE / 4);
+        cluster.run(LEASE / 4);
       }
     }
 
     private long upTo(long nanos) {
-      return world.agenda.random.nextLong(nanos);
+      return cluster.scheduler.random.nextLong(nanos);
     }
 
     private void switchOver() {
-      Server old = world.newest();
+      Server old = cluster.newest();
       old.isReadOnly = true;
       // The leader may notice nothing, and lead for the rest of its lease.
-      world.leader().filter(any -> world.agenda.chance(0.5)).ifPresent(this::freeze);
-      world.servers.promote(old.before(upTo(LEASE / 2)));
+      cluster.leader().filter(any -> cluster.scheduler.chance(0.5)).ifPresent(this::freeze);
+      cluster.servers.promote(old.before(upTo(LEASE / 2)));
       disturb();
     }
 
     private void failOver() {
-      Server old = world.newest();
+      Server old = cluster.newest();
       lose(old);
-      world.servers.promote(old.before(upTo(LEASE / 2)));
+      cluster.servers.promote(old.before(upTo(LEASE / 2)));
       disturb();
     }
 
     private void lose(Server server) {
       gone.add(server);
-      world.isolate(server);
+      cluster.isolate(server);
     }
 
     /* The old primary keeps serving the leader. With ALWAYS, the others can at least see it. */
     private void partition(Data replica) {
-      Server old = world.newest();
-      Server promoted = world.servers.promote(replica);
-      for (Instance process : world.living()) {
+      Server old = cluster.newest();
+      Server promoted = cluster.servers.promote(replica);
+      for (Instance process : cluster.living()) {
         if (process.leads()) {
           process.unreachable.add(promoted);
         } else {
           process.unreachable.add(old);
-          world.run(world.policy == Policy.ALWAYS ? LEASE / 3 : 0);
-          if (world.policy == Policy.ALWAYS) {
+          cluster.run(cluster.policy == Policy.ALWAYS ? LEASE / 3 : 0);
+          if (cluster.policy == Policy.ALWAYS) {
             process.unreachable.remove(old);
           }
         }
       }
-      world.run(3 * LEASE);
+      cluster.run(3 * LEASE);
       lose(old);
-      world.processes.forEach(process -> process.unreachable.remove(promoted));
+      cluster.processes.forEach(process -> process.unreachable.remove(promoted));
       disturb();
     }
 
     /* The second replica has stopped at any point of the first recovery. */
     private void failOverDuringRecovery() {
-      Server first = world.newest();
+      Server first = cluster.newest();
       lose(first);
-      Server second = world.servers.promote(first.before(upTo(LEASE / 2)));
-      world.run(upTo(4 * LEASE));
+      Server second = cluster.servers.promote(first.before(upTo(LEASE / 2)));
+      cluster.run(upTo(4 * LEASE));
       List<Data> states = second.past.stream().filter(each -> each.progress().isPresent()).toList();
       Data replica =
-          states.isEmpty() ? second.data() : states.get(world.agenda.random.nextInt(states.size()));
-      if (world.policy == Policy.WHEN_SAFE && world.leader().isPresent()) {
+          states.isEmpty()
+              ? second.data()
+              : states.get(cluster.scheduler.random.nextInt(states.size()));
+      if (cluster.policy == Policy.WHEN_SAFE && cluster.leader().isPresent()) {
         partition(replica);
       } else {
         lose(second);
-        world.servers.promote(replica);
+        cluster.servers.promote(replica);
         disturb();
       }
     }
 
     /* No process survives to remember a token, so only the clock can tell the two apart. */
     private void restoreTwice() {
-      Data backup = world.newest().before(upTo(LEASE));
+      Data backup = cluster.newest().before(upTo(LEASE));
       for (int i = 0; i < 2; i++) {
-        world.living().forEach(process -> process.machine.kill());
-        world.newest().restore(backup);
-        var accepted = world.accept(gone, true);
+        cluster.living().forEach(process -> process.machine.kill());
+        cluster.newest().restore(backup);
+        var accepted = cluster.accept(gone, true);
         for (int wait = 0; wait < 20 && !accepted.isDone(); wait++) {
-          world.run(LEASE / 4);
+          cluster.run(LEASE / 4);
         }
         assertTrue(accepted.isDone() && !accepted.isCompletedExceptionally(), "" + accepted);
-        NAMES.forEach(name -> world.start(name, gone));
-        world.run(LEASE / 2);
+        NAMES.forEach(name -> cluster.start(name, gone));
+        cluster.run(LEASE / 2);
         changeLeader();
       }
     }
 
     private void disturb() {
       for (int i = 0; i < 2; i++) {
-        world.run(upTo(LEASE));
-        Instance victim = world.living().get(world.agenda.random.nextInt(NAMES.size()));
-        if (world.agenda.chance(0.3)) {
+        cluster.run(upTo(LEASE));
+        Instance victim = cluster.living().get(cluster.scheduler.random.nextInt(NAMES.size()));
+        if (cluster.scheduler.chance(0.3)) {
           freeze(victim);
-        } else if (world.agenda.chance(0.3)) {
+        } else if (cluster.scheduler.chance(0.3)) {
           victim.machine.kill();
-          world.start(victim.name, gone);
+          cluster.start(victim.name, gone);
         }
       }
     }
@@ -279,15 +281,15 @@ class RecoverySimulationTest {
 
     /* An operator accepts the server if a dead process keeps the nodes from doing it. */
     private void settle() {
-      world.run(4 * LEASE);
-      if (world.leader().isEmpty()) {
-        var unused = world.accept(gone, false);
+      cluster.run(4 * LEASE);
+      if (cluster.leader().isEmpty()) {
+        var unused = cluster.accept(gone, false);
       }
-      world.run(3 * LEASE);
+      cluster.run(3 * LEASE);
     }
 
     boolean endsWithALeader() {
-      return world.leader().isPresent();
+      return cluster.leader().isPresent();
     }
   }
 }

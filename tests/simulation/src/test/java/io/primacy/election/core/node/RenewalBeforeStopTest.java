@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A lease of 4 s: renewed every second, and an orderly end waits a quarter of that at most. */
-class RenewalBeforeStopTest extends HandDriven {
+class RenewalBeforeStopTest extends ManualNodeFixture {
 
   private static final RecordKey SESSION = new RecordKey("sessions", "n1");
   private static final RecordKey LEDGER = new RecordKey("elections", "ledger");
@@ -42,7 +42,7 @@ class RenewalBeforeStopTest extends HandDriven {
 
   private void withdrawWhileTheStoreTakesNoWrite() {
     lead();
-    store.frozen = true;
+    store.ignoresWrites = true;
     node.election("ledger").withdraw();
   }
 
@@ -124,7 +124,8 @@ class RenewalBeforeStopTest extends HandDriven {
     fails = true;
     node.election("ledger").campaign(Candidacy.plain(), working);
     // The session is made and opened, the election made and claimed. Nothing lands after that.
-    store.afterWrites.addAll(List.of(() -> {}, () -> {}, () -> {}, () -> store.frozen = true));
+    store.afterWrites.addAll(
+        List.of(() -> {}, () -> {}, () -> {}, () -> store.ignoresWrites = true));
     pass(100);
     assertEquals(List.of(EndReason.CONTENDER_FAILED), revoked);
   }

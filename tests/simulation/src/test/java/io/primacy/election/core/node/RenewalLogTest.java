@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Renewals;
-import io.primacy.election.core.loop.HandLoop;
 import io.primacy.election.core.rules.Lease;
 import io.primacy.election.core.rules.Lease.Moment;
+import io.primacy.election.tck.sim.ManualLoop;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -17,7 +17,7 @@ class RenewalLogTest {
 
   private static final Duration SECOND = Duration.ofSeconds(1);
 
-  private final HandLoop clock = new HandLoop();
+  private final ManualLoop clock = new ManualLoop();
   private final Lease lease = new Lease(clock, SECOND.toNanos(), Moment.now(clock), () -> {});
 
   @Test

@@ -18,6 +18,8 @@ import io.primacy.election.core.record.Line;
 import io.primacy.election.core.record.UnreadableRecordException;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.tck.sim.FaultyStore;
+import io.primacy.election.tck.sim.SeededScheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -45,17 +47,19 @@ class RepairTest {
 
   /** One cluster of two candidates, and an operator whose process does not stand. */
   private static final class World {
-    final SimAgenda agenda;
-    final SimStore store;
-    final SimJudge judge;
-    final SimNode n1;
-    final SimNode n2;
-    final SimNode desk;
+    final SimulatedCluster cluster;
+    final SeededScheduler scheduler;
+    final FaultyStore store;
+    final SafetyChecker checker;
+    final SimulatedNode n1;
+    final SimulatedNode n2;
+    final SimulatedNode desk;
 
     World(long seed, double rate) {
-      agenda = new SimAgenda(seed);
-      store = new SimStore(agenda, Mutations.NONE);
-      judge = new SimJudge(agenda, true);
+      cluster = new SimulatedCluster(seed);
+      scheduler = cluster.scheduler;
+      store = cluster.store;
+      checker = cluster.checker;
       n1 = node("n1", rate);
       n2 = node("n2", 1);
       desk = node("desk", 1);
@@ -65,15 +69,12 @@ class RepairTest {
       run(Simulation.LEASE);
     }
 
-    SimNode node(String name, double rate) {
-      return new SimNode(name, TIMING, rate, agenda, store, judge, new SimLedger(), Mutations.NONE);
+    SimulatedNode node(String name, double rate) {
+      return cluster.start(name, TIMING, rate);
     }
 
     void run(long time) {
-      long until = agenda.now() + time;
-      while (agenda.step(until)) {
-        judge.check();
-      }
+      cluster.runFor(time);
     }
 
     long damage(RecordKey key, String text) {
@@ -142,7 +143,7 @@ class RepairTest {
       assertThat(world.token())
           .as("above all that the old record may have named")
           .isGreaterThan(version);
-      assertNull(world.judge.violation());
+      assertNull(world.checker.violation());
       before = world.token();
     }
   }
@@ -178,7 +179,7 @@ class RepairTest {
     assertTrue(repaired.isDone());
     assertTrue(world.isLed());
     assertThat(session().incarnation()).isGreaterThan(Math.max(before, version));
-    assertNull(world.judge.violation());
+    assertNull(world.checker.violation());
   }
 
   @Test
@@ -201,7 +202,7 @@ class RepairTest {
 
     assertTrue(repaired.isDone() && !repaired.isCompletedExceptionally(), repaired.toString());
     assertTrue(world.isLed());
-    assertNull(world.judge.violation());
+    assertNull(world.checker.violation());
   }
 
   @Test
@@ -228,7 +229,7 @@ class RepairTest {
             .replaceAll("candidate .*\n", ""); // Removing a dead one would make room.
     String note = "note text=" + "x".repeat(65_520 - present.length()) + "\n";
     world.damage(LEDGER, present + note);
-    for (SimNode candidate : List.of(world.n1, world.n2)) {
+    for (SimulatedNode candidate : List.of(world.n1, world.n2)) {
       candidate.kill();
       candidate.start();
       candidate.campaign("ledger", Candidacy.plain());
@@ -243,7 +244,7 @@ class RepairTest {
     assertTrue(repaired.isDone() && !repaired.isCompletedExceptionally(), repaired.toString());
     assertTrue(world.isLed());
     assertThat(world.token()).isGreaterThan(before);
-    assertNull(world.judge.violation());
+    assertNull(world.checker.violation());
   }
 
   @Test
@@ -258,7 +259,7 @@ class RepairTest {
 
     assertTrue(repaired.isDone() && !repaired.isCompletedExceptionally(), repaired.toString());
     assertTrue(world.isLed());
-    assertNull(world.judge.violation());
+    assertNull(world.checker.violation());
   }
 
   @Test
@@ -294,28 +295,30 @@ class RepairTest {
       World wild = new World(seed, seed % 2 == 0 ? 1.004 : 0.996);
       for (int round = 0; round < 6; round++) {
         disturb(wild);
-        RecordKey key = wild.agenda.chance(0.5) ? LEDGER : SESSION;
-        String damage = DAMAGES.get(wild.agenda.random.nextInt(DAMAGES.size()));
+        RecordKey key = wild.scheduler.chance(0.5) ? LEDGER : SESSION;
+        String damage = DAMAGES.get(wild.scheduler.random.nextInt(DAMAGES.size()));
         long version = wild.damage(key, damage);
-        wild.run((long) (wild.agenda.random.nextDouble() * Simulation.LEASE));
+        wild.run((long) (wild.scheduler.random.nextDouble() * Simulation.LEASE));
         CompletableFuture<Void> repaired = wild.repair(key, version);
         disturb(wild);
-        wild.run((long) ((2 + 4 * wild.agenda.random.nextDouble()) * Simulation.LEASE));
+        wild.run((long) ((2 + 4 * wild.scheduler.random.nextDouble()) * Simulation.LEASE));
         assertTrue(repaired.isDone() && !repaired.isCompletedExceptionally(), "seed " + seed);
       }
-      wild.n1.cutOff[0] = false;
-      wild.n2.cutOff[0] = false;
+      wild.n1.link.cutOff = false;
+      wild.n2.link.cutOff = false;
       wild.run(8 * Simulation.LEASE);
-      assertNull(wild.judge.violation(), () -> "seed: " + String.join("\n", wild.judge.notes()));
+      assertNull(
+          wild.checker.violation(), () -> "seed: " + String.join("\n", wild.checker.notes()));
       assertTrue(wild.isLed(), "seed " + seed + "\n" + wild.store.describe());
     }
   }
 
   private static void disturb(World wild) {
-    SimNode node = wild.agenda.chance(0.5) ? wild.n1 : wild.n2;
-    switch (wild.agenda.random.nextInt(4)) {
-      case 0 -> node.cutOff[0] = !node.cutOff[0];
-      case 1 -> node.machine.pause((long) (3 * wild.agenda.random.nextDouble() * Simulation.LEASE));
+    SimulatedNode node = wild.scheduler.chance(0.5) ? wild.n1 : wild.n2;
+    switch (wild.scheduler.random.nextInt(4)) {
+      case 0 -> node.link.cutOff = !node.link.cutOff;
+      case 1 ->
+          node.machine.pause((long) (3 * wild.scheduler.random.nextDouble() * Simulation.LEASE));
       case 2 -> {
         node.kill();
         node.start();

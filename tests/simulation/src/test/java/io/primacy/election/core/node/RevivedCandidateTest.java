@@ -11,14 +11,14 @@ import io.primacy.election.Contender;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.EndReason;
 import io.primacy.election.Timing;
-import io.primacy.election.core.loop.HandLoop;
 import io.primacy.election.core.record.ElectionRecord;
 import io.primacy.election.core.record.ElectionRecord.Candidate;
 import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.rules.Peer;
-import io.primacy.election.core.store.HandStore;
-import io.primacy.election.core.store.TestProvider;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.tck.sim.ManualLoop;
+import io.primacy.election.tck.sim.ManualStore;
+import io.primacy.election.tck.sim.TestProvider;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,8 +37,8 @@ class RevivedCandidateTest {
   /* Seen alive at the second renewal, it is due when it was silent for a little over a lease. */
   private static final long HOLD_OFF = 2_500 + LEASE + 5 - RENEWAL;
 
-  private final HandLoop loop = new HandLoop();
-  private final HandStore store = new HandStore();
+  private final ManualLoop loop = new ManualLoop();
+  private final ManualStore store = new ManualStore();
   private final List<EndReason> ends = new ArrayList<>();
   private int renewals;
 
@@ -52,7 +52,7 @@ class RevivedCandidateTest {
     loop.pass(LEASE);
     assertThat(node.election("ledger").leadership()).isPresent();
 
-    ElectionRecord election = ElectionRecord.decode(store.records.get(LEDGER).value());
+    ElectionRecord election = ElectionRecord.decode(store.get(LEDGER).value());
     Candidate better = new Candidate("n2", 1, LEASE, 9, true, 7, Map.of());
     store.put(LEDGER, new String(election.withCandidate(better).encode(), UTF_8));
     renewFor(3_000);
@@ -88,6 +88,6 @@ class RevivedCandidateTest {
             .timing(Timing.ofLease(Duration.ofMillis(LEASE)))
             .provider(new TestProvider(store))
             .build(),
-        new HandEnvironment(loop, loop));
+        loop.environment(loop));
   }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What a process does while another one runs as the same node, and must not be disturbed. */
-class SameNodeTwiceTest extends HandDriven {
+class SameNodeTwiceTest extends ManualNodeFixture {
 
   private static final RecordKey SESSION = new RecordKey("sessions", "n1");
   private static final long LEASE = 4_000;
@@ -132,9 +132,9 @@ class SameNodeTwiceTest extends HandDriven {
 
   @Test
   void theOtherProcessHasTimeToReturnWhenItsSessionWasDeleted() {
-    store.records.remove(SESSION);
+    store.deleteWithoutHint(SESSION);
     pass(2_000);
-    assertThat(store.records).doesNotContainKey(SESSION);
+    assertThat(store.find(SESSION)).isEmpty();
     other("open");
     pass(1_000);
     assertEquals(State.REFUSED, node.session().state());

@@ -9,10 +9,11 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.primacy.election.Actor;
 import io.primacy.election.Directives.Directive;
-import io.primacy.election.core.node.ShardsWorld.Member;
+import io.primacy.election.core.node.ShardCluster.Member;
 import io.primacy.election.shards.ShardMutants;
 import io.primacy.election.shards.ShardRules;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.tck.sim.SeededScheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -46,55 +47,56 @@ class ShardsSimulationTest {
    * Nodes join, leave, crash, freeze and lose their connection, while a second planner writes
    * arbitrary plans. After that, each shard has one owner, the load is balanced, and nothing moves.
    */
-  private static Optional<String> life(long seed, ShardRules rules, Mutations flaws) {
-    ShardsWorld world = new ShardsWorld(seed, SHARDS, LEASE, rules, flaws);
-    SimAgenda agenda = world.agenda;
-    int size = 2 + agenda.random.nextInt(3);
-    IntStream.rangeClosed(1, size).forEach(i -> world.join("n" + i));
-    world.store.weather.loss = agenda.chance(0.5) ? 0.02 : 0;
-    world.store.weather.staleness = agenda.chance(0.5) ? 0.3 : 0;
+  private static Optional<String> life(long seed, ShardRules rules, Mutations mutations) {
+    ShardCluster cluster = new ShardCluster(seed, SHARDS, LEASE, rules, mutations);
+    SeededScheduler scheduler = cluster.scheduler;
+    int size = 2 + scheduler.random.nextInt(3);
+    IntStream.rangeClosed(1, size).forEach(i -> cluster.join("n" + i));
+    cluster.store.faults.loss = scheduler.chance(0.5) ? 0.02 : 0;
+    cluster.store.faults.staleness = scheduler.chance(0.5) ? 0.3 : 0;
     for (int event = 0; event < 12; event++) {
-      world.runFor((long) (agenda.random.nextDouble() * 2 * world.lease));
-      trouble(world, "n" + (1 + agenda.random.nextInt(size)));
+      cluster.runFor((long) (scheduler.random.nextDouble() * 2 * cluster.lease));
+      trouble(cluster, "n" + (1 + scheduler.random.nextInt(size)));
     }
-    world.store.weather.loss = 0;
-    world.store.weather.staleness = 0;
-    long healing = 12 * world.lease + 4 * world.quiet.toNanos();
-    world.members.values().forEach(member -> member.cutOff[0] = false);
-    if (world.runUntil(() -> !world.isAnyClosing(), healing).isEmpty()) {
-      world.fail("a node does not close");
+    cluster.store.faults.loss = 0;
+    cluster.store.faults.staleness = 0;
+    long healing = 12 * cluster.lease + 4 * cluster.quiet.toNanos();
+    cluster.members.values().forEach(member -> member.link.cutOff = false);
+    if (cluster.runUntil(() -> !cluster.isAnyClosing(), healing).isEmpty()) {
+      cluster.fail("a node does not close");
     }
-    for (Member member : List.copyOf(world.members.values())) {
+    for (Member member : List.copyOf(cluster.members.values())) {
       if (!member.isAlive()) {
-        world.join(member.name);
+        cluster.join(member.name);
       }
     }
-    if (world.runUntil(world::isBalanced, healing).isEmpty()) {
-      world.fail("not all shards have an owner, or the load is not balanced");
+    if (cluster.runUntil(cluster::isBalanced, healing).isEmpty()) {
+      cluster.fail("not all shards have an owner, or the load is not balanced");
     }
-    world.runFor(2 * world.quiet.toNanos());
-    int grants = world.grants;
-    world.runFor(2 * world.quiet.toNanos());
-    if (world.grants != grants || !world.isBalanced()) {
-      world.fail("shards move although nothing happened");
+    cluster.runFor(2 * cluster.quiet.toNanos());
+    int grants = cluster.grants;
+    cluster.runFor(2 * cluster.quiet.toNanos());
+    if (cluster.grants != grants || !cluster.isBalanced()) {
+      cluster.fail("shards move although nothing happened");
     }
-    return world.violation().map(why -> "seed " + seed + ": " + why + "\n" + world.describe());
+    return cluster.violation().map(why -> "seed " + seed + ": " + why + "\n" + cluster.describe());
   }
 
-  private static void trouble(ShardsWorld world, String node) {
-    Member member = world.members.get(node);
-    SimAgenda agenda = world.agenda;
+  private static void trouble(ShardCluster cluster, String node) {
+    Member member = cluster.members.get(node);
+    SeededScheduler scheduler = cluster.scheduler;
     if (!member.isAlive()) {
-      world.join(node);
+      cluster.join(node);
       return;
     }
-    switch (agenda.random.nextInt(6)) {
+    switch (scheduler.random.nextInt(6)) {
       case 0 -> member.close();
       case 1 -> member.machine.kill();
-      case 2 -> member.machine.pause((long) (agenda.random.nextDouble() * 3 * world.lease));
-      case 3 -> member.cutOff[0] = !member.cutOff[0];
-      case 4 -> world.writeAnyPlan();
-      default -> world.planner().ifPresent(planner -> world.members.get(planner).machine.kill());
+      case 2 -> member.machine.pause((long) (scheduler.random.nextDouble() * 3 * cluster.lease));
+      case 3 -> member.link.cutOff = !member.link.cutOff;
+      case 4 -> cluster.writeAnyPlan();
+      default ->
+          cluster.planner().ifPresent(planner -> cluster.members.get(planner).machine.kill());
     }
   }
 
@@ -125,20 +127,23 @@ class ShardsSimulationTest {
   void ownerStandbyAndPlannerCanFailTogether() {
     Duration lease = Duration.ofSeconds(4);
     for (int seed = 1; seed <= 5; seed++) {
-      ShardsWorld world = new ShardsWorld(seed, 60, lease, ShardRules.RULES, Mutations.NONE);
-      IntStream.rangeClosed(1, 6).forEach(i -> world.join("n" + i));
-      assertThat(world.runUntil(world::isBalanced, 20 * world.lease)).isPresent();
-      world.runFor(2 * world.lease);
-      String planner = world.planner().orElseThrow();
+      ShardCluster cluster = new ShardCluster(seed, 60, lease, ShardRules.RULES, Mutations.NONE);
+      IntStream.rangeClosed(1, 6).forEach(i -> cluster.join("n" + i));
+      assertThat(cluster.runUntil(cluster::isBalanced, 20 * cluster.lease)).isPresent();
+      cluster.runFor(2 * cluster.lease);
+      String planner = cluster.planner().orElseThrow();
       Set<String> killed = new TreeSet<>(Set.of(planner));
-      world.members.keySet().stream().filter(n -> !n.equals(planner)).limit(2).forEach(killed::add);
-      killed.forEach(node -> world.members.get(node).machine.kill());
-      Optional<Long> recovery = world.runUntil(world::allOwned, 20 * world.lease);
-      long limit = 2 * world.lease + 1_000_000_000L;
+      cluster.members.keySet().stream()
+          .filter(n -> !n.equals(planner))
+          .limit(2)
+          .forEach(killed::add);
+      killed.forEach(node -> cluster.members.get(node).machine.kill());
+      Optional<Long> recovery = cluster.runUntil(cluster::allOwned, 20 * cluster.lease);
+      long limit = 2 * cluster.lease + 1_000_000_000L;
       assertThat(recovery.filter(nanos -> nanos <= limit))
-          .as("seed " + seed + ": " + recovery + "\n" + world.describe())
+          .as("seed " + seed + ": " + recovery + "\n" + cluster.describe())
           .isPresent();
-      assertEquals(Optional.empty(), world.violation());
+      assertEquals(Optional.empty(), cluster.violation());
     }
   }
 
@@ -149,39 +154,39 @@ class ShardsSimulationTest {
    * first promise that is not kept.
    */
   private static Optional<String> promises(ShardRules rules) {
-    ShardsWorld world = new ShardsWorld(1, 60, LEASE, rules, Mutations.NONE);
-    long patience = 10 * world.lease;
-    long latency = world.store.weather.latency;
-    world.store.weather.latency = Duration.ofMillis(5).toNanos(); // Some owners come late.
+    ShardCluster cluster = new ShardCluster(1, 60, LEASE, rules, Mutations.NONE);
+    long patience = 10 * cluster.lease;
+    long latency = cluster.store.faults.latency;
+    cluster.store.faults.latency = Duration.ofMillis(5).toNanos(); // Some owners come late.
     IntStream.rangeClosed(1, 5)
         .forEach(
             i -> {
-              world.join("n" + i);
-              world.runFor(world.lease / 2);
+              cluster.join("n" + i);
+              cluster.runFor(cluster.lease / 2);
             });
-    if (world.runUntil(world::isBalanced, patience).isEmpty() || world.grants != 60) {
-      return Optional.of("start: " + world.grants + " shards were started");
+    if (cluster.runUntil(cluster::isBalanced, patience).isEmpty() || cluster.grants != 60) {
+      return Optional.of("start: " + cluster.grants + " shards were started");
     }
-    world.store.weather.latency = latency;
-    world.runFor(2 * world.quiet.toNanos());
-    world.join("n6");
-    world.runUntil(world::isBalanced, patience);
-    world.runFor(world.lease);
-    if (world.grants != 70 || !world.isBalanced()) {
-      return Optional.of("join: " + (world.grants - 60) + " shards moved");
+    cluster.store.faults.latency = latency;
+    cluster.runFor(2 * cluster.quiet.toNanos());
+    cluster.join("n6");
+    cluster.runUntil(cluster::isBalanced, patience);
+    cluster.runFor(cluster.lease);
+    if (cluster.grants != 70 || !cluster.isBalanced()) {
+      return Optional.of("join: " + (cluster.grants - 60) + " shards moved");
     }
-    Member closed = world.members.get("n3");
+    Member closed = cluster.members.get("n3");
     closed.close();
-    Optional<Long> time = world.runUntil(() -> !closed.isAlive(), patience);
+    Optional<Long> time = cluster.runUntil(() -> !closed.isAlive(), patience);
     boolean answered = time.filter(nanos -> nanos < Duration.ofMillis(200).toNanos()).isPresent();
-    if (!answered || world.runUntil(world::allOwned, world.lease / 10).isEmpty()) {
-      return Optional.of("close: " + time + " ns, " + world.describe());
+    if (!answered || cluster.runUntil(cluster::allOwned, cluster.lease / 10).isEmpty()) {
+      return Optional.of("close: " + time + " ns, " + cluster.describe());
     }
-    world.runFor(world.quiet.toNanos() * 2);
-    if (world.grants != 80) {
-      return Optional.of("close: " + (world.grants - 70) + " shards moved");
+    cluster.runFor(cluster.quiet.toNanos() * 2);
+    if (cluster.grants != 80) {
+      return Optional.of("close: " + (cluster.grants - 70) + " shards moved");
     }
-    return world.violation();
+    return cluster.violation();
   }
 
   @Test
@@ -201,35 +206,39 @@ class ShardsSimulationTest {
   }
 
   /** Five nodes own the shards, and nothing moves any more. */
-  private static ShardsWorld settledWorld(int shards) {
+  private static ShardCluster settledWorld(int shards) {
     return settledWorld(1, shards);
   }
 
-  private static ShardsWorld settledWorld(long seed, int shards) {
+  private static ShardCluster settledWorld(long seed, int shards) {
     Duration lease = Duration.ofSeconds(4);
-    ShardsWorld world = new ShardsWorld(seed, shards, lease, ShardRules.RULES, Mutations.NONE);
-    IntStream.rangeClosed(1, 5).forEach(i -> world.join("n" + i));
-    assertThat(world.runUntil(world::isBalanced, 20 * world.lease)).as(world::describe).isPresent();
-    world.runFor(2 * world.quiet.toNanos());
-    return world;
+    ShardCluster cluster = new ShardCluster(seed, shards, lease, ShardRules.RULES, Mutations.NONE);
+    IntStream.rangeClosed(1, 5).forEach(i -> cluster.join("n" + i));
+    assertThat(cluster.runUntil(cluster::isBalanced, 20 * cluster.lease))
+        .as(cluster::describe)
+        .isPresent();
+    cluster.runFor(2 * cluster.quiet.toNanos());
+    return cluster;
   }
 
   private static int movesInARollingRestart(Duration latency) {
-    ShardsWorld world = settledWorld(30);
-    long patience = 20 * world.lease;
-    world.store.weather.latency = latency.toNanos();
-    int before = world.grants;
-    for (Member member : List.copyOf(world.members.values())) {
+    ShardCluster cluster = settledWorld(30);
+    long patience = 20 * cluster.lease;
+    cluster.store.faults.latency = latency.toNanos();
+    int before = cluster.grants;
+    for (Member member : List.copyOf(cluster.members.values())) {
       member.close();
-      assertThat(world.runUntil(() -> !member.isAlive(), patience)).as(world::describe).isPresent();
-      world.join(member.name);
+      assertThat(cluster.runUntil(() -> !member.isAlive(), patience))
+          .as(cluster::describe)
+          .isPresent();
+      cluster.join(member.name);
       CompletableFuture<Void> joined =
-          world.members.get(member.name).group.joined().toCompletableFuture();
-      assertThat(world.runUntil(joined::isDone, patience)).as(world::describe).isPresent();
+          cluster.members.get(member.name).group.joined().toCompletableFuture();
+      assertThat(cluster.runUntil(joined::isDone, patience)).as(cluster::describe).isPresent();
     }
-    world.runFor(3 * world.quiet.toNanos());
-    assertTrue(world.isBalanced(), world::describe);
-    return world.grants - before;
+    cluster.runFor(3 * cluster.quiet.toNanos());
+    assertTrue(cluster.isBalanced(), cluster::describe);
+    return cluster.grants - before;
   }
 
   /**
@@ -240,22 +249,22 @@ class ShardsSimulationTest {
   void aNodeTakesOverFewShardsAtTheSameTime() {
     int shards = 120;
     // The limit below depends on the seed: with many others, three or four shards overlap.
-    ShardsWorld world = settledWorld(3, shards);
-    long patience = 20 * world.lease;
-    world.store.weather.latency = Duration.ofMillis(5).toNanos();
-    world.join("n6");
+    ShardCluster cluster = settledWorld(3, shards);
+    long patience = 20 * cluster.lease;
+    cluster.store.faults.latency = Duration.ofMillis(5).toNanos();
+    cluster.join("n6");
     AtomicInteger mostWithoutOwner = new AtomicInteger();
     BooleanSupplier hasMoved =
         () -> {
-          mostWithoutOwner.accumulateAndGet(shards - world.owned(), Math::max);
-          return world.isBalanced();
+          mostWithoutOwner.accumulateAndGet(shards - cluster.owned(), Math::max);
+          return cluster.isBalanced();
         };
-    Optional<Long> time = world.runUntil(hasMoved, patience);
-    assertThat(time).as(world::describe).isPresent();
+    Optional<Long> time = cluster.runUntil(hasMoved, patience);
+    assertThat(time).as(cluster::describe).isPresent();
     assertThat(mostWithoutOwner.get())
         .as(mostWithoutOwner + " shards had no owner")
         .isLessThanOrEqualTo(2);
-    long candidacies = candidacies(world, "n6");
+    long candidacies = candidacies(cluster, "n6");
     assertThat(candidacies)
         .as("a candidate in " + candidacies + " elections")
         .isLessThanOrEqualTo(shards / 6 + 4);
@@ -263,69 +272,71 @@ class ShardsSimulationTest {
 
   @Test
   void theNextOwnerIsACandidateBeforeAShardMoves() {
-    ShardsWorld world = settledWorld(60);
-    int grants = world.grants;
-    world.join("n6");
-    world.runFor(world.quiet.toNanos() - world.lease / 2);
-    assertEquals(grants, world.grants);
-    assertEquals(10, candidacies(world, "n6"));
-    assertThat(world.runUntil(world::isBalanced, world.lease)).as(world::describe).isPresent();
+    ShardCluster cluster = settledWorld(60);
+    int grants = cluster.grants;
+    cluster.join("n6");
+    cluster.runFor(cluster.quiet.toNanos() - cluster.lease / 2);
+    assertEquals(grants, cluster.grants);
+    assertEquals(10, candidacies(cluster, "n6"));
+    assertThat(cluster.runUntil(cluster::isBalanced, cluster.lease))
+        .as(cluster::describe)
+        .isPresent();
   }
 
   /** Otherwise the owner would stop, and nobody could take over until the pause ends. */
   @Test
   void aPausedShardStaysWithItsOwner() {
-    ShardsWorld world = settledWorld(60);
-    Member member = world.members.get("n1");
-    Set<String> paused = world.ownedBy("n1");
+    ShardCluster cluster = settledWorld(60);
+    Member member = cluster.members.get("n1");
+    Set<String> paused = cluster.ownedBy("n1");
     Actor alice = new Actor("alice", "a test");
     long now = member.machine.time().wallMillis();
     Directive pause = Directive.pause(Optional.empty(), Duration.ofMinutes(2), alice, now);
     paused.forEach(
-        shard -> member.process.operations().set(ShardsWorld.GROUP + "." + shard, pause));
-    world.join("n6");
-    world.runFor(3 * world.quiet.toNanos());
-    assertTrue(world.allOwned(), world::describe);
-    assertEquals(paused, world.ownedBy("n1"));
-    world.runFor(Duration.ofMinutes(2).toNanos());
-    assertTrue(world.isBalanced(), world::describe);
+        shard -> member.process.operations().set(ShardCluster.GROUP + "." + shard, pause));
+    cluster.join("n6");
+    cluster.runFor(3 * cluster.quiet.toNanos());
+    assertTrue(cluster.allOwned(), cluster::describe);
+    assertEquals(paused, cluster.ownedBy("n1"));
+    cluster.runFor(Duration.ofMinutes(2).toNanos());
+    assertTrue(cluster.isBalanced(), cluster::describe);
   }
 
   /** Dead standbys are removed later, so that they do not delay the shards without an owner. */
   @Test
   void afterAFailureTheShardsWithoutAnOwnerComeFirst() {
-    ShardsWorld world = settledWorld(60);
-    long patience = 20 * world.lease;
-    Set<String> orphaned = world.ownedBy("n3");
-    List<Long> before = versions(world);
-    world.members.get("n3").machine.kill();
-    assertThat(world.runUntil(world::allOwned, patience)).as(world::describe).isPresent();
-    List<Long> after = versions(world);
+    ShardCluster cluster = settledWorld(60);
+    long patience = 20 * cluster.lease;
+    Set<String> orphaned = cluster.ownedBy("n3");
+    List<Long> before = versions(cluster);
+    cluster.members.get("n3").machine.kill();
+    assertThat(cluster.runUntil(cluster::allOwned, patience)).as(cluster::describe).isPresent();
+    List<Long> after = versions(cluster);
     Set<String> written = new TreeSet<>();
-    IntStream.range(0, world.shards)
+    IntStream.range(0, cluster.shards)
         .filter(shard -> !after.get(shard).equals(before.get(shard)))
         .forEach(shard -> written.add(String.valueOf(shard)));
     assertEquals(orphaned, written);
-    world.runFor(world.lease);
-    assertThat(world.store.describe()).as(world::describe).doesNotContain("candidate node=n3 ");
+    cluster.runFor(cluster.lease);
+    assertThat(cluster.store.describe()).as(cluster::describe).doesNotContain("candidate node=n3 ");
   }
 
-  private static long candidacies(ShardsWorld world, String node) {
-    return IntStream.range(0, world.shards)
+  private static long candidacies(ShardCluster cluster, String node) {
+    return IntStream.range(0, cluster.shards)
         .mapToObj(ShardsSimulationTest::shardKey)
-        .map(key -> new String(world.store.current(key).orElseThrow().value(), UTF_8))
+        .map(key -> new String(cluster.store.current(key).orElseThrow().value(), UTF_8))
         .filter(record -> record.contains("\ncandidate node=" + node + " "))
         .count();
   }
 
-  private static List<Long> versions(ShardsWorld world) {
-    return IntStream.range(0, world.shards)
-        .mapToObj(shard -> world.store.current(shardKey(shard)).orElseThrow().version())
+  private static List<Long> versions(ShardCluster cluster) {
+    return IntStream.range(0, cluster.shards)
+        .mapToObj(shard -> cluster.store.current(shardKey(shard)).orElseThrow().version())
         .toList();
   }
 
   private static RecordKey shardKey(int shard) {
-    return new RecordKey("elections", ShardsWorld.GROUP + "." + shard);
+    return new RecordKey("elections", ShardCluster.GROUP + "." + shard);
   }
 
   /** Each wrong decision breaks a promise above. */

@@ -8,13 +8,13 @@ import io.primacy.election.Candidacy;
 import io.primacy.election.Contender;
 import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
-import io.primacy.election.core.store.HandStore;
-import io.primacy.election.core.store.TestProvider;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.Registration;
 import io.primacy.election.spi.TimeSource;
+import io.primacy.election.tck.sim.ManualStore;
+import io.primacy.election.tck.sim.TestProvider;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(300)
 class ShutdownTest {
 
-  private final HandStore store = new HandStore();
+  private final ManualStore store = new ManualStore();
   private final List<Runnable> hooks = new CopyOnWriteArrayList<>();
   private final List<String> log = new CopyOnWriteArrayList<>();
   private final Environment environment = new Hooked();
@@ -85,7 +85,7 @@ class ShutdownTest {
   }
 
   private boolean isSessionClosed() {
-    byte[] record = store.records.get(new RecordKey("sessions", "n1")).value();
+    byte[] record = store.get(new RecordKey("sessions", "n1")).value();
     return new String(record, StandardCharsets.UTF_8).contains("state=closed");
   }
 

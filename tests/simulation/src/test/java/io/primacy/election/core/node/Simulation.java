@@ -4,6 +4,8 @@ import io.primacy.election.ElectionView;
 import io.primacy.election.Leadership;
 import io.primacy.election.SessionView;
 import io.primacy.election.Timing;
+import io.primacy.election.tck.sim.FaultyStore;
+import io.primacy.election.tck.sim.SeededScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,43 +40,43 @@ final class Simulation {
   private static final long HEALING = 10 * LEASE;
   private static final long LIFTING = 4 * LEASE;
 
-  private final SimAgenda agenda;
-  private final SimStore store;
-  private final SimJudge judge;
-  private final SimLedger ledger = new SimLedger();
-  private final Mutations flaws;
-  private final List<SimNode> nodes = new ArrayList<>();
-  private final List<SimSupervisor> supervisors = new ArrayList<>();
+  private final SeededScheduler scheduler;
+  private final FaultyStore store;
+  private final SafetyChecker checker;
+  private final SimulatedLedger ledger = new SimulatedLedger();
+  private final SimulatedCluster cluster;
+  private final List<SimulatedNode> nodes = new ArrayList<>();
+  private final List<SimulatedSupervisor> supervisors = new ArrayList<>();
   private final List<String> elections;
-  private final Trouble trouble;
+  private final RandomFaults trouble;
   private final boolean slowWrites;
 
-  Simulation(long seed, Mutations flaws, boolean keepNotes) {
-    this(seed, World.PLAIN, flaws, keepNotes);
+  Simulation(long seed, Mutations mutations, boolean keepNotes) {
+    this(seed, World.PLAIN, mutations, keepNotes);
   }
 
-  Simulation(long seed, World world, Mutations flaws, boolean keepNotes) {
-    this.agenda = new SimAgenda(seed, world == World.CHANGING_LEASES);
-    this.store = new SimStore(agenda, flaws);
-    this.judge = new SimJudge(agenda, keepNotes);
-    store.reportChangesTo(new ChangeJudge(agenda, judge, store));
-    this.flaws = flaws;
+  Simulation(long seed, World world, Mutations mutations, boolean keepNotes) {
+    this.cluster = new SimulatedCluster(seed, mutations, keepNotes);
+    this.scheduler = cluster.scheduler;
+    this.store = cluster.store;
+    this.checker = cluster.checker;
+    cluster.changesLeases = world == World.CHANGING_LEASES;
+    store.onCommit(new CommitChecker(cluster));
     this.slowWrites = world == World.SLOW_WRITES;
-    this.elections = agenda.chance(0.3) ? List.of("ledger", "orders") : List.of("ledger");
-    int size = 2 + agenda.random.nextInt(2);
+    this.elections = scheduler.chance(0.3) ? List.of("ledger", "orders") : List.of("ledger");
+    int size = 2 + scheduler.random.nextInt(2);
     for (int i = 1; i <= size; i++) {
       nodes.add(node("n" + i));
     }
-    if (agenda.chance(0.5)) {
-      nodes.forEach(node -> supervisors.add(new SimSupervisor(node, agenda, store, judge, flaws)));
+    if (scheduler.chance(0.5)) {
+      nodes.forEach(node -> supervisors.add(new SimulatedSupervisor(cluster, node)));
     }
     this.trouble =
-        new Trouble(
-            agenda, store, judge, nodes, supervisors, elections, world == World.OLD_RECORDS);
+        new RandomFaults(cluster, nodes, supervisors, elections, world == World.OLD_RECORDS);
   }
 
-  SimJudge judge() {
-    return judge;
+  SafetyChecker checker() {
+    return checker;
   }
 
   /** What the store and the sessions look like, for people. */
@@ -88,10 +90,10 @@ final class Simulation {
   /** Runs it to its end, or to the first violation, which is returned. */
   Optional<String> run() {
     nodes.forEach(trouble::campaign);
-    long chaosEnds = (4 + agenda.random.nextInt(8)) * LEASE;
+    long chaosEnds = (4 + scheduler.random.nextInt(8)) * LEASE;
     trouble.brew(chaosEnds);
     for (long at = 0; slowWrites && at < chaosEnds; at += LEASE / 2) {
-      agenda.in(at, () -> store.weather.writeTime = agenda.random.nextLong(LEASE / 2));
+      scheduler.schedule(at, () -> store.faults.writeTime = scheduler.random.nextLong(LEASE / 2));
     }
     runUntil(chaosEnds);
     heal();
@@ -103,18 +105,18 @@ final class Simulation {
     if (slowWrites) {
       requireLeadersWhileWritesAreSlow();
     }
-    if (supervisors.isEmpty() && agenda.chance(0.3)) {
-      runTwice(agenda.random.nextInt(nodes.size()));
+    if (supervisors.isEmpty() && scheduler.chance(0.3)) {
+      runTwice(scheduler.random.nextInt(nodes.size()));
     }
-    while (judge.violation() == null && nodes.stream().anyMatch(SimNode::isUp)) {
+    while (checker.violation() == null && nodes.stream().anyMatch(SimulatedNode::isUp)) {
       closeTheLeader();
     }
-    return Optional.ofNullable(judge.violation());
+    return Optional.ofNullable(checker.violation());
   }
 
-  private SimNode node(String name) {
+  private SimulatedNode node(String name) {
     // Nodes may be configured differently; each believes what the others' records say.
-    Duration lease = Duration.ofNanos(agenda.chance(0.2) ? LEASE / 2 : LEASE);
+    Duration lease = Duration.ofNanos(scheduler.chance(0.2) ? LEASE / 2 : LEASE);
     Timing usual = Timing.ofLease(lease);
     Timing timing =
         new Timing(
@@ -125,37 +127,37 @@ final class Simulation {
             Duration.ofMillis(1),
             usual.stagger(),
             lease);
-    double rate = 1 + (agenda.random.nextDouble() - 0.5) * DRIFT * 0.97;
-    return new SimNode(name, timing, rate, agenda, store, judge, ledger, flaws);
+    double rate = 1 + (scheduler.random.nextDouble() - 0.5) * DRIFT * 0.97;
+    return new SimulatedNode(cluster, name, timing, rate, ledger);
   }
 
   private void heal() {
-    judge.note(() -> "everything is healed");
-    store.weather.loss = 0;
-    store.weather.staleness = 0;
-    store.weather.writeTime = 0;
+    checker.note(() -> "everything is healed");
+    store.faults.loss = 0;
+    store.faults.staleness = 0;
+    store.faults.writeTime = 0;
     store.resume();
-    for (SimNode node : nodes) {
-      node.cutOff[0] = false;
+    for (SimulatedNode node : nodes) {
+      node.link.cutOff = false;
       trouble.restart(node);
       node.contenders.values().forEach(contender -> contender.failing = false);
     }
     // By then what was asked during the trouble has been done or given up.
-    agenda.in(LIFTING, trouble::clear);
+    scheduler.schedule(LIFTING, trouble::clear);
   }
 
   private void requireLeaders() {
     for (String election : elections) {
       Optional<Leadership> leader = leader(election);
       if (leader.isEmpty() && nodes.stream().anyMatch(node -> node.mayLead(election))) {
-        judge.fail("L1: nobody leads " + election + ", long after everything was healed");
+        checker.fail("L1: nobody leads " + election + ", long after everything was healed");
       }
       leader.ifPresent(leadership -> requireKnown(election, leadership));
       leader.ifPresent(leadership -> requireEntered(election, leadership));
     }
-    for (SimNode node : nodes) {
+    for (SimulatedNode node : nodes) {
       if (node.isUp() && node.process.session().state() == SessionView.State.REFUSED) {
-        judge.fail("L9: " + node.name + " waits for another process, though it runs once");
+        checker.fail("L9: " + node.name + " waits for another process, though it runs once");
       }
     }
   }
@@ -163,17 +165,17 @@ final class Simulation {
   /** Tokens of a store that counts from 1 again are no use to a resource that has seen others. */
   private void requireEntered(String election, Leadership leadership) {
     if (ledger.floor(election) != leadership.token().value()) {
-      judge.fail("L14: the ledger refuses " + leadership + " after " + ledger.floor(election));
+      checker.fail("L14: the ledger refuses " + leadership + " after " + ledger.floor(election));
     }
   }
 
   private void requireKnown(String election, Leadership leadership) {
-    for (SimNode node : nodes) {
+    for (SimulatedNode node : nodes) {
       Optional<ElectionView> view = node.isUp() ? node.election(election).view() : Optional.empty();
       boolean knows =
           !node.isUp() || view.flatMap(ElectionView::token).equals(Optional.of(leadership.token()));
       if (!knows) {
-        judge.fail("L5: " + node.name + " sees " + view + ", not leader " + leadership);
+        checker.fail("L5: " + node.name + " sees " + view + ", not leader " + leadership);
       }
     }
   }
@@ -193,7 +195,8 @@ final class Simulation {
           .filter(node -> node.isUp() && node.election(election).leadership().isPresent())
           .filter(node -> node.contenders.get(election).priority < best)
           .findFirst()
-          .ifPresent(node -> judge.fail("L12: " + node.name + " does not give way in " + election));
+          .ifPresent(
+              node -> checker.fail("L12: " + node.name + " does not give way in " + election));
     }
   }
 
@@ -201,51 +204,51 @@ final class Simulation {
   private void requireNothingIsLeftOpen() {
     for (String election : elections) {
       nodes.stream()
-          .filter(SimNode::isUp)
+          .filter(SimulatedNode::isUp)
           .map(node -> node.election(election).view())
           .flatMap(view -> view.flatMap(ElectionView::request).stream())
           .findFirst()
-          .ifPresent(request -> judge.fail("L10: nobody answers " + request));
+          .ifPresent(request -> checker.fail("L10: nobody answers " + request));
     }
   }
 
   private void requireStability() {
-    long before = judge.grants;
+    long before = checker.grants;
     runFor(3 * LEASE);
-    if (judge.grants != before) {
-      judge.fail("L7: leadership changed though nothing happened");
+    if (checker.grants != before) {
+      checker.fail("L7: leadership changed though nothing happened");
     }
   }
 
   /** Slow writes cost no leadership, and a leader that dies meanwhile is replaced. */
   private void requireLeadersWhileWritesAreSlow() {
-    store.weather.writeTime =
+    store.faults.writeTime =
         nodes.stream().mapToLong(node -> node.timing.lease().toNanos()).min().orElseThrow() / 3;
     requireStability();
     nodes.stream()
         .filter(node -> node.isUp() && node.election(elections.get(0)).leadership().isPresent())
-        .forEach(SimNode::kill);
+        .forEach(SimulatedNode::kill);
     runFor(HEALING);
     requireLeaders();
     requireStability();
-    store.weather.writeTime = 0;
+    store.faults.writeTime = 0;
     runFor(LEASE);
   }
 
   /** A second process of the same node disturbs nobody, and takes over when the first one ends. */
   private void runTwice(int index) {
-    SimNode first = nodes.get(index);
+    SimulatedNode first = nodes.get(index);
     if (!first.isUp() || first.process.session().state() != SessionView.State.OPEN) {
       return;
     }
-    long before = judge.grants;
-    SimNode second = new SimNode(first.name, first.timing, 1, agenda, store, judge, ledger, flaws);
+    long before = checker.grants;
+    SimulatedNode second = new SimulatedNode(cluster, first.name, first.timing, 1, ledger);
     trouble.campaign(second);
     runFor(4 * LEASE);
-    if (judge.grants != before || first.process.session().state() != SessionView.State.OPEN) {
-      judge.fail("L15: " + first.name + " is disturbed by a second process");
+    if (checker.grants != before || first.process.session().state() != SessionView.State.OPEN) {
+      checker.fail("L15: " + first.name + " is disturbed by a second process");
     }
-    if (agenda.chance(0.5)) {
+    if (scheduler.chance(0.5)) {
       first.close();
     } else {
       first.kill();
@@ -253,36 +256,36 @@ final class Simulation {
     nodes.set(index, second);
     runFor(4 * LEASE);
     if (second.process.session().state() != SessionView.State.OPEN) {
-      judge.fail("L15: the second process of " + first.name + " does not take over");
+      checker.fail("L15: the second process of " + first.name + " does not take over");
     }
   }
 
   /** Every remaining candidate must win some time: the rule that finds silent drop-outs. */
   private void closeTheLeader() {
     String election = elections.get(0);
-    SimNode leading =
+    SimulatedNode leading =
         nodes.stream()
-            .filter(SimNode::isUp)
+            .filter(SimulatedNode::isUp)
             .filter(node -> node.election(election).leadership().isPresent())
             .findFirst()
-            .orElseGet(() -> nodes.stream().filter(SimNode::isUp).findFirst().orElseThrow());
+            .orElseGet(() -> nodes.stream().filter(SimulatedNode::isUp).findFirst().orElseThrow());
     String property = leave(leading);
     if (!leading.machine.isKilled()) {
-      judge.fail("L6: " + leading.name + " is not closed after half a lease");
+      checker.fail("L6: " + leading.name + " is not closed after half a lease");
     }
-    if (nodes.stream().anyMatch(SimNode::isUp)) {
+    if (nodes.stream().anyMatch(SimulatedNode::isUp)) {
       elections.forEach(
           e -> {
             if (leader(e).isEmpty() && nodes.stream().anyMatch(node -> node.mayLead(e))) {
-              judge.fail(property + ": nobody leads " + e + " after " + leading.name + " left");
+              checker.fail(property + ": nobody leads " + e + " after " + leading.name + " left");
             }
           });
     }
   }
 
   /* What must hold of the next leader after as long as is waited here. */
-  private String leave(SimNode leading) {
-    if (agenda.chance(0.7)) {
+  private String leave(SimulatedNode leading) {
+    if (scheduler.chance(0.7)) {
       leading.close();
       runFor(LEASE / 2);
       return "L2";
@@ -299,18 +302,18 @@ final class Simulation {
 
   private Optional<Leadership> leader(String election) {
     return nodes.stream()
-        .filter(SimNode::isUp)
+        .filter(SimulatedNode::isUp)
         .flatMap(node -> node.election(election).leadership().stream())
         .findFirst();
   }
 
   private void runFor(long time) {
-    runUntil(agenda.now() + time);
+    runUntil(scheduler.now() + time);
   }
 
   private void runUntil(long until) {
-    while (judge.violation() == null && agenda.step(until)) {
-      judge.check();
+    while (checker.violation() == null && scheduler.step(until)) {
+      checker.check();
     }
   }
 }

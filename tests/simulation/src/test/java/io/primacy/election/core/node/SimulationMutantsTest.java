@@ -23,14 +23,15 @@ class SimulationMutantsTest {
 
   private static final long SEARCHED_SEEDS = 4_000;
 
-  private record Mutant(String name, long seed, World world, Mutations flaws, Set<String> breaks) {}
+  private record Mutant(
+      String name, long seed, World world, Mutations mutations, Set<String> breaks) {}
 
   private static Mutant mutant(String name, long seed, Safety proof, String... breaks) {
     return mutant(name, seed, Mutations.of(proof), breaks);
   }
 
-  private static Mutant mutant(String name, long seed, Mutations flaws, String... breaks) {
-    return new Mutant(name, seed, World.PLAIN, flaws, Set.of(breaks));
+  private static Mutant mutant(String name, long seed, Mutations mutations, String... breaks) {
+    return new Mutant(name, seed, World.PLAIN, mutations, Set.of(breaks));
   }
 
   /** Only a world in which leases change detects it. */
@@ -77,11 +78,11 @@ class SimulationMutantsTest {
               "tokens follow an old record", 9, new Mutations.TokenTrustsTheContent(), "S21"),
           ofOldRecords(
               "incarnations follow an old record",
-              34,
+              121,
               new Mutations.IncarnationTrustsTheContent(),
               "S1",
               "S3"),
-          mutant("a spent epoch is led again", 43, new Mutations.SpentIsForgotten(), "S1", "S4"),
+          mutant("a spent epoch is led again", 180, new Mutations.SpentIsForgotten(), "S1", "S4"),
           mutant(
               "what a resource has seen is taken no notice of",
               1,
@@ -102,16 +103,16 @@ class SimulationMutantsTest {
           mutant("a leader gives way at once", 67, new Mutations.NoHoldOff(), "S18"),
           mutant("the dead are taken for alive", 44, new Mutations.DeadIsAlive(), "S19"),
           mutant(
-              "a supervisor closes another run's session", 276, new Mutations.AnyRunIsDead(), "S2"),
+              "a supervisor closes another run's session", 292, new Mutations.AnyRunIsDead(), "S2"),
           mutant(
               "a supervisor closes a session before the death is certain",
               1,
-              Mutations.of(SimSupervisor.Manner.HASTY),
+              Mutations.of(SimulatedSupervisor.Manner.HASTY),
               "S2"),
           mutant(
               "a supervisor never closes a session",
               1,
-              Mutations.of(SimSupervisor.Manner.IDLE),
+              Mutations.of(SimulatedSupervisor.Manner.IDLE),
               "L13"),
           mutant(
               "the wall clock does not tell of a suspend",
@@ -173,6 +174,6 @@ class SimulationMutantsTest {
   }
 
   private static Optional<String> run(Mutant mutant, long seed) {
-    return new Simulation(seed, mutant.world(), mutant.flaws(), false).run();
+    return new Simulation(seed, mutant.world(), mutant.mutations(), false).run();
   }
 }

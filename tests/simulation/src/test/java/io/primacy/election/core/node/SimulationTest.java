@@ -75,7 +75,7 @@ class SimulationTest {
                   Simulation simulation = new Simulation(seed, world, Mutations.NONE, false);
                   boolean violated = simulation.run().isPresent();
                   synchronized (grants) {
-                    grants.add(simulation.judge().grants);
+                    grants.add(simulation.checker().grants);
                   }
                   return violated;
                 })
@@ -99,7 +99,7 @@ class SimulationTest {
         .append(" -Dsimulation.first=")
         .append(seed)
         .append('\n');
-    simulation.judge().notes().forEach(note -> text.append(note).append('\n'));
+    simulation.checker().notes().forEach(note -> text.append(note).append('\n'));
     return text.append(simulation.describe()).toString();
   }
 }

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** The operations for operators, and a shard group, when the server lags that answers reads. */
-class StaleOperationsTest extends HandDriven {
+class StaleOperationsTest extends ManualNodeFixture {
 
   private static final Actor ALICE = new Actor("alice", "a test");
   private static final RecordKey ELECTION = new RecordKey("elections", "ledger");
@@ -32,7 +32,7 @@ class StaleOperationsTest extends HandDriven {
     RecordKey key = new RecordKey("plans", "flows");
     // The epochs are too high for this node to replace the plan.
     store.put(key, "primacy/1\nplan epoch=1000 shards=1\nowner gone n2=0\n");
-    store.stale.put(key, store.records.get(key));
+    store.stale.put(key, store.get(key));
     store.put(key, "primacy/1\nplan epoch=1001 shards=1\nowner gone n3=0\n");
     Shards shards = node.shards(ShardGroup.numbered("flows", 1), shard -> idle);
     pass(100);
@@ -67,10 +67,10 @@ class StaleOperationsTest extends HandDriven {
   @Test
   void nothingIsWrittenIfThereIsNothingToClear() {
     assertFalse(clear().exists());
-    assertThat(store.records).doesNotContainKey(ELECTION);
+    assertThat(store.find(ELECTION)).isEmpty();
 
     store.put(ELECTION, HEAD);
-    assertEquals(store.versions, clear().version());
+    assertEquals(store.lastVersion(), clear().version());
     assertEquals(HEAD, text(ELECTION));
   }
 
@@ -117,7 +117,7 @@ class StaleOperationsTest extends HandDriven {
   }
 
   private void laterReadsShowThePresent(RecordKey key) {
-    store.stale.put(key, store.records.get(key));
+    store.stale.put(key, store.get(key));
   }
 
   private ElectionView clear() {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The log and the operator get the warnings of a store about its configuration. */
-class StoreWarningsTest extends HandDriven {
+class StoreWarningsTest extends ManualNodeFixture {
 
   private static final String OPEN = "Everybody may write {0}. Restrict access to it.";
 
@@ -45,9 +45,9 @@ class StoreWarningsTest extends HandDriven {
     assertEquals(List.of(OPEN, "Another."), logged);
 
     long incarnation = node.session().incarnation();
-    store.frozen = true;
+    store.ignoresWrites = true;
     pass(10_000);
-    store.frozen = false;
+    store.ignoresWrites = false;
     pass(10_000);
     assertThat(node.session().incarnation())
         .as("another session is open")

@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The last runs of jobs: only the leader writes them, and no start is overwritten. */
-class StoredJobsTest extends HandDriven {
+class StoredJobsTest extends ManualNodeFixture {
 
   private static final RecordKey JOBS = new RecordKey("jobs", "ledger");
   private static final String LINE =
@@ -129,8 +129,8 @@ class StoredJobsTest extends HandDriven {
     CompletionStage<JobRun> changed = jobs.replace(leadership, "report", Optional.empty(), begun);
     pass(20);
     assertFalse(changed.toCompletableFuture().isDone());
-    store.refusal = null;
-    store.readOnly = null;
+    store.readFailure = null;
+    store.writeFailure = null;
     pass(500);
     assertEquals(begun, now(changed));
     store.silent = true;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
  * stored-records.txt}. Nodes of different versions share these records: a difference is acceptable
  * only if older versions can read the new text.
  */
-class StoredRecordsTest extends HandDriven {
+class StoredRecordsTest extends ManualNodeFixture {
 
   private static final Actor ALICE = new Actor("alice@db1", "patch day");
   private static final RecordKey LEDGER = new RecordKey("elections", "ledger");
@@ -104,9 +104,9 @@ class StoredRecordsTest extends HandDriven {
 
   private void repairs() {
     store.put(LEDGER, "primacy/2\nelection epoch=70\n");
-    node.operations().repair(LEDGER, store.versions, Duration.ofMillis(300), ALICE);
+    node.operations().repair(LEDGER, store.lastVersion(), Duration.ofMillis(300), ALICE);
     store.put(N2, "something else");
-    node.operations().repair(N2, store.versions, Duration.ofMillis(300), ALICE);
+    node.operations().repair(N2, store.lastVersion(), Duration.ofMillis(300), ALICE);
     pass(600);
     store.put(
         N2,

@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What user code finds when it is told something: it was so before. */
-class ToldInOrderTest extends HandDriven {
+class ToldInOrderTest extends ManualNodeFixture {
 
   @Test
   void theSessionIsOpenWhenALeadershipIsGranted() {
@@ -26,7 +26,7 @@ class ToldInOrderTest extends HandDriven {
     node.election("ledger").campaign(Candidacy.plain(), asking);
     pass(100);
     assertEquals(List.of(SessionView.State.OPEN), states);
-    store.frozen = true;
+    store.ignoresWrites = true;
     pass(5_000);
     assertEquals(List.of(SessionView.State.OPEN, SessionView.State.OPENING), states);
   }
@@ -59,7 +59,7 @@ class ToldInOrderTest extends HandDriven {
     told.clear();
     node.election("ledger").eligible(true);
     pass(100);
-    store.frozen = true;
+    store.ignoresWrites = true;
     pass(5_000);
     assertEquals(
         List.of("ending LEASE_EXPIRED held false", "ended LEASE_EXPIRED held false"),
@@ -81,7 +81,7 @@ class ToldInOrderTest extends HandDriven {
     assertEquals(Duration.ZERO, node.session().renewals().total());
     assertEquals(lease.minus(renewEvery), node.session().renewals().leastHeadroom());
 
-    store.frozen = true;
+    store.ignoresWrites = true;
     pass(lease.toMillis());
     assertEquals(Renewals.NONE, node.session().renewals());
   }

@@ -10,10 +10,10 @@ import io.primacy.election.Contender;
 import io.primacy.election.EndReason;
 import io.primacy.election.FencingToken;
 import io.primacy.election.NotLeadingException;
-import io.primacy.election.core.loop.HandLoop;
 import io.primacy.election.core.loop.Serial;
 import io.primacy.election.core.rules.Lease;
 import io.primacy.election.core.rules.Lease.Moment;
+import io.primacy.election.tck.sim.ManualLoop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** What user code is told, and how. */
 class UserCodeTest {
 
-  private final HandLoop threads = new HandLoop();
+  private final ManualLoop threads = new ManualLoop();
   private final List<String> told = new ArrayList<>();
   private final ContenderCalls calls = new ContenderCalls(threads);
   private final Lease lease = new Lease(threads, 1_000_000_000L, Moment.now(threads), () -> {});

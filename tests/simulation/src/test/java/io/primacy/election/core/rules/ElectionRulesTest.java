@@ -107,14 +107,14 @@ class ElectionRulesTest {
                     worlds++;
                     for (int i = 0; i < STATES.size(); i++) {
                       if ((i + worlds) % EVERY == 0 || MAY_FAIL_BACK.get(i)) {
-                        judge(rules, STATES.get(i), peer);
+                        checker(rules, STATES.get(i), peer);
                       }
                     }
                   }
                 }));
   }
 
-  private void judge(ElectionRules rules, ElectionState state, Peer peer) {
+  private void checker(ElectionRules rules, ElectionState state, Peer peer) {
     decisions++;
     Decision decision = rules.next(state);
     if (decision instanceof Decision.Lead grant) {

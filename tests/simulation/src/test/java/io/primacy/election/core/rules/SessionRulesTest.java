@@ -59,7 +59,7 @@ class SessionRulesTest {
       SessionRules rules = rules(Safety.CHECKS, takesFreeName);
       for (State state : STATES) {
         Decision decision = rules.next(state);
-        judge(state, decision);
+        checker(state, decision);
         decisions.merge(decision.getClass(), 1, Integer::sum);
       }
     }
@@ -84,21 +84,21 @@ class SessionRulesTest {
         (what, change) ->
             assertThrows(
                 AssertionError.class,
-                () -> STATES.forEach(state -> judge(state, rules.next(change.apply(state)))),
+                () -> STATES.forEach(state -> checker(state, rules.next(change.apply(state)))),
                 what));
     SessionRules hasty = rules(new Mutations.ShortensAtOnce(), false);
     assertThrows(
         AssertionError.class,
-        () -> STATES.forEach(state -> judge(state, hasty.next(state))),
+        () -> STATES.forEach(state -> checker(state, hasty.next(state))),
         "the lease in an earlier write");
     SessionRules impatient = rules(new Mutations.NoPatience(), false);
     assertThrows(
         AssertionError.class,
-        () -> STATES.forEach(state -> judge(state, impatient.next(state))),
+        () -> STATES.forEach(state -> checker(state, impatient.next(state))),
         "the lease of another process");
   }
 
-  private static void judge(State state, Decision decision) {
+  private static void checker(State state, Decision decision) {
     boolean open = state.open().isPresent();
     boolean expired = open && state.leaseLeft() == 0;
     boolean ended = !open && state.wish() == Wish.END;

@@ -7,13 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Timing;
-import io.primacy.election.core.loop.HandLoop;
 import io.primacy.election.core.record.RecordFormat;
 import io.primacy.election.core.record.UnreadableRecordException;
 import io.primacy.election.core.rules.Safety;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.Hint;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.tck.sim.ManualLoop;
+import io.primacy.election.tck.sim.ManualStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,8 +26,8 @@ class RecordClientTest {
   private static final String UNREADABLE = "unreadable";
   private static final RecordKey KEY = new RecordKey("elections", "ledger");
 
-  private final HandLoop loop = new HandLoop();
-  private final HandStore store = new HandStore();
+  private final ManualLoop loop = new ManualLoop();
+  private final ManualStore store = new ManualStore();
   private final List<Optional<String>> seen = new ArrayList<>();
   private int decoded;
   private final RecordClient<String> record =
@@ -58,7 +59,7 @@ class RecordClientTest {
   void aWriteCausesNoRead() {
     followAndWrite("mine");
     assertEquals(1, store.reads.get(KEY), "the first; the hint named what the write had told");
-    store.hint(KEY, store.versions - 1);
+    store.hint(KEY, store.lastVersion() - 1);
     loop.run();
     assertEquals(2, store.reads.get(KEY), "the hint named another version than is known");
   }
@@ -79,7 +80,7 @@ class RecordClientTest {
     record.follow();
     loop.run();
     store.hint(KEY, Hint.UNKNOWN);
-    store.readOnly = new BackendException("thrown by a test");
+    store.writeFailure = new BackendException("thrown by a test");
     record.write(0, "mine");
     loop.run();
     assertEquals(2, store.reads.get(KEY));
@@ -133,7 +134,7 @@ class RecordClientTest {
     store.put(KEY, UNREADABLE);
     loop.run();
     int before = store.reads.get(KEY);
-    store.hint(KEY, store.versions);
+    store.hint(KEY, store.lastVersion());
     loop.run();
     assertEquals(before + 1, store.reads.get(KEY));
   }
@@ -154,7 +155,7 @@ class RecordClientTest {
     followAndWrite("mine");
     store.put(KEY, UNREADABLE);
     loop.run();
-    store.records.remove(KEY);
+    store.deleteWithoutHint(KEY);
     loop.pass(Duration.ofSeconds(2));
     assertTrue(record.isReadable());
     int before = store.reads.get(KEY);

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Timing;
-import io.primacy.election.core.loop.HandLoop;
 import io.primacy.election.core.rules.Safety;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.Hint;
@@ -13,6 +12,8 @@ import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
+import io.primacy.election.tck.sim.ManualLoop;
+import io.primacy.election.tck.sim.ManualStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,17 +23,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class RecordReaderTest {
 
   private static final Timing TIMING = Timing.ofLease(Duration.ofSeconds(8)); // Renewed every 2 s.
 
-  private final HandLoop loop = new HandLoop();
-  private final FakeBackend backend = new FakeBackend();
+  private final ManualLoop loop = new ManualLoop();
+  private final ManualStore backend = new ManualStore();
   private long known = 7;
   private final List<Optional<StoredRecord>> seen = new ArrayList<>();
   private final RecordReader reader = reader(loop);
+
+  @BeforeEach
+  void leaveAllCallsUnanswered() {
+    backend.silent = true;
+  }
 
   private RecordReader reader(EventLoop on) {
     return new RecordReader(
@@ -58,7 +65,7 @@ class RecordReaderTest {
   }
 
   private void answer(int number) {
-    backend.reads.get(number).complete(Optional.empty());
+    backend.unansweredReads.get(number).complete(Optional.empty());
     loop.run();
   }
 
@@ -68,11 +75,11 @@ class RecordReaderTest {
       reader.hint(Hint.UNKNOWN);
     }
     loop.run();
-    assertEquals(1, backend.reads.size());
+    assertEquals(1, backend.unansweredReads.size());
     answer(0);
     assertEquals(1, seen.size());
     loop.pass(60_000);
-    assertEquals(1, backend.reads.size());
+    assertEquals(1, backend.unansweredReads.size());
   }
 
   @Test
@@ -83,13 +90,13 @@ class RecordReaderTest {
     loop.run();
     reader.hint(Hint.UNKNOWN);
     loop.run();
-    assertEquals(1, backend.reads.size());
+    assertEquals(1, backend.unansweredReads.size());
     answer(0);
-    assertEquals(2, backend.reads.size());
+    assertEquals(2, backend.unansweredReads.size());
     answer(1);
     assertEquals(2, seen.size());
     loop.pass(60_000);
-    assertEquals(2, backend.reads.size());
+    assertEquals(2, backend.unansweredReads.size());
   }
 
   @Test
@@ -99,12 +106,12 @@ class RecordReaderTest {
       reader.hint(Hint.UNKNOWN);
       loop.run();
     }
-    assertEquals(0, backend.reads.size());
+    assertEquals(0, backend.unansweredReads.size());
     reader.release();
-    assertEquals(1, backend.reads.size());
+    assertEquals(1, backend.unansweredReads.size());
     answer(0);
     loop.pass(60_000);
-    assertEquals(1, backend.reads.size());
+    assertEquals(1, backend.unansweredReads.size());
   }
 
   @Test
@@ -113,7 +120,7 @@ class RecordReaderTest {
     reader.hint(known + 1);
     assertThrows(NoSuchElementException.class, loop::step);
     reader.release();
-    assertEquals(1, backend.reads.size());
+    assertEquals(1, backend.unansweredReads.size());
   }
 
   /** Hints come from the store's threads, while the loop writes. */
@@ -169,10 +176,10 @@ class RecordReaderTest {
   void aHintForAKnownVersionCausesNoRead() {
     reader.hint(known);
     loop.run();
-    assertEquals(0, backend.reads.size());
+    assertEquals(0, backend.unansweredReads.size());
     reader.hint(known + 1);
     loop.run();
-    assertEquals(1, backend.reads.size());
+    assertEquals(1, backend.unansweredReads.size());
   }
 
   @Test
@@ -181,17 +188,17 @@ class RecordReaderTest {
     reader.hint(known);
     reader.hint(known - 1);
     loop.run();
-    assertEquals(0, backend.reads.size());
+    assertEquals(0, backend.unansweredReads.size());
     reader.hint(known + 1);
     reader.hint(known);
     loop.run();
-    assertEquals(1, backend.reads.size());
+    assertEquals(1, backend.unansweredReads.size());
     answer(0);
     reader.hint(known);
     reader.hint(Hint.UNKNOWN);
     reader.hint(known);
     loop.run();
-    assertEquals(2, backend.reads.size());
+    assertEquals(2, backend.unansweredReads.size());
   }
 
   @Test
@@ -202,18 +209,18 @@ class RecordReaderTest {
     loop.run();
     known += 2;
     answer(0);
-    assertEquals(1, backend.reads.size(), "the read showed more than it was made for");
+    assertEquals(1, backend.unansweredReads.size(), "the read showed more than it was made for");
     reader.hold();
     reader.hint(known + 1);
     loop.run();
     known++;
     reader.release();
-    assertEquals(1, backend.reads.size(), "the write told it");
+    assertEquals(1, backend.unansweredReads.size(), "the write told it");
     reader.hold();
     reader.hint(known + 1);
     loop.run();
     reader.release();
-    assertEquals(2, backend.reads.size(), "another has written after us");
+    assertEquals(2, backend.unansweredReads.size(), "another has written after us");
   }
 
   @Test
@@ -221,7 +228,7 @@ class RecordReaderTest {
     reader.hold();
     reader.release();
     loop.pass(60_000);
-    assertEquals(0, backend.reads.size());
+    assertEquals(0, backend.unansweredReads.size());
   }
 
   @Test
@@ -231,9 +238,9 @@ class RecordReaderTest {
     reader.hint(Hint.UNKNOWN);
     loop.run();
     answer(0);
-    assertEquals(1, backend.reads.size());
+    assertEquals(1, backend.unansweredReads.size());
     reader.release();
-    assertEquals(2, backend.reads.size());
+    assertEquals(2, backend.unansweredReads.size());
   }
 
   @Test
@@ -243,29 +250,29 @@ class RecordReaderTest {
     loop.run();
     reader.read();
     reader.release();
-    assertEquals(1, backend.reads.size());
+    assertEquals(1, backend.unansweredReads.size());
     answer(0);
-    assertEquals(2, backend.reads.size(), "the hint may be newer than the first read");
+    assertEquals(2, backend.unansweredReads.size(), "the hint may be newer than the first read");
   }
 
   @Test
   void aViewDoesNotWaitForAWrite() {
     reader.hold();
     reader.read();
-    assertEquals(1, backend.reads.size());
+    assertEquals(1, backend.unansweredReads.size());
   }
 
   @Test
   void aStoreThatCouldNotBeAskedIsAskedAgainAfterAWhile() {
     reader.read();
-    backend.reads.get(0).completeExceptionally(new BackendException("away"));
+    backend.unansweredReads.get(0).completeExceptionally(new BackendException("away"));
     loop.pass(249);
-    assertEquals(1, backend.reads.size());
+    assertEquals(1, backend.unansweredReads.size());
     loop.pass(1);
-    assertEquals(2, backend.reads.size());
+    assertEquals(2, backend.unansweredReads.size());
     answer(1);
     loop.pass(60_000);
-    assertEquals(2, backend.reads.size());
+    assertEquals(2, backend.unansweredReads.size());
     assertEquals(1, seen.size());
   }
 
@@ -273,9 +280,9 @@ class RecordReaderTest {
   void aLostRequestIsRepeated() {
     reader.read();
     loop.pass(2_500 + 250);
-    assertEquals(2, backend.reads.size());
+    assertEquals(2, backend.unansweredReads.size());
     loop.pass(2_500 + 250);
-    assertEquals(3, backend.reads.size());
+    assertEquals(3, backend.unansweredReads.size());
     assertEquals(0, seen.size());
   }
 
@@ -288,6 +295,6 @@ class RecordReaderTest {
     reader.readWithin(1);
     loop.pass(60_000);
     assertEquals(List.of(), seen);
-    assertEquals(1, backend.reads.size());
+    assertEquals(1, backend.unansweredReads.size());
   }
 }

@@ -4,11 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.primacy.election.core.loop.HandLoop;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import io.primacy.election.tck.sim.ManualLoop;
+import io.primacy.election.tck.sim.ManualStore;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class StoreClientTest {
@@ -28,11 +30,16 @@ class StoreClientTest {
   private static final RecordKey KEY = new RecordKey("elections", "ledger");
   private static final StoredRecord RECORD = new StoredRecord(7, new byte[] {1});
 
-  private final HandLoop loop = new HandLoop();
-  private final FakeBackend backend = new FakeBackend();
+  private final ManualLoop loop = new ManualLoop();
+  private final ManualStore backend = new ManualStore();
   private final StoreClient store =
       new StoreClient(backend, loop, loop, loop, Duration.ofSeconds(1));
   private final List<Object> answers = new ArrayList<>();
+
+  @BeforeEach
+  void leaveAllCallsUnanswered() {
+    backend.silent = true;
+  }
 
   private void read() {
     store.read(KEY, false, found -> answers.add(found == null ? "none" : found));
@@ -41,7 +48,7 @@ class StoreClientTest {
   private WriteOutcome write(long expected, WriteOutcome answer) {
     answers.clear();
     store.write(KEY, expected, new byte[0], false, answers::add);
-    backend.writes.remove(0).complete(answer);
+    backend.unansweredWrites.remove(0).complete(answer);
     loop.run();
     return assertInstanceOf(WriteOutcome.class, answers.get(0));
   }
@@ -59,7 +66,7 @@ class StoreClientTest {
     assertEquals(List.of(), answers);
     loop.run();
     assertEquals(List.of(Optional.of(RECORD)), answers);
-    assertEquals(0, loop.pass(5000).alarms());
+    assertEquals(0, loop.pass(5000).timers());
     assertEquals(1, answers.size());
   }
 
@@ -98,7 +105,7 @@ class StoreClientTest {
   void anAnswerThatComesAfterwardsIsNotHeard() {
     read();
     loop.pass(2000);
-    backend.reads.get(0).complete(Optional.of(RECORD));
+    backend.unansweredReads.get(0).complete(Optional.of(RECORD));
     loop.pass(2000);
     assertEquals(List.of("none"), answers);
   }
@@ -116,7 +123,7 @@ class StoreClientTest {
     assertEquals(1, answers.size());
     loop.pass(1);
     assertEquals(2, answers.size());
-    assertEquals(0, loop.alarms());
+    assertEquals(0, loop.timers());
   }
 
   @Test
@@ -275,16 +282,16 @@ class StoreClientTest {
       int number = i;
       store.read(KEY, false, found -> answers.add(number));
     }
-    assertEquals(StoreCalls.WINDOW, backend.reads.size());
+    assertEquals(StoreCalls.WINDOW, backend.unansweredReads.size());
     store.read(KEY, true, found -> answers.add("urgent"));
-    assertEquals(StoreCalls.WINDOW + 1, backend.reads.size());
-    backend.reads.get(StoreCalls.WINDOW).complete(Optional.empty());
-    backend.reads.get(0).complete(Optional.empty());
+    assertEquals(StoreCalls.WINDOW + 1, backend.unansweredReads.size());
+    backend.unansweredReads.get(StoreCalls.WINDOW).complete(Optional.empty());
+    backend.unansweredReads.get(0).complete(Optional.empty());
     loop.run();
     assertEquals(List.of("urgent", 0), answers);
-    assertEquals(StoreCalls.WINDOW + 2, backend.reads.size());
+    assertEquals(StoreCalls.WINDOW + 2, backend.unansweredReads.size());
     loop.pass(1250);
-    assertEquals(StoreCalls.WINDOW + 4, backend.reads.size());
+    assertEquals(StoreCalls.WINDOW + 4, backend.unansweredReads.size());
     loop.pass(1250);
     assertEquals(StoreCalls.WINDOW + 4, answers.size());
     assertEquals(
@@ -305,6 +312,7 @@ class StoreClientTest {
 
   @Test
   void anElectionWorksOnAStoreThatCannotWatch() {
+    backend.watchFailure = new IllegalStateException("this backend cannot watch");
     store.watch(KEY, version -> answers.add("hint")).close();
     assertEquals(List.of(), answers);
   }

@@ -7,11 +7,13 @@ import io.primacy.election.ElectionsConfig;
 import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
 import io.primacy.election.Timing;
-import io.primacy.election.core.node.SimServers.Server;
+import io.primacy.election.core.node.ReplicatedDatabase.Server;
 import io.primacy.election.core.rules.RecoverySafety;
 import io.primacy.election.core.rules.Safety;
-import io.primacy.election.core.store.TestProvider;
 import io.primacy.election.spi.StoreRecovery.Policy;
+import io.primacy.election.tck.sim.FaultyMachine;
+import io.primacy.election.tck.sim.SeededScheduler;
+import io.primacy.election.tck.sim.TestProvider;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -21,26 +23,27 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Real nodes on {@link SimServers}. After each event it checks that at most one process leads, and
- * that each token is higher than all earlier ones, on whichever server they were granted.
+ * Real nodes on {@link ReplicatedDatabase}. After each event it checks that at most one process
+ * leads, and that each token is higher than all earlier ones, on whichever server they were
+ * granted.
  */
-final class RecoveryWorld {
+final class RecoveryCluster {
 
   static final Timing TIMING = Timing.ofLease(Duration.ofSeconds(4));
   static final long LEASE = TIMING.lease().toNanos();
   static final String ELECTION = "ledger";
 
-  final SimAgenda agenda;
-  final SimServers servers;
+  final SeededScheduler scheduler;
+  final ReplicatedDatabase servers;
   final List<Instance> processes = new ArrayList<>();
   final List<Long> tokens = new ArrayList<>();
   Policy policy = Policy.WHEN_SAFE;
   private final Safety safety;
   private Optional<String> violation = Optional.empty();
 
-  RecoveryWorld(long seed, RecoverySafety checks) {
-    this.agenda = new SimAgenda(seed);
-    this.servers = new SimServers(agenda);
+  RecoveryCluster(long seed, RecoverySafety checks) {
+    this.scheduler = new SeededScheduler(seed);
+    this.servers = new ReplicatedDatabase(scheduler);
     this.safety =
         new Safety() {
           @Override
@@ -52,7 +55,7 @@ final class RecoveryWorld {
 
   final class Instance implements Contender {
     final String name;
-    final SimMachine machine;
+    final FaultyMachine machine;
     final Node node;
     final Set<Server> unreachable;
     private Leadership leadership;
@@ -60,8 +63,8 @@ final class RecoveryWorld {
     Instance(String name, Set<Server> unreachable, boolean isNode) {
       this.name = name;
       this.unreachable = new HashSet<>(unreachable);
-      double rate = 1 + (agenda.random.nextDouble() - 0.5) * TIMING.clockDrift();
-      this.machine = new SimMachine(agenda, rate, agenda.random.nextLong(), Mutations.NONE);
+      double rate = 1 + (scheduler.random.nextDouble() - 0.5) * TIMING.clockDrift();
+      this.machine = new FaultyMachine(scheduler, rate);
       TestProvider store =
           new TestProvider(
               context ->
@@ -69,7 +72,7 @@ final class RecoveryWorld {
                   .new Client(machine, policy, server -> !this.unreachable.contains(server)));
       ElectionsConfig config =
           ElectionsConfig.builder()
-              .namespace(SimServers.NAMESPACE)
+              .namespace(ReplicatedDatabase.NAMESPACE)
               .node(name)
               .timing(TIMING)
               .provider(store)
@@ -136,13 +139,13 @@ final class RecoveryWorld {
 
   /** Lets time pass, and throws as soon as safety is violated. */
   void run(long nanos) {
-    long until = agenda.now() + nanos;
-    while (agenda.step(until)) {
+    long until = scheduler.now() + nanos;
+    while (scheduler.step(until)) {
       if (processes.stream().filter(Instance::leads).count() > 1) {
         violation = Optional.of("two leaders");
       }
       if (violation.isPresent()) {
-        throw new Unsafe(violation.get() + " at " + agenda.now() / 1_000_000 + " ms");
+        throw new Unsafe(violation.get() + " at " + scheduler.now() / 1_000_000 + " ms");
       }
     }
   }

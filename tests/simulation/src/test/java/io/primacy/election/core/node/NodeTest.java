@@ -21,7 +21,6 @@ import io.primacy.election.core.store.StoreFailures;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +36,7 @@ import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
 
 /** One node, step by step: what no test in real time could show for certain. */
-class HandDrivenNodeTest extends HandDriven {
+class NodeTest extends ManualNodeFixture {
 
   private static final RecordKey LEDGER = new RecordKey("elections", "ledger");
   private static final Actor ALICE = new Actor("alice", "a test");
@@ -113,7 +112,7 @@ class HandDrivenNodeTest extends HandDriven {
   @Test
   void aRefusedWriteIsReportedAtOnceAndAsWithoutEffect() {
     lead();
-    store.readOnly = BackendException.refused("permission denied");
+    store.writeFailure = BackendException.refused("permission denied");
     CompletionStage<?> drained = node.operations().set("ledger", Directive.drain("n2", ALICE, 1));
     pass(20);
     assertEquals(
@@ -123,7 +122,7 @@ class HandDrivenNodeTest extends HandDriven {
 
   @Test
   void aRefusedReadIsReportedAtOnce() {
-    store.refusal = BackendException.refused("wrong password");
+    store.readFailure = BackendException.refused("wrong password");
     CompletionStage<?> read = node.operations().election("ledger");
     CompletionStage<?> drained = node.operations().set("ledger", Directive.drain("n2", ALICE, 1));
     pass(20);
@@ -139,10 +138,10 @@ class HandDrivenNodeTest extends HandDriven {
     String request = "Request '%s /primacy/elections/ledger' failed: %s";
     Directive drain = Directive.drain("n2", ALICE, 1);
 
-    store.readOnly = BackendException.refused(request.formatted("write", "permission denied"));
+    store.writeFailure = BackendException.refused(request.formatted("write", "permission denied"));
     CompletionStage<?> drained = node.operations().set("ledger", drain);
     pass(20);
-    store.refusal = BackendException.refused(request.formatted("read", "wrong password"));
+    store.readFailure = BackendException.refused(request.formatted("read", "wrong password"));
     CompletionStage<?> read = node.operations().election("ledger");
     pass(20);
 
@@ -154,7 +153,7 @@ class HandDrivenNodeTest extends HandDriven {
 
   @Test
   void aChangeThatWasNeverSentCannotTakeEffect() {
-    store.refusal = new BackendException("connection lost");
+    store.readFailure = new BackendException("connection lost");
     CompletionStage<?> drained = node.operations().set("ledger", Directive.drain("n2", ALICE, 1));
     pass(10_000);
     assertThat(failure(drained)).contains(" s. Nothing was changed. ");
@@ -172,7 +171,7 @@ class HandDrivenNodeTest extends HandDriven {
     refusals.begin();
     losses.begin();
     try {
-      store.readOnly = BackendException.refused("permission denied. Grant it");
+      store.writeFailure = BackendException.refused("permission denied. Grant it");
       pass(10_000);
       String refusal = "The record sessions/n1 cannot be written: permission denied. Grant it";
       assertEquals(Optional.of(refusal), node.session().refusal());
@@ -187,7 +186,7 @@ class HandDrivenNodeTest extends HandDriven {
       pass(Duration.ofMinutes(61).toMillis());
       assertEquals(List.of(refusal, refusal), refusals.lines());
 
-      store.readOnly = null;
+      store.writeFailure = null;
       pass(10_000);
       assertEquals(Optional.empty(), node.session().refusal());
       assertThat(ledger().leadership()).isPresent();
@@ -199,7 +198,7 @@ class HandDrivenNodeTest extends HandDriven {
 
   @Test
   void aRepairThatGetsNoAnswerSaysWhy() {
-    store.refusal = new BackendException("connection lost");
+    store.readFailure = new BackendException("connection lost");
     CompletionStage<?> repaired = node.operations().repair(LEDGER, 1, Duration.ofSeconds(4), ALICE);
     pass(10_000);
     assertEquals(
@@ -241,7 +240,7 @@ class HandDrivenNodeTest extends HandDriven {
 
   @Test
   void aNodeThatMayNotWriteSaysWhyItHasNoSession() {
-    store.readOnly = BackendException.refused("permission denied");
+    store.writeFailure = BackendException.refused("permission denied");
     lead();
     assertEquals(
         "waiting for the store. The record sessions/n1 cannot be written: permission denied",
@@ -253,9 +252,9 @@ class HandDrivenNodeTest extends HandDriven {
     putSession("n1", "open"); // Of the process that was killed.
     ledger().campaign(Candidacy.plain(), nobody);
     pass(1_000);
-    store.frozen = true;
+    store.ignoresWrites = true;
     pass(20_000); // Fails if a timer is due all the time.
-    store.frozen = false;
+    store.ignoresWrites = false;
     pass(5_000);
     assertThat(ledger().leadership()).isPresent();
   }
@@ -263,7 +262,7 @@ class HandDrivenNodeTest extends HandDriven {
   /** As after a hypervisor has stopped all clocks, and then corrects the time of the day. */
   @Test
   void aLeaderAsksTheStoreAtOnceWhetherItStillLeadsWhenItsWallClockWasSet() {
-    loop.knowUptime();
+    loop.reportUptime();
     lead();
     Leadership leadership = ledger().leadership().orElseThrow();
     loop.stepWallClock(Duration.ofHours(1));
@@ -394,8 +393,8 @@ class HandDrivenNodeTest extends HandDriven {
 
     store.outageAfterWrite = new BackendException("thrown by a test");
     pass(3_000);
-    store.refusal = null;
-    store.readOnly = null;
+    store.readFailure = null;
+    store.writeFailure = null;
     pass(500);
 
     assertEquals(token, election.leadership().orElseThrow().token().value());
@@ -438,7 +437,7 @@ class HandDrivenNodeTest extends HandDriven {
     store.put(
         LEDGER,
         text(LEDGER)
-            .replace("election epoch=" + epoch, "election epoch=" + (store.versions + 1))
+            .replace("election epoch=" + epoch, "election epoch=" + (store.lastVersion() + 1))
             .replaceAll("holder node=n2 incarnation=\\d+", "holder node=n1 incarnation=" + mine));
     pass(100);
 
@@ -488,7 +487,7 @@ class HandDrivenNodeTest extends HandDriven {
     }
     var unused = ledger().raiseAbove(new FencingToken(1L << 61));
     pass(1_000);
-    assertEquals((1L << 61) + 1, ElectionRecord.decode(store.records.get(LEDGER).value()).epoch());
+    assertEquals((1L << 61) + 1, ElectionRecord.decode(store.get(LEDGER).value()).epoch());
 
     String last = "primacy/1\nelection epoch=4611686018427387904 reborn=0ms\n";
     store.put(LEDGER, last);
@@ -505,7 +504,7 @@ class HandDrivenNodeTest extends HandDriven {
       store.put(
           LEDGER,
           "primacy/1\nelection epoch="
-              + (store.versions + 1)
+              + (store.lastVersion() + 1)
               + " reborn=0ms\nholder node="
               + leader
               + " incarnation=700 lease=600000ms\n");
@@ -536,14 +535,14 @@ class HandDrivenNodeTest extends HandDriven {
 
   @Test
   void aSessionSaysWhyTheStoreCannotBeRead() {
-    store.refusal = new BackendException("its version is 3 where 9 was seen before");
+    store.readFailure = new BackendException("its version is 3 where 9 was seen before");
     ledger().campaign(Candidacy.plain(), nobody);
     pass(1_000);
     assertEquals(
         "waiting for the store. The record sessions/n1 cannot be read: its version is 3 where 9"
             + " was seen before",
         node.session().detail());
-    store.refusal = null;
+    store.readFailure = null;
     pass(5_000);
     assertThat(ledger().leadership()).isPresent();
     assertEquals("", node.session().detail());
@@ -632,8 +631,7 @@ class HandDrivenNodeTest extends HandDriven {
     addLiving("n2", LEDGER);
     // Nobody hinted: the leader meets this one when it writes.
     String withBetter = text(LEDGER) + candidate("n3", 2);
-    store.records.put(
-        LEDGER, new StoredRecord(++store.versions, withBetter.getBytes(StandardCharsets.UTF_8)));
+    store.putWithoutHint(LEDGER, withBetter);
 
     ledger().withdraw();
     pass(100);
@@ -718,13 +716,13 @@ class HandDrivenNodeTest extends HandDriven {
     pass(100);
     assertEquals("granted", told.poll());
 
-    store.frozen = true;
+    store.ignoresWrites = true;
     rejections = 2;
     pass(5_000);
 
     assertEquals("revoked LEASE_EXPIRED", told.poll(120, TimeUnit.SECONDS));
     assertEquals(0, rejections);
-    store.frozen = false;
+    store.ignoresWrites = false;
     String next = null;
     for (int seconds = 0; next == null && seconds < 10; seconds++) {
       pass(5_000); // More than once: the thread that told the end may just be finishing.

@@ -9,6 +9,8 @@ import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.record.UnreadableRecordException;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.tck.sim.FaultyStore;
+import io.primacy.election.tck.sim.SeededScheduler;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -18,40 +20,43 @@ import java.util.Set;
  * Judges every change of an election as the store commits it: what operators laid down holds for
  * whoever writes after it.
  */
-final class ChangeJudge {
+final class CommitChecker implements FaultyStore.CommitListener {
 
   private static final Set<String> ASKED_FOR =
       Set.of(Cause.HANDOVER, Cause.STEP_DOWN, Cause.WITHDRAW, Cause.FAILBACK);
 
-  private final SimAgenda agenda;
-  private final SimJudge judge;
-  private final SimStore store;
+  private final SeededScheduler scheduler;
+  private final SafetyChecker checker;
+  private final FaultyStore store;
   private final Map<String, Long> lastFailback = new HashMap<>();
 
-  ChangeJudge(SimAgenda agenda, SimJudge judge, SimStore store) {
-    this.agenda = agenda;
-    this.judge = judge;
-    this.store = store;
+  CommitChecker(SimulatedCluster cluster) {
+    this.scheduler = cluster.scheduler;
+    this.checker = cluster.checker;
+    this.store = cluster.store;
   }
 
-  void committed(String election, byte[] before, byte[] after) {
-    if (before.length == 0) {
-      return; // Made anew after a deletion.
+  @Override
+  public void committed(RecordKey key, byte[] before, byte[] after) {
+    if (!key.kind().equals("elections")) {
+      return;
     }
+    String election = key.name();
     try {
-      judge(election, ElectionRecord.decode(before), ElectionRecord.decode(after));
+      check(election, ElectionRecord.decode(before), ElectionRecord.decode(after));
     } catch (UnreadableRecordException e) {
-      judge.fail("S12: " + election + " was written so that nobody can read it: " + e.getMessage());
+      checker.fail(
+          "S12: " + election + " was written so that nobody can read it: " + e.getMessage());
     }
   }
 
-  private void judge(String election, ElectionRecord before, ElectionRecord after)
+  private void check(String election, ElectionRecord before, ElectionRecord after)
       throws UnreadableRecordException {
     boolean changed = after.epoch() != before.epoch();
     if (!changed || after.holder().isEmpty()) {
       return;
     }
-    judge.issued(election, after.epoch());
+    checker.issued(election, after.epoch());
     Holder next = after.holder().get();
     String cause = after.transitions().get(after.transitions().size() - 1).cause().word();
     Optional<String> last =
@@ -64,7 +69,7 @@ final class ChangeJudge {
                         .reduce((earlier, later) -> later)
                         .flatMap(released -> released.node().or(released::from)));
     if (before.directives().isDrained(next.node())) {
-      judge.fail("S17: " + next + " is to lead " + election + " though it is drained");
+      checker.fail("S17: " + next + " is to lead " + election + " though it is drained");
     }
     boolean stays =
         last.equals(Optional.of(next.node()))
@@ -75,32 +80,31 @@ final class ChangeJudge {
           .filter(pause -> concerns(pause, last, next.node()))
           .findFirst()
           .ifPresent(
-              pause -> judge.fail("S16: " + election + " changes to " + next + " in " + pause));
+              pause -> checker.fail("S16: " + election + " changes to " + next + " in " + pause));
     }
     if (cause.equals(Cause.FAILBACK)) {
-      judgeFailback(election);
+      checkFailback(election);
     }
   }
 
   /** The run id of the process that opened the session of a leader. */
   private Optional<String> process(Holder leader) throws UnreadableRecordException {
     for (StoredRecord stored : store.history(new RecordKey("sessions", leader.node()))) {
-      if (SimStore.present(stored).isPresent()) {
-        SessionRecord session = SessionRecord.decode(stored.value());
-        if (session.open() && session.incarnation() == leader.incarnation()) {
-          return Optional.of(session.run());
-        }
+
+      SessionRecord session = SessionRecord.decode(stored.value());
+      if (session.open() && session.incarnation() == leader.incarnation()) {
+        return Optional.of(session.run());
       }
     }
     return Optional.empty();
   }
 
   /* The hold-off on the slowest clock; and who leads now has led for that long. */
-  private void judgeFailback(String election) {
-    Long earlier = lastFailback.put(election, agenda.now());
-    long least = (long) (0.9 * Trouble.FAILBACK.holdOff().toNanos());
-    if (earlier != null && agenda.now() - earlier < least) {
-      judge.fail("S18: " + election + " failed back twice within a hold-off");
+  private void checkFailback(String election) {
+    Long earlier = lastFailback.put(election, scheduler.now());
+    long least = (long) (0.9 * RandomFaults.FAILBACK.holdOff().toNanos());
+    if (earlier != null && scheduler.now() - earlier < least) {
+      checker.fail("S18: " + election + " failed back twice within a hold-off");
     }
   }
 
@@ -112,7 +116,7 @@ final class ChangeJudge {
 
   /* By true time, a little less: clocks that run fast see the end of its length earlier. */
   private boolean isInForce(Directive pause) {
-    long wall = SimMachine.WALL_ORIGIN + agenda.now() / 1_000_000;
+    long wall = scheduler.wallMillis();
     long length = pause.until().orElseThrow() - pause.setAt();
     return wall < pause.until().orElseThrow() - length / 10 - 1;
   }

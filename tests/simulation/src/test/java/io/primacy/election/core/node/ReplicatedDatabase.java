@@ -5,6 +5,8 @@ import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.Registration;
 import io.primacy.election.spi.StoreRecovery;
+import io.primacy.election.tck.sim.FaultyMachine;
+import io.primacy.election.tck.sim.SeededScheduler;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,7 +25,7 @@ import java.util.function.Supplier;
  * Simulated database servers that replicate asynchronously: any past state of one can become
  * another server, or replace its own. Their clients keep the contract of {@link StoreRecovery}.
  */
-final class SimServers {
+final class ReplicatedDatabase {
 
   static final String NAMESPACE = "default";
 
@@ -50,13 +52,13 @@ final class SimServers {
     /** What a replica or a backup has that is this far behind. */
     Data before(long lag) {
       return past.stream()
-          .filter(data -> data.at <= agenda.now() - lag)
+          .filter(data -> data.at <= scheduler.now() - lag)
           .reduce(past.get(0), (earlier, later) -> later);
     }
 
     void set(
         String owner, long last, Map<String, StoredRecord> records, Optional<byte[]> progress) {
-      past.add(new Data(agenda.now(), owner, last, Map.copyOf(records), progress));
+      past.add(new Data(scheduler.now(), owner, last, Map.copyOf(records), progress));
     }
 
     void restore(Data backup) {
@@ -65,14 +67,14 @@ final class SimServers {
   }
 
   final List<Server> all = new ArrayList<>();
-  private final SimAgenda agenda;
+  private final SeededScheduler scheduler;
 
   /* One of each: a stack trace for every failed call would take most of a run. */
   private final BackendException lost = new BackendException("no answer");
   private final BackendException suspect = BackendException.refused("it may lack commits");
 
-  SimServers(SimAgenda agenda) {
-    this.agenda = agenda;
+  ReplicatedDatabase(SeededScheduler scheduler) {
+    this.scheduler = scheduler;
     Server first = new Server();
     first.set(first.name, 0, Map.of(), Optional.empty());
     all.add(first);
@@ -88,7 +90,7 @@ final class SimServers {
   /** One process's backend. Like a real one, it stays on a server for as long as that works. */
   final class Client implements ElectionBackend, StoreRecovery {
 
-    private final SimMachine machine;
+    private final FaultyMachine machine;
     private final Policy policy;
     private final Predicate<Server> reaches;
     private final Map<String, Long> known = new HashMap<>();
@@ -98,7 +100,7 @@ final class SimServers {
     private boolean isNeeded;
     private boolean isClosed;
 
-    Client(SimMachine machine, Policy policy, Predicate<Server> reaches) {
+    Client(FaultyMachine machine, Policy policy, Predicate<Server> reaches) {
       this.machine = machine;
       this.policy = policy;
       this.reaches = reaches;
@@ -106,8 +108,8 @@ final class SimServers {
 
     private <T> CompletionStage<T> send(Supplier<T> request) {
       CompletableFuture<T> answer = new CompletableFuture<>();
-      machine.later(
-          agenda.delay(LATENCY),
+      machine.schedule(
+          scheduler.delay(LATENCY),
           () -> {
             Runnable reply;
             try {
@@ -116,9 +118,9 @@ final class SimServers {
             } catch (BackendException e) {
               reply = () -> answer.completeExceptionally(e);
             }
-            machine.later(
-                agenda.delay(LATENCY),
-                agenda.chance(0.02) ? () -> answer.completeExceptionally(lost) : reply);
+            machine.schedule(
+                scheduler.delay(LATENCY),
+                scheduler.chance(0.02) ? () -> answer.completeExceptionally(lost) : reply);
           });
       return answer;
     }
@@ -210,7 +212,7 @@ final class SimServers {
       if (!Objects.equals(now, before)) {
         hint.mayHaveChanged(Hint.UNKNOWN);
       }
-      machine.later(POLL, () -> poll(path, hint, isOff, now));
+      machine.schedule(POLL, () -> poll(path, hint, isOff, now));
     }
 
     @Override
@@ -254,7 +256,7 @@ final class SimServers {
         previous.add(checkedInAt == null ? server.name : checkedInAt.name);
         previous.remove(server.name);
         List<Server> seen = all.stream().filter(each -> each != server).filter(reaches).toList();
-        Instant zero = Instant.ofEpochMilli(SimMachine.WALL_ORIGIN);
+        Instant zero = Instant.ofEpochMilli(scheduler.wallMillis() - scheduler.now() / 1_000_000);
         this.findings =
             new Findings(
                 "The database",
@@ -269,7 +271,7 @@ final class SimServers {
                     false),
                 inspected.records,
                 remembered(),
-                new VersionClock(zero.plusNanos(agenda.now()), zero, 10),
+                new VersionClock(zero.plusNanos(scheduler.now()), zero, 10),
                 Optional.empty(),
                 true);
         isNeeded &= findings.cause().isPresent();

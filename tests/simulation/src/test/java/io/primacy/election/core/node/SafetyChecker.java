@@ -5,7 +5,8 @@ import io.primacy.election.EndReason;
 import io.primacy.election.FencingToken;
 import io.primacy.election.HandoverOutcome;
 import io.primacy.election.Leadership;
-import io.primacy.election.core.node.SimNode.SimContender;
+import io.primacy.election.core.node.SimulatedNode.SimulatedContender;
+import io.primacy.election.tck.sim.SeededScheduler;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,18 +19,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Checks the safety properties of docs/internals/histories.md while the simulation runs. */
-final class SimJudge {
+final class SafetyChecker {
 
   private static final int KEPT_NOTES = 100;
 
-  private final SimAgenda agenda;
+  private final SeededScheduler scheduler;
   private final boolean keepNotes;
   private final ArrayDeque<String> notes = new ArrayDeque<>();
-  private final List<SimNode> nodes = new ArrayList<>();
+  private final List<SimulatedNode> nodes = new ArrayList<>();
   private final Map<String, Long> highestToken = new HashMap<>();
   private final Map<String, Set<Long>> granted = new HashMap<>();
   private final Map<String, Set<Long>> believed = new HashMap<>();
-  private final Map<String, SimContender> believers = new HashMap<>();
+  private final Map<String, SimulatedContender> believers = new HashMap<>();
   private final Map<String, Long> leaders = new HashMap<>();
   private final Map<String, Long> highestIssued = new HashMap<>();
   private final Map<String, Long> overwrittenAt = new HashMap<>();
@@ -39,12 +40,12 @@ final class SimJudge {
   private final Set<String> begunAnew = new HashSet<>();
   long grants;
 
-  SimJudge(SimAgenda agenda, boolean keepNotes) {
-    this.agenda = agenda;
+  SafetyChecker(SeededScheduler scheduler, boolean keepNotes) {
+    this.scheduler = scheduler;
     this.keepNotes = keepNotes;
   }
 
-  void watch(SimNode node) {
+  void watch(SimulatedNode node) {
     nodes.add(node);
   }
 
@@ -58,7 +59,7 @@ final class SimJudge {
 
   void note(Supplier<String> text) {
     if (keepNotes) {
-      notes.add(String.format("%10.3f ms  %s", agenda.now() / 1e6, text.get()));
+      notes.add(String.format("%10.3f ms  %s", scheduler.now() / 1e6, text.get()));
       if (notes.size() > KEPT_NOTES) {
         notes.remove();
       }
@@ -99,12 +100,12 @@ final class SimJudge {
    */
   void writtenBack(String election, long epoch) {
     note(() -> "somebody writes back an old record of " + election + " over epoch " + epoch);
-    overwrittenAt.put(election + " " + epoch, agenda.now());
+    overwrittenAt.put(election + " " + epoch, scheduler.now());
   }
 
   private boolean wasJustOverwritten(String election, long token) {
     Long at = overwrittenAt.get(election + " " + token);
-    return at != null && agenda.now() - at <= Simulation.LEASE;
+    return at != null && scheduler.now() - at <= Simulation.LEASE;
   }
 
   /** S21: a write that names a new leader has a higher token than all such writes before it. */
@@ -145,7 +146,7 @@ final class SimJudge {
         });
   }
 
-  void granted(SimContender contender, Leadership leadership) {
+  void granted(SimulatedContender contender, Leadership leadership) {
     long token = leadership.token().value();
     note(() -> contender + " leads with " + token);
     grants++;
@@ -168,7 +169,7 @@ final class SimJudge {
     check();
   }
 
-  void revoked(SimContender contender, Leadership leadership, EndReason reason) {
+  void revoked(SimulatedContender contender, Leadership leadership, EndReason reason) {
     note(() -> contender + " is told that " + leadership.token() + " ends: " + reason);
     expect(leadership.equals(contender.told), "S7", contender, "revoked what was not granted");
     expect(
@@ -183,11 +184,11 @@ final class SimJudge {
   /** At most one running process believes that it leads each election, with the highest token. */
   void check() {
     believers.clear();
-    for (SimNode node : nodes) {
+    for (SimulatedNode node : nodes) {
       if (!node.machine.isRunning()) {
         continue;
       }
-      for (SimContender contender : node.contenders.values()) {
+      for (SimulatedContender contender : node.contenders.values()) {
         looksBack(contender);
         Optional<Leadership> held = contender.leadership();
         held.ifPresent(leadership -> believes(contender, leadership.token().value()));
@@ -197,7 +198,7 @@ final class SimJudge {
 
   /* What a process is shown never shows an earlier leadership than it was shown before. */
   @SuppressWarnings("ReferenceEquality") // The same view again is the usual case, and cheap to see.
-  private void looksBack(SimContender contender) {
+  private void looksBack(SimulatedContender contender) {
     ElectionView view = contender.handle.view().orElse(null);
     if (view == null || view == contender.lastView) {
       return;
@@ -212,8 +213,8 @@ final class SimJudge {
     contender.lastShown = token;
   }
 
-  private void believes(SimContender contender, long token) {
-    SimContender other = believers.put(contender.election, contender);
+  private void believes(SimulatedContender contender, long token) {
+    SimulatedContender other = believers.put(contender.election, contender);
     expect(
         other == null || operatorDeletes,
         "S2",
@@ -242,7 +243,8 @@ final class SimJudge {
     }
   }
 
-  private void expect(boolean holds, String property, SimContender contender, String otherwise) {
+  private void expect(
+      boolean holds, String property, SimulatedContender contender, String otherwise) {
     if (!holds) {
       fail(property + ": " + contender + ": " + otherwise);
     }

@@ -11,10 +11,10 @@ import io.primacy.election.EndReason;
 import io.primacy.election.OwnedShard;
 import io.primacy.election.ShardWorker;
 import io.primacy.election.Timing;
-import io.primacy.election.core.loop.HandLoop;
-import io.primacy.election.core.store.HandStore;
-import io.primacy.election.core.store.TestProvider;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.tck.sim.ManualLoop;
+import io.primacy.election.tck.sim.ManualStore;
+import io.primacy.election.tck.sim.TestProvider;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
@@ -23,13 +23,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /** One node that goes on only when a test says so, and its store. */
-abstract class HandDriven {
+abstract class ManualNodeFixture {
 
-  final HandLoop loop = new HandLoop();
-  final HandLoop threads = new HandLoop();
+  final ManualLoop loop = new ManualLoop();
+  final ManualLoop threads = new ManualLoop();
   /* Closing the node does not close these. */
   final Executor threadsThatStay = task -> runOrQueue(task);
-  final HandStore store = new HandStore();
+  final ManualStore store = new ManualStore();
   boolean atOnce;
   int rejections; // So many of the next tasks for user code are rejected.
   final Node node = open("n1");
@@ -68,7 +68,7 @@ abstract class HandDriven {
             .timing(timing)
             .provider(new TestProvider(store))
             .build(),
-        new HandEnvironment(loop, threadsThatStay));
+        loop.environment(threadsThatStay));
   }
 
   void pass(long millis) {
@@ -87,7 +87,7 @@ abstract class HandDriven {
   }
 
   String text(RecordKey key) {
-    return new String(store.records.get(key).value(), StandardCharsets.UTF_8);
+    return new String(store.get(key).value(), StandardCharsets.UTF_8);
   }
 
   static String candidate(String node, int priority) {

@@ -1,4 +1,4 @@
-package io.primacy.election.core.store;
+package io.primacy.election.tck.sim;
 
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.Capability;

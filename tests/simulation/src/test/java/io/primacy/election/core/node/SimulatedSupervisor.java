@@ -2,13 +2,15 @@ package io.primacy.election.core.node;
 
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.ReapOutcome;
-import io.primacy.election.core.store.TestProvider;
+import io.primacy.election.tck.sim.FaultyMachine;
+import io.primacy.election.tck.sim.FaultyStore;
+import io.primacy.election.tck.sim.SeededScheduler;
 
 /**
  * Sees the process of one node die and closes its session: a process of its own on the same
  * machine, with its own way to the store. It dies never, but may be late.
  */
-final class SimSupervisor {
+final class SimulatedSupervisor {
 
   /** What it may do wrong. */
   enum Manner {
@@ -19,20 +21,20 @@ final class SimSupervisor {
     IDLE
   }
 
-  private final SimNode node;
-  private final SimAgenda agenda;
-  private final SimJudge judge;
-  private final SimStore store;
-  private final Mutations flaws;
-  private SimMachine machine;
+  private final SimulatedNode node;
+  private final SeededScheduler scheduler;
+  private final SafetyChecker checker;
+  private final FaultyStore store;
+  private final Mutations mutations;
+  private FaultyMachine machine;
   private Node process;
 
-  SimSupervisor(SimNode node, SimAgenda agenda, SimStore store, SimJudge judge, Mutations flaws) {
+  SimulatedSupervisor(SimulatedCluster cluster, SimulatedNode node) {
     this.node = node;
-    this.agenda = agenda;
-    this.judge = judge;
-    this.store = store;
-    this.flaws = flaws;
+    this.scheduler = cluster.scheduler;
+    this.checker = cluster.checker;
+    this.store = cluster.store;
+    this.mutations = cluster.mutations;
     start();
   }
 
@@ -43,30 +45,26 @@ final class SimSupervisor {
   }
 
   private void start() {
-    SimMachine fresh = new SimMachine(agenda, 1, agenda.random.nextLong(), flaws);
-    machine = fresh;
+    machine = mutations.newMachine(scheduler, 1);
     ElectionsConfig config =
         ElectionsConfig.builder()
             .node(node.name)
             .timing(node.timing)
-            .provider(
-                new TestProvider(
-                    context ->
-                        store.connect(fresh, node.timing.callTimeout().toNanos(), node.cutOff)))
+            .provider(store.provider(machine, node.link))
             .build();
-    process = Node.open(config, fresh, flaws.safety());
+    process = Node.open(config, machine, mutations.safety());
   }
 
   /** The node's process dies, whatever it was doing. */
   void crash() {
-    if (flaws.supervisors() == Manner.HASTY) {
-      SimMachine dying = node.machine;
-      agenda.in(agenda.delay(Simulation.LEASE / 2), dying::kill);
+    if (mutations.supervisors() == Manner.HASTY) {
+      FaultyMachine dying = node.machine;
+      scheduler.schedule(scheduler.delay(Simulation.LEASE / 2), dying::kill);
       reap();
       return;
     }
     node.kill();
-    if (flaws.supervisors() == Manner.SOUND) {
+    if (mutations.supervisors() == Manner.SOUND) {
       reap();
     }
   }
@@ -81,15 +79,15 @@ final class SimSupervisor {
     process
         .operations()
         .reap(node.name, run)
-        .whenComplete((outcome, failure) -> judge(run, outcome, failure));
+        .whenComplete((outcome, failure) -> checkOutcome(run, outcome, failure));
   }
 
-  private void judge(String run, ReapOutcome outcome, Throwable failure) {
-    judge.note(() -> node.name + "'s supervisor: " + run + ": " + outcome + " " + failure);
+  private void checkOutcome(String run, ReapOutcome outcome, Throwable failure) {
+    checker.note(() -> node.name + "'s supervisor: " + run + ": " + outcome + " " + failure);
     // Whatever was under way when it died: nobody who is dead is taken for alive.
     if (failure != null
         && String.valueOf(failure.getMessage()).contains("so its process is running")) {
-      judge.fail("S19: " + node.name + " is dead, and taken for alive: " + failure.getMessage());
+      checker.fail("S19: " + node.name + " is dead, and taken for alive: " + failure.getMessage());
     }
   }
 }

@@ -7,10 +7,12 @@ import io.primacy.election.ShardGroup;
 import io.primacy.election.ShardWorker;
 import io.primacy.election.Shards;
 import io.primacy.election.Timing;
-import io.primacy.election.core.store.TestProvider;
 import io.primacy.election.shards.ShardRules;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.tck.sim.FaultyMachine;
+import io.primacy.election.tck.sim.FaultyStore;
+import io.primacy.election.tck.sim.SeededScheduler;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
@@ -29,38 +31,38 @@ import java.util.stream.IntStream;
  * Nodes that share one group of shards, in virtual time. After each event, it checks that no shard
  * has two owners.
  */
-final class ShardsWorld {
+final class ShardCluster {
 
   static final String GROUP = "flows";
 
-  final SimAgenda agenda;
-  final SimStore store;
+  final SeededScheduler scheduler;
+  final FaultyStore store;
   final Map<String, Member> members = new TreeMap<>();
   final Set<String> poisoned = new HashSet<>(); // "n1 4": n1 cannot start shard 4.
   final int shards;
   final long lease;
   final Duration quiet;
   int grants;
-  private final Mutations flaws;
+  private final Mutations mutations;
   private final ShardRules rules;
   private String violation;
 
-  ShardsWorld(long seed, int shards, Duration lease, ShardRules rules, Mutations flaws) {
-    this.agenda = new SimAgenda(seed);
-    this.store = new SimStore(agenda, flaws);
+  ShardCluster(long seed, int shards, Duration lease, ShardRules rules, Mutations mutations) {
+    this.scheduler = new SeededScheduler(seed);
+    this.store = mutations.newStore(scheduler);
     this.shards = shards;
     this.lease = lease.toNanos();
     this.quiet = lease.multipliedBy(3);
     this.rules = rules;
-    this.flaws = flaws;
+    this.mutations = mutations;
   }
 
   /** A node of the group. */
   final class Member implements ShardWorker {
 
     final String name;
-    final SimMachine machine;
-    final boolean[] cutOff = new boolean[1];
+    final FaultyMachine machine;
+    final FaultyStore.Link link = new FaultyStore.Link();
     final Map<String, OwnedShard> held = new HashMap<>();
     final Node process;
     final Shards group;
@@ -68,18 +70,16 @@ final class ShardsWorld {
 
     Member(String name) {
       this.name = name;
-      double rate = 1 + (agenda.random.nextDouble() - 0.5) * 0.009;
-      this.machine = new SimMachine(agenda, rate, agenda.random.nextLong(), flaws);
+      double rate = 1 + (scheduler.random.nextDouble() - 0.5) * 0.009;
+      this.machine = mutations.newMachine(scheduler, rate);
       Timing timing = Timing.ofLease(Duration.ofNanos(lease));
       ElectionsConfig config =
           ElectionsConfig.builder()
               .node(name)
               .timing(timing)
-              .provider(
-                  new TestProvider(
-                      context -> store.connect(machine, timing.callTimeout().toNanos(), cutOff)))
+              .provider(store.provider(machine, link))
               .build();
-      this.process = Node.open(config, machine, flaws.safety());
+      this.process = Node.open(config, machine, mutations.safety());
       this.group =
           process.shards(
               ShardGroup.numbered(GROUP, shards).withRebalanceAfter(quiet), shard -> this, rules);
@@ -132,9 +132,9 @@ final class ShardsWorld {
     StringBuilder text = new StringBuilder("primacy/1\nplan epoch=1 shards=" + shards);
     for (int shard = 0; shard < shards; shard++) {
       text.append("\nowner ")
-          .append(names.get(agenda.random.nextInt(names.size())))
+          .append(names.get(scheduler.random.nextInt(names.size())))
           .append(' ')
-          .append(names.get(agenda.random.nextInt(names.size())))
+          .append(names.get(scheduler.random.nextInt(names.size())))
           .append('=')
           .append(shard);
     }
@@ -152,14 +152,14 @@ final class ShardsWorld {
 
   /** Runs until a condition is true, and returns how long that took; empty if the time is over. */
   Optional<Long> runUntil(BooleanSupplier condition, long limit) {
-    long start = agenda.now();
+    long start = scheduler.now();
     while (violation == null && !condition.getAsBoolean()) {
-      if (!agenda.step(start + limit)) {
+      if (!scheduler.step(start + limit)) {
         return Optional.empty();
       }
       check();
     }
-    return Optional.of(agenda.now() - start);
+    return Optional.of(scheduler.now() - start);
   }
 
   private void check() {

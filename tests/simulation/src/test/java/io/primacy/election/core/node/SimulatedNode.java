@@ -9,68 +9,55 @@ import io.primacy.election.FencingToken;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
 import io.primacy.election.Timing;
-import io.primacy.election.core.store.TestProvider;
+import io.primacy.election.tck.sim.FaultyMachine;
+import io.primacy.election.tck.sim.FaultyStore;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
 /** A node of the simulated cluster: its machine, its process of the moment, its contenders. */
-final class SimNode {
+final class SimulatedNode {
 
   final String name;
   final String application; // Gives the node its names; null if it has a configured one.
   final Timing timing;
-  final Map<String, SimContender> contenders = new TreeMap<>();
-  final boolean[] cutOff = new boolean[1];
-  SimMachine machine;
+  final Map<String, SimulatedContender> contenders = new TreeMap<>();
+  final FaultyStore.Link link = new FaultyStore.Link();
+  FaultyMachine machine;
   Node process;
   boolean closing;
 
-  private final SimAgenda agenda;
-  private final SimStore store;
-  private final SimJudge judge;
-  private final SimLedger ledger;
-  private final Mutations flaws;
+  private final SimulatedCluster cluster;
+  private final SafetyChecker checker;
+  private final SimulatedLedger ledger;
+
   private final double rate;
 
-  SimNode(
-      String name,
-      Timing timing,
-      double rate,
-      SimAgenda agenda,
-      SimStore store,
-      SimJudge judge,
-      SimLedger ledger,
-      Mutations flaws) {
-    this(name, null, timing, rate, agenda, store, judge, ledger, flaws);
+  SimulatedNode(
+      SimulatedCluster cluster, String name, Timing timing, double rate, SimulatedLedger ledger) {
+    this(cluster, name, null, timing, rate, ledger);
   }
 
-  SimNode(
+  SimulatedNode(
+      SimulatedCluster cluster,
       String name,
       String application,
       Timing timing,
       double rate,
-      SimAgenda agenda,
-      SimStore store,
-      SimJudge judge,
-      SimLedger ledger,
-      Mutations flaws) {
+      SimulatedLedger ledger) {
+    this.cluster = cluster;
     this.name = name;
     this.application = application;
     this.timing = timing;
     this.rate = rate;
-    this.agenda = agenda;
-    this.store = store;
-    this.judge = judge;
+    this.checker = cluster.checker;
     this.ledger = ledger;
-    this.flaws = flaws;
     start();
-    judge.watch(this);
+    checker.watch(this);
   }
 
   void start() {
-    SimMachine fresh = new SimMachine(agenda, rate, agenda.random.nextLong(), flaws);
-    machine = fresh;
+    machine = cluster.mutations.newMachine(cluster.scheduler, rate);
     contenders.clear();
     closing = false;
     ElectionsConfig.Builder named =
@@ -78,26 +65,21 @@ final class SimNode {
             ? ElectionsConfig.builder().node(name)
             : ElectionsConfig.builder().application(application);
     ElectionsConfig config =
-        named
-            .timing(timing)
-            .provider(
-                new TestProvider(
-                    context -> store.connect(fresh, context.callTimeout().toNanos(), cutOff)))
-            .build();
+        named.timing(timing).provider(cluster.store.provider(machine, link)).build();
     process =
-        agenda.changesLeases
+        cluster.changesLeases
             ? Node.open(
                 config,
-                fresh,
-                flaws.safety(),
-                new RandomLeases(Double.doubleToLongBits(rate) ^ agenda.now(), timing))
-            : Node.open(config, fresh, flaws.safety());
-    process.failed().thenAccept(why -> judge.fail("L9: " + name + " failed: " + why));
-    judge.note(() -> name + " starts");
+                machine,
+                cluster.mutations.safety(),
+                new RandomLeases(Double.doubleToLongBits(rate) ^ cluster.scheduler.now(), timing))
+            : Node.open(config, machine, cluster.mutations.safety());
+    process.failed().thenAccept(why -> checker.fail("L9: " + name + " failed: " + why));
+    checker.note(() -> name + " starts");
   }
 
   void kill() {
-    judge.note(() -> name + " is killed");
+    checker.note(() -> name + " is killed");
     machine.kill();
   }
 
@@ -106,14 +88,14 @@ final class SimNode {
   }
 
   void campaign(String election, Candidacy candidacy) {
-    SimContender contender = stand(election, candidacy);
+    SimulatedContender contender = stand(election, candidacy);
     contender.handle.campaign(candidacy, contender);
   }
 
   /** The contender, from now on expected to stand like this. */
-  SimContender stand(String election, Candidacy candidacy) {
-    SimContender contender =
-        contenders.computeIfAbsent(election, e -> new SimContender(e, election(e)));
+  SimulatedContender stand(String election, Candidacy candidacy) {
+    SimulatedContender contender =
+        contenders.computeIfAbsent(election, e -> new SimulatedContender(e, election(e)));
     contender.standing = true;
     contender.out = false;
     contender.barred = false;
@@ -123,7 +105,7 @@ final class SimNode {
     return contender;
   }
 
-  void withdraw(SimContender contender) {
+  void withdraw(SimulatedContender contender) {
     contender.standing = false;
     contender
         .handle
@@ -131,13 +113,13 @@ final class SimNode {
         .thenRun(
             () -> {
               if (!contender.standing) {
-                judge.note(() -> contender + " is out");
+                checker.note(() -> contender + " is out");
                 contender.out = true;
               }
             });
   }
 
-  void eligible(SimContender contender, boolean eligible) {
+  void eligible(SimulatedContender contender, boolean eligible) {
     contender.eligible = eligible;
     contender.barred = false;
     long wish = ++contender.wishes;
@@ -149,14 +131,14 @@ final class SimNode {
 
   /** Closes the process politely; it is gone when that is done. */
   void close() {
-    judge.note(() -> name + " closes");
+    checker.note(() -> name + " closes");
     closing = true;
-    SimMachine closed = machine;
+    FaultyMachine closed = machine;
     process
         .closeAsync()
         .thenRun(
             () -> {
-              judge.note(() -> name + " is closed");
+              checker.note(() -> name + " is closed");
               closed.kill();
             });
   }
@@ -166,12 +148,12 @@ final class SimNode {
   }
 
   boolean mayLead(String election) {
-    SimContender contender = contenders.get(election);
+    SimulatedContender contender = contenders.get(election);
     return isUp() && contender != null && contender.standing && contender.eligible;
   }
 
   /** What leads in the simulation; everything it is told goes to the judge. */
-  final class SimContender implements Contender {
+  final class SimulatedContender implements Contender {
     final String election;
     final LeaderElection handle;
     boolean standing;
@@ -188,7 +170,7 @@ final class SimNode {
     long floor;
     boolean active;
 
-    SimContender(String election, LeaderElection handle) {
+    SimulatedContender(String election, LeaderElection handle) {
       this.election = election;
       this.handle = handle;
     }
@@ -203,7 +185,7 @@ final class SimNode {
 
     @Override
     public void granted(Leadership leadership) {
-      judge.granted(this, leadership);
+      checker.granted(this, leadership);
       if (failing) {
         throw new IllegalStateException("thrown by a contender of the simulation");
       }
@@ -216,14 +198,14 @@ final class SimNode {
     @Override
     public void revoked(Leadership leadership, EndReason reason) {
       active = false;
-      judge.revoked(this, leadership, reason);
+      checker.revoked(this, leadership, reason);
     }
 
     /** Asks the ledger what it has seen. */
     void raise() {
       long seen = ledger.floor(election);
       if (seen > 0) {
-        judge.note(() -> this + " is told that the ledger has seen " + seen);
+        checker.note(() -> this + " is told that the ledger has seen " + seen);
         handle.raiseAbove(new FencingToken(seen)).thenRun(() -> floor = Math.max(floor, seen));
       }
     }

@@ -7,7 +7,7 @@ import java.util.Map;
  * A resource that leaders enter with their tokens, and that outlives the store: each token above
  * all before it, or not at all.
  */
-final class SimLedger {
+final class SimulatedLedger {
 
   private final Map<String, Long> highest = new HashMap<>();
 
