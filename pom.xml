@@ -1141,6 +1141,7 @@
                     <breakBuildBasedOnSemanticVersioningForMajorVersionZero>true</breakBuildBasedOnSemanticVersioningForMajorVersionZero>
                     <excludes>
                       <exclude>io.primacy.election.core</exclude>
+                      <exclude>io.primacy.election.internal</exclude>
                     </excludes>
                     <onlyModified>true</onlyModified>
                     <skipHtmlReport>true</skipHtmlReport>

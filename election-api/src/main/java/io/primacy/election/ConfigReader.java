@@ -1,6 +1,23 @@
 package io.primacy.election;
 
+import static io.primacy.election.internal.GeneralSettings.APPLICATION;
+import static io.primacy.election.internal.GeneralSettings.AUTO;
+import static io.primacy.election.internal.GeneralSettings.CALL_TIMEOUT;
+import static io.primacy.election.internal.GeneralSettings.CLOCK_DRIFT;
+import static io.primacy.election.internal.GeneralSettings.DRAIN_LIMIT;
+import static io.primacy.election.internal.GeneralSettings.LEASE;
+import static io.primacy.election.internal.GeneralSettings.LONGEST_LEASE;
+import static io.primacy.election.internal.GeneralSettings.MARGIN;
+import static io.primacy.election.internal.GeneralSettings.NAMESPACE;
+import static io.primacy.election.internal.GeneralSettings.NODE;
+import static io.primacy.election.internal.GeneralSettings.PROVIDER;
+import static io.primacy.election.internal.GeneralSettings.RENEW_EVERY;
+import static io.primacy.election.internal.GeneralSettings.SHARED;
+import static io.primacy.election.internal.GeneralSettings.SHORTEST_LEASE;
+import static io.primacy.election.internal.GeneralSettings.STAGGER;
+
 import io.primacy.election.ConfigurationException.Problem;
+import io.primacy.election.internal.GeneralSettings;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Nearest;
 import io.primacy.election.spi.Setting;
@@ -23,79 +40,6 @@ import org.jspecify.annotations.Nullable;
 final class ConfigReader {
 
   private static final Logger LOG = System.getLogger(ConfigReader.class.getName());
-
-  private static final Setting<String> NODE =
-      Setting.text("node", "the name of this node, the same over restarts")
-          .checked(ConfigReader::requireName);
-  private static final Setting<String> APPLICATION =
-      Setting.text("application", "names nodes that have no name of their own")
-          .checked(ConfigReader::requireApplicationName)
-          .optional();
-  private static final Setting<String> NAMESPACE =
-      Setting.text("namespace", "keeps installations in one store apart")
-          .withDefault("default")
-          .checked(ConfigReader::requireName);
-  private static final Setting<Boolean> SHARED =
-      Setting.flag("shared", "whether several applications share these elections on purpose")
-          .withDefault(false);
-  private static final Setting<String> PROVIDER =
-      Setting.text("provider", "the coordination service, for example zookeeper");
-
-  /** The value of {@link #LEASE} for a lease that adapts itself. No length is negative. */
-  private static final Duration AUTO = Duration.ofMillis(-1);
-
-  private static final Setting<Duration> LEASE =
-      Setting.of(
-              "timing.lease",
-              "how long a session lasts without renewal",
-              "write a length, for example 10s, or auto",
-              ConfigReader::lease)
-          .withDefault(Duration.ofSeconds(10));
-  private static final Setting<Duration> SHORTEST_LEASE =
-      Setting.duration("timing.shortest-lease", "the shortest lease of a leader, with lease = auto")
-          .withDefault(Interruptions.SHORTEST_LEASE);
-  private static final Setting<Duration> LONGEST_LEASE =
-      Setting.duration("timing.longest-lease", "the longest lease, with lease = auto")
-          .withDefault(Interruptions.LONGEST_LEASE);
-  private static final Setting<Duration> RENEW_EVERY =
-      Setting.duration("timing.renew-every", "from one renewal to the next").optional();
-  private static final Setting<Duration> CALL_TIMEOUT =
-      Setting.duration("timing.call-timeout", "the bound on one call to the store").optional();
-  private static final Setting<Double> CLOCK_DRIFT =
-      Setting.of(
-              "timing.clock-drift",
-              "by what fraction two clocks' rates may differ",
-              "write a fraction, for example 0.01",
-              Double::valueOf)
-          .optional();
-  private static final Setting<Duration> MARGIN =
-      Setting.duration(
-              "timing.margin", "extra time that other nodes wait after a lease has expired")
-          .optional();
-  private static final Setting<Duration> STAGGER =
-      Setting.duration("timing.stagger", "how long a candidate lets the better one go first")
-          .optional();
-  private static final Setting<Duration> DRAIN_LIMIT =
-      Setting.duration("timing.drain-limit", "how long a leader may take to finish").optional();
-
-  private static final List<Setting<?>> GENERAL =
-      List.of(
-          NODE,
-          APPLICATION,
-          NAMESPACE,
-          SHARED,
-          PROVIDER,
-          LEASE,
-          SHORTEST_LEASE,
-          LONGEST_LEASE,
-          RENEW_EVERY,
-          CALL_TIMEOUT,
-          CLOCK_DRIFT,
-          MARGIN,
-          STAGGER,
-          DRAIN_LIMIT);
-
-  private static final int LONGEST_APPLICATION = 100;
 
   private static final String PREFIX = "election.";
   private static final String TIMING = PREFIX + "timing.";
@@ -145,7 +89,7 @@ final class ConfigReader {
     if (!problems.isEmpty() || provider == null || timing == null) {
       throw ConfigurationException.of(problems);
     }
-    reportSpaces(PREFIX, GENERAL, general, ofElection);
+    reportSpaces(PREFIX, GeneralSettings.ALL, general, ofElection);
     reportSpaces(PREFIX + providerName + ".", provider.settings(), settings, ofProvider);
     Optional<String> node = general.find(NODE);
     return new ElectionsConfig(
@@ -184,9 +128,9 @@ final class ConfigReader {
 
   /** With the name of an application, that of the node is optional. */
   private static List<Setting<?>> declarations(Map<String, String> given) {
-    List<Setting<?>> declarations = new ArrayList<>(GENERAL);
+    List<Setting<?>> declarations = new ArrayList<>(GeneralSettings.ALL);
     if (given.containsKey(APPLICATION.name())) {
-      declarations.set(GENERAL.indexOf(NODE), NODE.optional());
+      declarations.set(GeneralSettings.ALL.indexOf(NODE), NODE.optional());
     }
     return declarations;
   }
@@ -198,7 +142,7 @@ final class ConfigReader {
    */
   private void leaveOutProviders(Map<String, String> keys, @Nullable ElectionProvider chosen) {
     Set<String> general = new TreeSet<>();
-    GENERAL.forEach(setting -> general.add(setting.name()));
+    GeneralSettings.ALL.forEach(setting -> general.add(setting.name()));
     for (String key : List.copyOf(keys.keySet())) {
       int dot = key.indexOf('.');
       if (dot < 0 || general.contains(key) || Nearest.to(key, general).isPresent()) {
@@ -232,23 +176,9 @@ final class ConfigReader {
     problems.add(new Problem(key, sentence));
   }
 
-  private static void requireName(String name) {
-    if (!Names.isValid(name)) {
-      throw new IllegalArgumentException("write " + Names.FORM);
-    }
-  }
-
-  /** The names of its nodes are longer. */
-  private static void requireApplicationName(String name) {
-    requireName(name);
-    if (name.length() > LONGEST_APPLICATION) {
-      throw new IllegalArgumentException("write at most " + LONGEST_APPLICATION + " characters");
-    }
-  }
-
   private static String stranger(String key) {
     Set<String> known = new TreeSet<>();
-    GENERAL.forEach(setting -> known.add(PREFIX + setting.name()));
+    GeneralSettings.ALL.forEach(setting -> known.add(PREFIX + setting.name()));
     String hint =
         Nearest.to(key, known)
             .map(name -> " Closest: " + name + ".")
@@ -291,14 +221,6 @@ final class ConfigReader {
     String longest = PREFIX + LONGEST_LEASE.name();
     return new Problem(
         problem.key().replace(lease, longest), problem.sentence().replace(lease, longest));
-  }
-
-  private static Duration lease(String text) {
-    try {
-      return text.equalsIgnoreCase("auto") ? AUTO : Setting.duration("lease", "").parse(text);
-    } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(e.getMessage() + ", or auto", e);
-    }
   }
 
   /* With the bounds of the program, the file sets no times at all. */

@@ -163,7 +163,7 @@ final class PrimacyLifecycle implements SmartInitializingSingleton, SmartLifecyc
     }
     ElectionService.Builder builder = ElectionService.builder(elections);
     description = builder;
-    if (!PrimacyAutoConfiguration.isCandidate(beans.getBean(Environment.class))) {
+    if (!PrimacyProperties.isCandidate(beans.getBean(Environment.class))) {
       LogFactory.getLog(PrimacyLifecycle.class)
           .info("This instance is not a candidate, so it never runs methods with @LeaderOnly");
       service = builder.build();

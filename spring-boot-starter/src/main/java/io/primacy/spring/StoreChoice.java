@@ -2,6 +2,7 @@ package io.primacy.spring;
 
 import io.primacy.election.Providers;
 import io.primacy.election.jdbc.SqlProvider;
+import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.jdbc.ApplicationDataSource;
 import java.sql.Connection;
@@ -60,22 +61,9 @@ final class StoreChoice {
       needs.forEach(each -> each.require("the store for elections in " + title));
     }
 
-    /* Without the store, which otherwise reads the URL. */
+    /* The store would normally recognize its own URLs, but it is missing here. */
     boolean fits(DataSource database) {
-      try {
-        ApplicationDataSource unused =
-            new ApplicationDataSource(
-                database,
-                new ApplicationDataSource.Kind(
-                    title,
-                    "",
-                    url -> url.matches(scheme + ".*"),
-                    List.of(),
-                    type -> Optional.empty()));
-        return true;
-      } catch (IllegalArgumentException e) {
-        return false;
-      }
+      return urlOf(database).filter(url -> url.matches(scheme + ".*")).isPresent();
     }
   }
 
@@ -242,6 +230,18 @@ final class StoreChoice {
       }
     }
     return Optional.empty();
+  }
+
+  /** The JDBC URL of a data source; empty if the data source does not reveal it. */
+  private static Optional<String> urlOf(DataSource database) {
+    var anyDatabase =
+        new ApplicationDataSource.Kind(
+            "a database", "", url -> true, List.of(), type -> Optional.empty());
+    try {
+      return Optional.of(new ApplicationDataSource(database, anyDatabase).login().url());
+    } catch (IllegalArgumentException | BackendException e) {
+      return Optional.empty();
+    }
   }
 
   private static StartupException unknown(DataSource database, List<Store> possible) {

@@ -13,6 +13,7 @@ import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.tck.sim.SimulatedStore;
+import io.primacy.testing.LogCapture;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.logging.Level;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
@@ -248,19 +250,17 @@ final class DifficultValuesTest {
         .addLast(new MapPropertySource("name", Map.of("spring.application.name", "payments")));
     DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
     beans.registerSingleton("store", store);
-    try (Elections elections =
-        new PrimacyAutoConfiguration() {
-          @Override
-          void warn(String doubt) {
-            warnings.add(doubt.replace("[0]:", ":"));
-          }
-        }.primacyElections(
-            environment,
-            beans.getBeanProvider(ElectionProvider.class),
-            beans.getBeanProvider(DataSource.class),
-            new DefaultResourceLoader(),
-            beans,
-            beans.getBeanProvider(Environment.class))) {
+    try (LogCapture log = LogCapture.of(Level.WARNING, PrimacyAutoConfiguration.class);
+        Elections elections =
+            new PrimacyAutoConfiguration()
+                .primacyElections(
+                    environment,
+                    beans.getBeanProvider(ElectionProvider.class),
+                    beans.getBeanProvider(DataSource.class),
+                    new DefaultResourceLoader(),
+                    beans,
+                    beans.getBeanProvider(Environment.class))) {
+      log.messages().forEach(warning -> warnings.add(warning.replace("[0]:", ":")));
       return elections.config();
     }
   }

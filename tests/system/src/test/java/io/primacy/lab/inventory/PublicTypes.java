@@ -173,6 +173,7 @@ final class PublicTypes {
     }
     try (InputStream in = Files.newInputStream(descriptor)) {
       return ModuleDescriptor.read(in).exports().stream()
+          .filter(export -> !export.isQualified())
           .map(export -> classes.resolve(export.source().replace('.', '/')))
           .collect(Collectors.toSet());
     }

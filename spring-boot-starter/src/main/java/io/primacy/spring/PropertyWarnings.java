@@ -1,13 +1,16 @@
 package io.primacy.spring;
 
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.Environment;
@@ -18,7 +21,10 @@ import org.springframework.core.env.StandardEnvironment;
  * Finds properties that are valid, but probably not what somebody meant. The application starts,
  * and a warning names them. No warning contains a value, which may be secret.
  */
-final class DoubtfulProperties {
+final class PropertyWarnings {
+
+  /* Applications configure the startup warnings by this logger name. */
+  private static final Logger LOG = System.getLogger("io.primacy.spring.PrimacyAutoConfiguration");
 
   private static final Pattern KNOWN =
       Pattern.compile(
@@ -26,24 +32,41 @@ final class DoubtfulProperties {
   private static final Pattern UNRESOLVED = Pattern.compile("\\$\\{[^}]+}");
   private static final Pattern QUOTED = Pattern.compile("\"[^\"]*\"|'[^']*'");
 
-  private DoubtfulProperties() {}
+  private PropertyWarnings() {}
+
+  static void log(String warning) {
+    LOG.log(Level.WARNING, "{0}", warning);
+  }
+
+  /**
+   * Warns that YAML changed an unquoted value. The changed value stays in effect, because other
+   * instances may already use it as a name.
+   */
+  static Optional<String> misreadNumber(String key, String value, @Nullable String written) {
+    return Optional.ofNullable(written)
+        .map(
+            text ->
+                ("%s: YAML reads %s without quotes as %s. Write \"%s\" to keep this value. To"
+                        + " change it to \"%s\", stop all instances first.")
+                    .formatted(key, text, value, value, text));
+  }
 
   /** Properties below {@code primacy} that nothing reads. */
   static List<String> withoutEffect(Environment environment) {
-    List<String> doubts = new ArrayList<>();
+    List<String> warnings = new ArrayList<>();
     if (environment instanceof ConfigurableEnvironment sources) {
       for (PropertySource<?> source : sources.getPropertySources()) {
         if (source instanceof EnumerablePropertySource<?> all && isOfApplication(source)) {
           for (String name : all.getPropertyNames()) {
             String plain = name.toLowerCase(Locale.ROOT);
             if (plain.equals("primacy")) {
-              doubts.add(
+              warnings.add(
                   "primacy has no properties below it. In YAML, indent election and elections by two"
                       + " spaces more than primacy.");
             } else if (plain.startsWith("spring.primacy.")) {
-              doubts.add(name + " has no effect. Write it without spring.");
+              warnings.add(name + " has no effect. Write it without spring.");
             } else if (plain.startsWith("primacy.") && !KNOWN.matcher(plain).matches()) {
-              doubts.add(
+              warnings.add(
                   name
                       + " is not a property of Primacy, and has no effect. All settings begin with"
                       + " primacy.election, and primacy.elections is a list of names.");
@@ -52,7 +75,7 @@ final class DoubtfulProperties {
         }
       }
     }
-    return doubts;
+    return warnings;
   }
 
   /* Other programs of Primacy have variables and system properties that begin like this. */
@@ -101,11 +124,10 @@ final class DoubtfulProperties {
       return false;
     }
     ByteBuffer bytes = ByteBuffer.wrap(value.getBytes(StandardCharsets.ISO_8859_1));
-    try {
-      var unused = StandardCharsets.UTF_8.newDecoder().decode(bytes);
-      return true;
-    } catch (CharacterCodingException e) {
-      return false; // Text that is really in ISO 8859-1 is not valid in UTF-8.
-    }
+    // Text that really is ISO 8859-1 is not valid UTF-8.
+    return !StandardCharsets.UTF_8
+        .newDecoder()
+        .decode(bytes, CharBuffer.allocate(value.length()), true)
+        .isError();
   }
 }

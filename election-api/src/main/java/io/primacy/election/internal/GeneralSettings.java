@@ -1,0 +1,108 @@
+package io.primacy.election.internal;
+
+import io.primacy.election.Interruptions;
+import io.primacy.election.Names;
+import io.primacy.election.spi.Setting;
+import java.time.Duration;
+import java.util.List;
+
+/** Declares the settings under {@code election} that do not belong to a store. */
+public final class GeneralSettings {
+
+  public static final Setting<String> NODE =
+      Setting.text("node", "the name of this node, the same over restarts")
+          .checked(GeneralSettings::requireName);
+  public static final Setting<String> APPLICATION =
+      Setting.text("application", "names nodes that have no name of their own")
+          .checked(GeneralSettings::requireApplicationName)
+          .optional();
+  public static final Setting<String> NAMESPACE =
+      Setting.text("namespace", "keeps installations in one store apart")
+          .withDefault("default")
+          .checked(GeneralSettings::requireName);
+  public static final Setting<Boolean> SHARED =
+      Setting.flag("shared", "whether several applications share these elections on purpose")
+          .withDefault(false);
+  public static final Setting<String> PROVIDER =
+      Setting.text("provider", "the coordination service, for example zookeeper");
+
+  /** The value of {@link #LEASE} for a lease that adapts itself. No length is negative. */
+  public static final Duration AUTO = Duration.ofMillis(-1);
+
+  public static final Setting<Duration> LEASE =
+      Setting.of(
+              "timing.lease",
+              "how long a session lasts without renewal",
+              "write a length, for example 10s, or auto",
+              GeneralSettings::lease)
+          .withDefault(Duration.ofSeconds(10));
+  public static final Setting<Duration> SHORTEST_LEASE =
+      Setting.duration("timing.shortest-lease", "the shortest lease of a leader, with lease = auto")
+          .withDefault(Interruptions.SHORTEST_LEASE);
+  public static final Setting<Duration> LONGEST_LEASE =
+      Setting.duration("timing.longest-lease", "the longest lease, with lease = auto")
+          .withDefault(Interruptions.LONGEST_LEASE);
+  public static final Setting<Duration> RENEW_EVERY =
+      Setting.duration("timing.renew-every", "from one renewal to the next").optional();
+  public static final Setting<Duration> CALL_TIMEOUT =
+      Setting.duration("timing.call-timeout", "the bound on one call to the store").optional();
+  public static final Setting<Double> CLOCK_DRIFT =
+      Setting.of(
+              "timing.clock-drift",
+              "by what fraction two clocks' rates may differ",
+              "write a fraction, for example 0.01",
+              Double::valueOf)
+          .optional();
+  public static final Setting<Duration> MARGIN =
+      Setting.duration(
+              "timing.margin", "extra time that other nodes wait after a lease has expired")
+          .optional();
+  public static final Setting<Duration> STAGGER =
+      Setting.duration("timing.stagger", "how long a candidate lets the better one go first")
+          .optional();
+  public static final Setting<Duration> DRAIN_LIMIT =
+      Setting.duration("timing.drain-limit", "how long a leader may take to finish").optional();
+
+  public static final List<Setting<?>> ALL =
+      List.of(
+          NODE,
+          APPLICATION,
+          NAMESPACE,
+          SHARED,
+          PROVIDER,
+          LEASE,
+          SHORTEST_LEASE,
+          LONGEST_LEASE,
+          RENEW_EVERY,
+          CALL_TIMEOUT,
+          CLOCK_DRIFT,
+          MARGIN,
+          STAGGER,
+          DRAIN_LIMIT);
+
+  private static final int LONGEST_APPLICATION = 100;
+
+  private GeneralSettings() {}
+
+  private static void requireName(String name) {
+    if (!Names.isValid(name)) {
+      throw new IllegalArgumentException("write " + Names.FORM);
+    }
+  }
+
+  /** Node names add a number to the application name, so it has a lower length limit. */
+  private static void requireApplicationName(String name) {
+    requireName(name);
+    if (name.length() > LONGEST_APPLICATION) {
+      throw new IllegalArgumentException("write at most " + LONGEST_APPLICATION + " characters");
+    }
+  }
+
+  private static Duration lease(String text) {
+    try {
+      return text.equalsIgnoreCase("auto") ? AUTO : Setting.duration("lease", "").parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(e.getMessage() + ", or auto", e);
+    }
+  }
+}

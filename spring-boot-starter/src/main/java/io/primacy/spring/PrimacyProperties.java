@@ -1,0 +1,72 @@
+package io.primacy.spring;
+
+import io.primacy.election.Names;
+import io.primacy.election.spi.Excerpt;
+import java.util.List;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
+
+/** Reads the starter's own properties. {@link ElectionProperties} reads those of the core. */
+final class PrimacyProperties {
+
+  private static final String CANDIDATE = "primacy.candidate";
+
+  private PrimacyProperties() {}
+
+  /** Whether this instance takes part in its elections. */
+  static boolean isCandidate(Environment environment) {
+    try {
+      return Binder.get(environment).bind(CANDIDATE, Boolean.class).orElse(true)
+          && !TrainingRun.isActive();
+    } catch (BindException e) {
+      String value = Excerpt.of(environment.getProperty(CANDIDATE, ""));
+      throw new StartupException(CANDIDATE + " = '" + value + "': write true or false.", e);
+    }
+  }
+
+  /** The elections of this instance; by default one that is named after the application. */
+  static List<String> elections(Environment environment) {
+    YamlNumbers numbers = new YamlNumbers();
+    List<String> names;
+    try {
+      names =
+          Binder.get(environment)
+              .bind("primacy.elections", Bindable.listOf(String.class), numbers)
+              .orElse(List.of());
+    } catch (BindException e) {
+      throw new StartupException(
+          "primacy.elections is not a list of names. Write it like this: [ledger, reports]", e);
+    }
+    for (int i = 0; i < names.size(); i++) {
+      String key = "primacy.elections[" + i + "]";
+      PropertyWarnings.misreadNumber(key, names.get(i), numbers.written().get(key))
+          .ifPresent(PropertyWarnings::log);
+      if (!Names.isValid(names.get(i))) {
+        throw new StartupException(
+            "primacy.elections: '"
+                + Excerpt.of(names.get(i))
+                + "' cannot name an election: write "
+                + Names.FORM
+                + ". Write a comma between two names.");
+      }
+    }
+    return names.isEmpty() ? List.of(applicationName(environment)) : names;
+  }
+
+  /** The application name, reduced to the characters that the store accepts. */
+  static String applicationName(Environment environment) {
+    return originalName(environment).replaceAll("[^A-Za-z0-9._-]+", "-");
+  }
+
+  /** The name as configured. It tells applications apart whose reduced names are equal. */
+  static String originalName(Environment environment) {
+    String name = environment.getProperty("spring.application.name", "");
+    if (name.isBlank()) {
+      throw new StartupException(
+          "Set spring.application.name. All instances with the same name elect one leader.");
+    }
+    return name.strip();
+  }
+}
