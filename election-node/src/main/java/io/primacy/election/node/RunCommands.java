@@ -12,7 +12,7 @@ import io.primacy.election.node.console.EventPrinter;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Output;
 import io.primacy.election.node.exec.ProcessGroup;
-import io.primacy.election.node.exec.ProgramEvent;
+import io.primacy.election.node.exec.ProgramEvents;
 import io.primacy.election.node.exec.ProgramRunner;
 import io.primacy.election.node.http.WitnessEndpoints;
 import io.primacy.election.node.run.NodeCommand;
@@ -177,7 +177,7 @@ final class RunCommands {
         group = ProcessGroup.create(node.elections().node());
       } catch (IOException e) {
         group = ProcessGroup.withoutCgroup();
-        events.accept(new ProgramEvent.WithoutCgroup(String.valueOf(e.getMessage())));
+        events.accept(ProgramEvents.withoutCgroup(String.valueOf(e.getMessage())));
       }
       List<String> arguments = new ArrayList<>(List.of("-D" + GROUP + "=" + group.id()));
       arguments.addAll(

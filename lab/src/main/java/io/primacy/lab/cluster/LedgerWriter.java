@@ -27,49 +27,6 @@ final class LedgerWriter implements Contender, NodeExtension {
 
   private static final Duration APPEND_LIMIT = Duration.ofSeconds(2);
 
-  /** What the writer prints. */
-  sealed interface Event extends NodeEvent {
-
-    /** The ledger accepted an append of a leader that has this lease. */
-    record Appended(long token, long sequence, String id, long leaseMillis) implements Event {
-      @Override
-      public String kind() {
-        return "appended";
-      }
-
-      @Override
-      public String sentence() {
-        return "appended " + id + " as entry " + sequence + " with token " + token;
-      }
-    }
-
-    /** The ledger refused an append. */
-    record Refused(long token, long highest, String id) implements Event {
-      @Override
-      public String kind() {
-        return "refused";
-      }
-
-      @Override
-      public String sentence() {
-        return "append " + id + " was refused: token " + token + " is lower than " + highest;
-      }
-    }
-
-    /** The ledger cannot be written. */
-    record Broken(String message) implements Event {
-      @Override
-      public String kind() {
-        return "broken";
-      }
-
-      @Override
-      public String sentence() {
-        return "cannot write to the ledger: " + message;
-      }
-    }
-  }
-
   /**
    * Records for {@code HistoryChecker} what one run of a node observes.
    *
@@ -173,6 +130,29 @@ final class LedgerWriter implements Contender, NodeExtension {
     return recorder == null ? leadership.isHeld() : recorder.sample(leadership);
   }
 
+  private static NodeEvent appended(long token, long sequence, String id, long leaseMillis) {
+    return NodeEvent.of(
+            "appended", "appended " + id + " as entry " + sequence + " with token " + token)
+        .with("token", token)
+        .with("sequence", sequence)
+        .with("id", id)
+        .with("leaseMillis", leaseMillis);
+  }
+
+  private static NodeEvent refused(long token, long highest, String id) {
+    return NodeEvent.of(
+            "refused",
+            "append " + id + " was refused: token " + token + " is lower than " + highest)
+        .with("token", token)
+        .with("highest", highest)
+        .with("id", id);
+  }
+
+  private static NodeEvent broken(String message) {
+    return NodeEvent.of("broken", "cannot write to the ledger: " + message)
+        .with("message", message);
+  }
+
   private long leaseMillis() {
     NodeStatus node = status;
     return node == null ? 0 : node.session().lease().toMillis();
@@ -211,7 +191,7 @@ final class LedgerWriter implements Contender, NodeExtension {
           append(); // The same mistake: the callback came before the next check.
         }
       } catch (IOException e) {
-        events.accept(new Event.Broken(e.toString()));
+        events.accept(broken(e.toString()));
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
@@ -233,8 +213,8 @@ final class LedgerWriter implements Contender, NodeExtension {
       }
       events.accept(
           outcome.accepted()
-              ? new Event.Appended(token, outcome.entry().sequence(), id, leaseMillis())
-              : new Event.Refused(token, outcome.entry().highest(), id));
+              ? appended(token, outcome.entry().sequence(), id, leaseMillis())
+              : refused(token, outcome.entry().highest(), id));
     }
   }
 }

@@ -27,8 +27,7 @@ public final class EventPrinter implements EventSink {
     this.json = json;
     this.out = out;
     this.clock = clock;
-    this.lines =
-        new OutputQueue<>("events", this::print, count -> line(new NodeEvent.Dropped(count)));
+    this.lines = new OutputQueue<>("events", this::print, count -> line(NodeEvents.dropped(count)));
   }
 
   @Override
@@ -62,7 +61,7 @@ public final class EventPrinter implements EventSink {
         + node.get()
         + "  "
         + Output.printable(event.sentence())
-        + (event instanceof NodeEvent.Started ? "; times are in " + zone() : "");
+        + (event.kind().equals(NodeEvents.STARTED) ? "; times are in " + zone() : "");
   }
 
   private ZoneId zone() {
@@ -72,7 +71,7 @@ public final class EventPrinter implements EventSink {
   private String object(Instant now, NodeEvent event) {
     ObjectNode object = Json.object();
     object.put("at", now.toString()).put("node", node.get()).put("event", event.kind());
-    object.setAll(Json.object(event));
+    object.setAll(Json.object(event.fields()));
     return Json.line(object);
   }
 }

@@ -215,7 +215,7 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
   }
 
   private void endAll() {
-    group.end(() -> events.accept(new ProgramEvent.StillExists(node)));
+    group.end(() -> events.accept(ProgramEvents.stillExists(node)));
   }
 
   /** Prevents this node from leading without a program, and for a pause afterwards. */
@@ -290,13 +290,12 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
       began = true;
       hasRun = true;
       confirm(shell);
-      events.accept(new ProgramEvent.Started(election, token, shell.pid()));
+      events.accept(ProgramEvents.started(election, token, shell.pid()));
       awaitReady(shell);
     }
 
     private void outputLost(IOException cause) {
-      events.accept(
-          new ProgramEvent.OutputLost(election, token, String.valueOf(cause.getMessage())));
+      events.accept(ProgramEvents.outputLost(election, token, String.valueOf(cause.getMessage())));
     }
 
     private boolean mayRun() {
@@ -347,7 +346,7 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
         }
       }
       long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
-      events.accept(new ProgramEvent.Ready(election, token, millis));
+      events.accept(ProgramEvents.ready(election, token, millis));
     }
 
     /*
@@ -372,9 +371,9 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
             group.awaitEmpty(untilCheck());
           }
         }
-        events.accept(new ProgramEvent.Ended(election, token, running.exitValue()));
+        events.accept(ProgramEvents.ended(election, token, running.exitValue()));
         restart.ifPresent(
-            in -> events.accept(new ProgramEvent.Restarts(election, token, in.toMillis())));
+            in -> events.accept(ProgramEvents.restarts(election, token, in.toMillis())));
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         group.kill();
@@ -411,7 +410,7 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
       if (!killed) {
         killed = true;
         group.kill(); // Before anything that could take time.
-        events.accept(new ProgramEvent.Killed(election, token, reason));
+        events.accept(ProgramEvents.killed(election, token, reason));
       }
       group.kill();
     }
@@ -426,7 +425,7 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
       boolean ranUntilNow = running.isAlive();
       if (orderly && ranUntilNow && !killed) {
         group.look();
-        events.accept(new ProgramEvent.Stopping(election, token, drainLimit.toMillis()));
+        events.accept(ProgramEvents.stopping(election, token, drainLimit.toMillis()));
         askToStop(running);
         if (!group.awaitEmpty(drainLimit)) {
           kill("it did not end within the drain limit of " + drainLimit.toMillis() + " ms");

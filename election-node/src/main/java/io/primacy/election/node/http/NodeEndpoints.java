@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.primacy.election.node.config.HttpConfig;
 import io.primacy.election.node.console.EventSink;
 import io.primacy.election.node.console.Json;
-import io.primacy.election.node.console.NodeEvent;
+import io.primacy.election.node.console.NodeEvents;
 import io.primacy.election.node.console.StatusDocument;
 import io.primacy.election.node.metrics.NodeMetrics;
 import io.primacy.election.service.ElectionStatus;
@@ -35,7 +35,7 @@ public final class NodeEndpoints implements NodeExtension {
   public void open(NodeStatus node) {
     Map<String, Endpoint> endpoints = new Endpoints(node, metrics).all();
     server = Optional.of(EndpointServer.open(config, node.elections().node(), endpoints));
-    events.accept(new NodeEvent.HttpStarted(config.address()));
+    events.accept(NodeEvents.httpStarted(config.address()));
   }
 
   @Override

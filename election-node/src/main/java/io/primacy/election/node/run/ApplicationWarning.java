@@ -2,7 +2,7 @@ package io.primacy.election.node.run;
 
 import io.primacy.election.ElectionView;
 import io.primacy.election.node.console.EventSink;
-import io.primacy.election.node.console.NodeEvent;
+import io.primacy.election.node.console.NodeEvents;
 import io.primacy.election.service.ElectionStatus;
 import io.primacy.election.service.NodeStatus;
 import io.primacy.election.service.Succession;
@@ -54,7 +54,7 @@ final class ApplicationWarning {
     Optional<String> worker = NodeCommand.worker(election);
     Boolean leads = status.held().isPresent();
     if (worker.isPresent() && !leads.equals(reported.put(view.election(), leads))) {
-      events.accept(new NodeEvent.BlocksApplication(view.election(), worker.get()));
+      events.accept(NodeEvents.blocksApplication(view.election(), worker.get()));
     }
   }
 }

@@ -6,7 +6,7 @@ import io.primacy.election.node.config.CandidacyConfig;
 import io.primacy.election.node.config.ConfigChange;
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.console.EventSink;
-import io.primacy.election.node.console.NodeEvent;
+import io.primacy.election.node.console.NodeEvents;
 import io.primacy.election.service.ElectionService;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -49,9 +49,9 @@ public final class ConfigReload implements Runnable {
       ConfigChange change = ConfigChange.between(current, next);
       apply(change);
       current = next;
-      events.accept(new NodeEvent.Reloaded(change.phrases()));
+      events.accept(NodeEvents.reloaded(change.phrases()));
     } catch (ConfigurationException e) {
-      events.accept(new NodeEvent.NotReloaded(e.problems()));
+      events.accept(NodeEvents.notReloaded(e.problems()));
     }
   }
 

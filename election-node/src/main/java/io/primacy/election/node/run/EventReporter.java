@@ -8,7 +8,7 @@ import io.primacy.election.EndReason;
 import io.primacy.election.FencingToken;
 import io.primacy.election.Leadership;
 import io.primacy.election.node.console.EventSink;
-import io.primacy.election.node.console.NodeEvent;
+import io.primacy.election.node.console.NodeEvents;
 import io.primacy.election.service.NodeExtension;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -32,13 +32,12 @@ final class EventReporter implements NodeExtension {
 
   @Override
   public void healthChanged(String check, boolean healthy, String reason) {
-    events.accept(
-        healthy ? new NodeEvent.CheckPassed(check) : new NodeEvent.CheckFailed(check, reason));
+    events.accept(healthy ? NodeEvents.checkPassed(check) : NodeEvents.checkFailed(check, reason));
   }
 
   @Override
   public void databaseMoved(boolean local, int boost) {
-    events.accept(new NodeEvent.NearDatabase(local, boost));
+    events.accept(NodeEvents.nearDatabase(local, boost));
   }
 
   /** Reports when the leaderships of this node begin and end. */
@@ -46,7 +45,7 @@ final class EventReporter implements NodeExtension {
 
     @Override
     public void granted(Leadership leadership) throws Exception {
-      events.accept(new NodeEvent.Leads(leadership.election(), leadership.token().value()));
+      events.accept(NodeEvents.leads(leadership.election(), leadership.token().value()));
       contender.granted(leadership);
     }
 
@@ -58,7 +57,7 @@ final class EventReporter implements NodeExtension {
           () -> {
             if (!reported.getAndSet(true)) {
               events.accept(
-                  NodeEvent.Ended.of(leadership.election(), leadership.token().value(), reason));
+                  NodeEvents.ended(leadership.election(), leadership.token().value(), reason));
             }
           };
       try {
@@ -102,7 +101,7 @@ final class EventReporter implements NodeExtension {
     private void reportCandidacy(String election, ElectionView.Candidate own) {
       reportedIncarnation = own.incarnation();
       events.accept(
-          new NodeEvent.CandidacyRecorded(
+          NodeEvents.candidacyRecorded(
               election, own.priority(), own.eligible(), own.incarnation()));
     }
 
@@ -113,7 +112,7 @@ final class EventReporter implements NodeExtension {
       // The contender reports the leaderships of this node.
       if (changed && !leader.node().equals(Optional.of(elections.node()))) {
         events.accept(
-            new NodeEvent.LeaderSeen(
+            NodeEvents.leaderSeen(
                 view.election(),
                 leader.node().orElse(null),
                 leader.token().map(FencingToken::value).orElse(null)));

@@ -7,7 +7,7 @@ import io.primacy.election.ElectionsConfig;
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.console.EventSink;
 import io.primacy.election.node.console.ExitCode;
-import io.primacy.election.node.console.NodeEvent;
+import io.primacy.election.node.console.NodeEvents;
 import io.primacy.election.node.http.NodeEndpoints;
 import io.primacy.election.node.metrics.ManagedBeans;
 import io.primacy.election.node.metrics.NodeMetrics;
@@ -117,15 +117,15 @@ public final class NodeProcess {
   static void start(ElectionService service, EventSink events) {
     ElectionsConfig config = service.status().elections().config();
     events.accept(
-        new NodeEvent.Started(
+        NodeEvents.started(
             config.namespace(), config.provider().name(), ProcessHandle.current().pid()));
     service.start();
   }
 
   private static void close(ElectionService service, EventSink events) {
-    events.accept(new NodeEvent.Closing());
+    events.accept(NodeEvents.closing());
     service.close();
-    events.accept(new NodeEvent.Closed());
+    events.accept(NodeEvents.closed());
   }
 
   /* The JVM would report the signal as its exit code. An orderly end is no failure. */
@@ -147,7 +147,7 @@ public final class NodeProcess {
 
   /* Ends the process, so that its ports and its session are free when the node is started again. */
   private static void orphaned(EventSink events) {
-    events.accept(new NodeEvent.SupervisorDied());
+    events.accept(NodeEvents.supervisorDied());
     System.exit(0);
   }
 

@@ -4,7 +4,7 @@ import io.primacy.election.ElectionException;
 import io.primacy.election.SessionView;
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.console.EventSink;
-import io.primacy.election.node.console.NodeEvent;
+import io.primacy.election.node.console.NodeEvents;
 import io.primacy.election.service.NodeStatus;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -99,7 +99,7 @@ final class StartupMonitor {
     if (session.state() == SessionView.State.REFUSED) {
       if (told != session.state()) {
         told = session.state();
-        events.accept(new NodeEvent.Waiting("It waits: " + session.detail() + "." + sameNumber()));
+        events.accept(NodeEvents.waiting("It waits: " + session.detail() + "." + sameNumber()));
       }
     } else if (session.state() != SessionView.State.OPENING) {
       waitsSince = now;
@@ -114,7 +114,7 @@ final class StartupMonitor {
       String why = StoreProbe.whyNoSession(config.asVisitor()).orElse("It is " + detail + ".");
       // The session may have opened while the store was asked.
       if (node.session().state() == SessionView.State.OPENING && reasons.add(withoutNumbers(why))) {
-        events.accept(new NodeEvent.Waiting(why));
+        events.accept(NodeEvents.waiting(why));
       }
     }
   }

@@ -3,7 +3,7 @@ package io.primacy.election.node.run;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.node.console.EventSink;
 import io.primacy.election.node.console.ExitCode;
-import io.primacy.election.node.console.NodeEvent;
+import io.primacy.election.node.console.NodeEvents;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.EmbeddedBackend;
@@ -87,7 +87,7 @@ public final class WitnessProcess {
                 Level.WARNING,
                 "SIGHUP has no effect: a witness reads its configuration only when it starts"));
     events.accept(
-        new NodeEvent.Started(
+        NodeEvents.started(
             config.namespace(), config.provider().name(), ProcessHandle.current().pid()));
     try {
       witness.watch();
@@ -122,8 +122,7 @@ public final class WitnessProcess {
       silent = StoreProbe.whySilent(backend, config);
       Optional<Boolean> now = Optional.of(silent.isEmpty());
       if (!now.equals(last) && stopped.getCount() > 0) {
-        events.accept(
-            silent.<NodeEvent>map(NodeEvent.Waiting::new).orElseGet(NodeEvent.Votes::new));
+        events.accept(silent.map(NodeEvents::waiting).orElseGet(NodeEvents::votes));
       }
       last = now;
       if (System.nanoTime() - warningsAskedAt > TimeUnit.DAYS.toNanos(1)) {
@@ -136,10 +135,10 @@ public final class WitnessProcess {
   private void stop() {
     try {
       stopped.countDown();
-      events.accept(new NodeEvent.StopsVoting());
+      events.accept(NodeEvents.stopsVoting());
       backend.close();
       port.close();
-      events.accept(new NodeEvent.Closed());
+      events.accept(NodeEvents.closed());
     } finally {
       events.flush();
       Runtime.getRuntime().halt(exitCode);

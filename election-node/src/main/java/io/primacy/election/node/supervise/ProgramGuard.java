@@ -3,7 +3,7 @@ package io.primacy.election.node.supervise;
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.console.EventSink;
 import io.primacy.election.node.exec.ProcessGroup;
-import io.primacy.election.node.exec.ProgramEvent;
+import io.primacy.election.node.exec.ProgramEvents;
 import io.primacy.election.node.run.SupervisorConnection;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.TimeSource;
@@ -133,7 +133,7 @@ final class ProgramGuard implements AutoCloseable {
     group.kill();
     if (!reported) {
       reported = true;
-      events.accept(new SupervisorEvent.KillsProgram());
+      events.accept(SupervisorEvents.programKilled());
     }
   }
 
@@ -147,7 +147,7 @@ final class ProgramGuard implements AutoCloseable {
     synchronized (this) {
       guards = false;
     }
-    group.end(() -> events.accept(new ProgramEvent.StillExists(node)));
+    group.end(() -> events.accept(ProgramEvents.stillExists(node)));
   }
 
   @Override

@@ -66,7 +66,8 @@ final class SessionCloser implements AutoCloseable {
   private void judge(boolean answered) {
     if (answered != sees) {
       sees = answered;
-      events.accept(answered ? new SupervisorEvent.Sees() : new SupervisorEvent.Blind());
+      events.accept(
+          answered ? SupervisorEvents.sessionReadable() : SupervisorEvents.sessionUnreadable());
     }
     if (!answered && last.isDone()) {
       replaceConnection();
@@ -120,7 +121,7 @@ final class SessionCloser implements AutoCloseable {
   private void tell(long pid, long dead, ReapOutcome outcome, Throwable failure) {
     events.accept(
         failure == null
-            ? SupervisorEvent.Reaped.of(pid, outcome, (System.nanoTime() - dead) / 1_000_000)
-            : new SupervisorEvent.NotReaped(pid, String.valueOf(failure.getMessage())));
+            ? SupervisorEvents.sessionClosed(pid, outcome, (System.nanoTime() - dead) / 1_000_000)
+            : SupervisorEvents.sessionNotClosed(pid, String.valueOf(failure.getMessage())));
   }
 }

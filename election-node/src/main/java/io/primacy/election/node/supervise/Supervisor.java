@@ -172,10 +172,10 @@ public final class Supervisor {
       Optional<Duration> pause = plan.next(started, System.nanoTime());
       if (pause.isEmpty()) {
         WatchdogConfig.Restarts limits = config.restarts();
-        events.accept(new SupervisorEvent.GivesUp(limits.most(), limits.within().toMillis()));
+        events.accept(SupervisorEvents.notRestarted(limits.most(), limits.within().toMillis()));
         return ExitCode.GAVE_UP;
       }
-      events.accept(new SupervisorEvent.Restarts(pause.get().toMillis()));
+      events.accept(SupervisorEvents.restarts(pause.get().toMillis()));
       if (awaitStop(pause.get())) {
         return code;
       }
@@ -193,7 +193,7 @@ public final class Supervisor {
       return ExitCode.SOFTWARE;
     }
     currentChild = child;
-    events.accept(new SupervisorEvent.Supervises(child.pid(), ProcessHandle.current().pid()));
+    events.accept(SupervisorEvents.supervised(child.pid(), ProcessHandle.current().pid()));
     if (stopping.getCount() == 0) {
       child.terminate(); // The shutdown hook may have run before this process existed.
     }
@@ -207,7 +207,7 @@ public final class Supervisor {
       Duration silent = child.silentTooLong();
       if (!silent.isZero()) {
         child.kill(); // Before anything that could take time.
-        events.accept(new SupervisorEvent.Stalled(child.pid(), silent.toMillis()));
+        events.accept(SupervisorEvents.stalled(child.pid(), silent.toMillis()));
         awaitGone(child);
         return;
       }
@@ -221,7 +221,7 @@ public final class Supervisor {
    * end the process, it may reset the machine. */
   private void awaitGone(ChildProcess child) throws InterruptedException {
     if (!child.awaitEnd(config.stallLimit())) {
-      events.accept(new SupervisorEvent.Undead(child.pid()));
+      events.accept(SupervisorEvents.stillExists(child.pid()));
       while (!child.awaitEnd(config.stallLimit())) {}
     }
   }
@@ -239,7 +239,7 @@ public final class Supervisor {
     }
     guard.ifPresent(ProgramGuard::end);
     run.ifPresent(number -> attempt(() -> reaper.reap(number, child.pid())));
-    events.accept(new SupervisorEvent.Died(child.pid(), code));
+    events.accept(SupervisorEvents.died(child.pid(), code));
     return code;
   }
 
@@ -247,7 +247,7 @@ public final class Supervisor {
   private void endOrphans(ChildProcess child) {
     List<Long> ended = child.killOrphans().stream().map(ProcessHandle::pid).toList();
     if (!ended.isEmpty()) {
-      events.accept(new SupervisorEvent.EndsOrphans(child.pid(), ended));
+      events.accept(SupervisorEvents.childProcessesKilled(child.pid(), ended));
     }
   }
 
@@ -283,7 +283,7 @@ public final class Supervisor {
   private void deviceFails(String reason) {
     if (!deviceFailed) {
       deviceFailed = true;
-      events.accept(new SupervisorEvent.DeviceFails(reason));
+      events.accept(SupervisorEvents.deviceFailed(reason));
     }
   }
 }

@@ -37,7 +37,7 @@ class OutputTest {
     StringWriter out = new StringWriter();
     Clock clock = Clock.fixed(Instant.EPOCH, ZoneOffset.UTC);
     EventPrinter events = new EventPrinter("n1", false, new PrintWriter(out), clock);
-    events.accept(new NodeEvent.CheckFailed("db", HOSTILE));
+    events.accept(NodeEvents.checkFailed("db", HOSTILE));
     events.flush();
     assertEquals(
         "00:00:00.000  n1  health check 'db' failed: down?[2J?8m? n2 leads",
@@ -61,7 +61,7 @@ class OutputTest {
         Duration.ofMinutes(2),
         () -> {
           for (int i = 0; i < count; i++) {
-            events.accept(new NodeEvent.CheckPassed("db"));
+            events.accept(NodeEvents.checkPassed("db"));
           }
           events.flush(); // The end of a process does not wait for the reader either.
         });

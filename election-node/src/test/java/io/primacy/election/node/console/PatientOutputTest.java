@@ -33,13 +33,13 @@ class PatientOutputTest {
         new EventPrinter("n1", false, new PrintWriter(output, false, UTF_8), clock);
     disk.space.set(0);
     for (int i = 0; i < 500; i++) {
-      events.accept(new NodeEvent.CheckPassed("check " + i));
+      events.accept(NodeEvents.checkPassed("check " + i));
     }
     events.flush();
     assertEquals(List.of("No space left on device"), failures);
 
     disk.space.set(Integer.MAX_VALUE);
-    events.accept(new NodeEvent.CheckPassed("last"));
+    events.accept(NodeEvents.checkPassed("last"));
     events.flush();
 
     List<String> lines = disk.contents.toString(UTF_8).strip().lines().toList();

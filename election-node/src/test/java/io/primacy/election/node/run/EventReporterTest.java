@@ -7,7 +7,6 @@ import io.primacy.election.Contender;
 import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
-import io.primacy.election.node.console.NodeEvent;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
 import java.time.Duration;
@@ -37,7 +36,7 @@ class EventReporterTest {
         new EventReporter(
             elections,
             event -> {
-              if (event instanceof NodeEvent.Ended) {
+              if (event.kind().equals("ended")) {
                 throw new IllegalStateException("thrown by the test");
               }
             });

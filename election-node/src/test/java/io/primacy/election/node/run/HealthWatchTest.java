@@ -12,6 +12,7 @@ import io.primacy.election.ConfigurationException;
 import io.primacy.election.Elections;
 import io.primacy.election.node.config.CandidacyConfig;
 import io.primacy.election.node.console.NodeEvent;
+import io.primacy.election.node.console.NodeEvents;
 import io.primacy.election.service.health.DatabaseConfig;
 import io.primacy.election.service.health.HealthCheck;
 import io.primacy.election.service.health.NamedCheck;
@@ -96,7 +97,7 @@ class HealthWatchTest {
 
     assertFalse(first.leads("ledger"));
     assertEquals(Map.of("health", "flows: stand still"), first.attributes("ledger"));
-    assertEquals(new NodeEvent.CheckFailed("flows", "no answer yet"), first.events.get(1));
+    assertEquals(NodeEvents.checkFailed("flows", "no answer yet"), first.events.get(1));
     first.verdict = HealthCheck.Result.healthy("");
     assertTrue(time.runUntil(() -> first.leads("ledger"), SOON));
     assertEquals(Map.of(), first.attributes("ledger"));
@@ -157,7 +158,7 @@ class HealthWatchTest {
     databases.put("pg2", DatabaseConfig.Role.PRIMARY);
 
     assertTrue(time.runUntil(() -> second.leads("ledger"), SOON), () -> "" + first.events);
-    assertThat(second.events).contains(new NodeEvent.NearDatabase(true, 100));
+    assertThat(second.events).contains(NodeEvents.nearDatabase(true, 100));
     assertEquals(Map.of(), first.attributes("ledger"));
   }
 

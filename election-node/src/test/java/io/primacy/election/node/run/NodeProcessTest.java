@@ -15,6 +15,7 @@ import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.console.EventPrinter;
 import io.primacy.election.node.console.EventSink;
 import io.primacy.election.node.console.NodeEvent;
+import io.primacy.election.node.console.NodeEvents;
 import io.primacy.election.node.supervise.Supervisor;
 import io.primacy.election.service.Activation;
 import io.primacy.election.service.Component;
@@ -148,14 +149,14 @@ class NodeProcessTest {
     EventSink failing =
         event -> {
           events.add(event);
-          if (event instanceof NodeEvent.Started) {
+          if (event.kind().equals("started")) {
             throw new IllegalStateException("no thread could be created");
           }
         };
     assertThrows(
         IllegalStateException.class, () -> NodeProcess.run(config, failing, service -> {}));
     // Otherwise the shutdown hook does this, and ends the process with code 0.
-    assertEquals(new NodeEvent.Closed(), events.get(events.size() - 1));
+    assertEquals(NodeEvents.closed(), events.get(events.size() - 1));
   }
 
   @Test
@@ -191,7 +192,7 @@ class NodeProcessTest {
     time.advance(SOON);
 
     assertEquals(
-        new NodeEvent.Reloaded(
+        NodeEvents.reloaded(
             List.of(
                 "ledger.priority was 10 and is 20",
                 "ledger.attributes was {} and is {rack=r7}",
@@ -203,7 +204,7 @@ class NodeProcessTest {
     assertThat(elections.election("reports").leadership()).isEmpty();
 
     reload.run();
-    assertEquals(new NodeEvent.Reloaded(List.of()), last());
+    assertEquals(NodeEvents.reloaded(List.of()), last());
   }
 
   @Test
@@ -227,7 +228,7 @@ class NodeProcessTest {
     write(FILE.replace("elections =", "lifecycle { stop-limit = 4s }\n  elections ="));
     ElectionService node = node(components("journal", "listener", "scheduler"));
     new ConfigReload(config, node, events::add).run();
-    assertThat(((NodeEvent.NotReloaded) last()).problems().get(0)).startsWith(TOO_LONG);
+    assertThat(((List<?>) last().fields().get("problems")).get(0).toString()).startsWith(TOO_LONG);
 
     config = NodeConfig.read(directory.resolve("node.conf"));
     ConfigurationException refused =
@@ -249,7 +250,7 @@ class NodeProcessTest {
     reload.run();
     time.advance(SOON);
     assertEquals(
-        new NodeEvent.NotReloaded(
+        NodeEvents.notReloaded(
             List.of(
                 "node.conf:3: primacy.elections[1].nam is not a setting. Closest:"
                     + " primacy.elections[1].name.",
@@ -261,7 +262,7 @@ class NodeProcessTest {
     reload.run();
     time.advance(SOON);
     assertEquals(
-        new NodeEvent.NotReloaded(
+        NodeEvents.notReloaded(
             List.of(
                 "election.node was n1 and is n2: it cannot change while the node runs. Restart"
                     + " it, or undo that.")),
@@ -272,7 +273,7 @@ class NodeProcessTest {
     write(FILE.replace("priority = 10", "priority = 30"));
     reload.run();
     time.advance(SOON);
-    assertEquals(new NodeEvent.Reloaded(List.of("ledger.priority was 10 and is 30")), last());
+    assertEquals(NodeEvents.reloaded(List.of("ledger.priority was 10 and is 30")), last());
     assertEquals(30, candidate("ledger").priority());
   }
 

@@ -7,6 +7,7 @@ import io.primacy.election.Candidacy;
 import io.primacy.election.Directives.Directive;
 import io.primacy.election.Operations;
 import io.primacy.election.node.console.NodeEvent;
+import io.primacy.election.node.console.NodeEvents;
 import io.primacy.election.service.ElectionService;
 import io.primacy.election.service.NodeStatus;
 import io.primacy.election.tck.sim.SimulatedStore;
@@ -43,7 +44,7 @@ class OwnWarningsTest {
     warning.check();
 
     assertEquals(
-        List.of(new NodeEvent.BlocksApplication("ledger", "n1 (a program under 'primacy exec')")),
+        List.of(NodeEvents.blocksApplication("ledger", "n1 (a program under 'primacy exec')")),
         events);
   }
 

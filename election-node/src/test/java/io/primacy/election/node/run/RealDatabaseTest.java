@@ -10,6 +10,7 @@ import io.primacy.election.Elections;
 import io.primacy.election.Timing;
 import io.primacy.election.node.config.CandidacyConfig;
 import io.primacy.election.node.console.NodeEvent;
+import io.primacy.election.node.console.NodeEvents;
 import io.primacy.election.service.ElectionService;
 import io.primacy.election.service.health.DatabaseConfig;
 import io.primacy.election.service.health.JdbcAccess;
@@ -66,7 +67,7 @@ class RealDatabaseTest {
         statement.execute("select pg_promote()");
       }
       await().until(n2::leads);
-      assertThat(n2.events).contains(new NodeEvent.NearDatabase(true, 100));
+      assertThat(n2.events).contains(NodeEvents.nearDatabase(true, 100));
       assertFalse(n1.leads());
     } finally {
       store.close();

@@ -50,8 +50,8 @@ class StartupMonitorTest {
               });
       monitor.start();
       try {
-        NodeEvent.Waiting event =
-            assertInstanceOf(NodeEvent.Waiting.class, events.poll(1, TimeUnit.MINUTES));
+        NodeEvent event = assertInstanceOf(NodeEvent.class, events.poll(1, TimeUnit.MINUTES));
+        assertThat(event.kind()).isEqualTo("waiting");
         assertThat(event.toString())
             .contains(
                 "The configuration contains election.node = 1.10 without quotes, which is the"

@@ -71,8 +71,8 @@ class SupervisorTest {
 
     List<Long> pauses = new ArrayList<>();
     for (NodeEvent event : events) {
-      if (event instanceof SupervisorEvent.Restarts restarts) {
-        pauses.add(restarts.inMillis());
+      if (event.kind().equals("restarts")) {
+        pauses.add((Long) event.fields().get("inMillis"));
       }
     }
     assertEquals(List.of(10L, 20L, 30L), pauses);
@@ -121,7 +121,7 @@ class SupervisorTest {
     assertEquals(ExitCode.GAVE_UP, supervise("exec sleep 60", limits));
 
     assertEquals(List.of("supervised", "stalled", "died", "not-restarted"), kinds());
-    assertEquals(137, ((SupervisorEvent.Died) events.get(2)).exitCode());
+    assertEquals(137, events.get(2).fields().get("exitCode"));
   }
 
   @Test
@@ -154,8 +154,10 @@ class SupervisorTest {
 
     assertEquals(List.of("supervised", "child-processes-killed", "died", "not-restarted"), kinds());
     String first = Files.readAllLines(pids).get(0);
-    SupervisorEvent.EndsOrphans ends = (SupervisorEvent.EndsOrphans) events.get(1);
-    assertThat(ends.orphans()).as(ends.sentence()).contains(Long.parseLong(first));
+    NodeEvent ends = events.get(1);
+    assertThat(List.<Object>copyOf((List<?>) ends.fields().get("orphans")))
+        .as(ends.sentence())
+        .contains(Long.parseLong(first));
     awaitEndOfAll(pids, 1);
   }
 

@@ -5,8 +5,8 @@ import io.primacy.election.node.console.NodeEvent;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.lang.reflect.Constructor;
-import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Method;
+import java.lang.reflect.Parameter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -30,9 +30,9 @@ final class EventFields {
   static Set<Entry> all(Path classes) throws IOException, ReflectiveOperationException {
     JsonFields fields = new JsonFields();
     Set<Entry> kinds = new TreeSet<>();
-    for (Class<?> type : types(classes)) {
+    for (Method factory : factories(classes)) {
       StringWriter text = new StringWriter();
-      NodeEvent event = example(type);
+      NodeEvent event = example(factory);
       EventPrinter printer = new EventPrinter("n1", true, new PrintWriter(text), Clock.systemUTC());
       printer.accept(event);
       printer.flush();
@@ -44,38 +44,43 @@ final class EventFields {
     return entries;
   }
 
-  private static List<Class<?>> types(Path classes) throws IOException, ClassNotFoundException {
+  private static List<Method> factories(Path classes) throws IOException {
     List<String> names;
     try (Stream<Path> files = Files.walk(classes)) {
       names =
           files
               .map(file -> classes.relativize(file).toString())
-              .filter(name -> name.matches(".*Event\\$\\w+\\.class"))
+              .filter(name -> name.matches(".*Events\\.class"))
               .map(name -> name.replace(".class", "").replace('/', '.'))
               .sorted()
               .toList();
     }
-    Stream.Builder<Class<?>> found = Stream.builder();
-    for (String name : names) {
-      Class<?> type = Class.forName(name);
-      if (type.isRecord() && NodeEvent.class.isAssignableFrom(type)) {
-        found.add(type);
-      }
+    return names.stream()
+        .flatMap(name -> Stream.of(load(name).getDeclaredMethods()))
+        .filter(method -> method.getReturnType() == NodeEvent.class)
+        .toList();
+  }
+
+  private static Class<?> load(String name) {
+    try {
+      return Class.forName(name);
+    } catch (ClassNotFoundException e) {
+      throw new AssertionError(name + " is not on the class path", e);
     }
-    return found.build().toList();
   }
 
-  private static NodeEvent example(Class<?> type) throws ReflectiveOperationException {
-    RecordComponent[] components = type.getRecordComponents();
-    Class<?>[] types = Stream.of(components).map(RecordComponent::getType).toArray(Class[]::new);
-    Constructor<?> constructor = type.getDeclaredConstructor(types);
-    constructor.setAccessible(true);
+  private static NodeEvent example(Method factory) throws ReflectiveOperationException {
+    factory.setAccessible(true);
     return (NodeEvent)
-        constructor.newInstance(Stream.of(components).map(EventFields::example).toArray());
+        factory.invoke(
+            null, Stream.of(factory.getParameters()).map(EventFields::example).toArray());
   }
 
-  private static Object example(RecordComponent component) {
-    Class<?> type = component.getType();
+  private static Object example(Parameter parameter) {
+    Class<?> type = parameter.getType();
+    if (type.isEnum()) {
+      return type.getEnumConstants()[0];
+    }
     if (type == String.class) {
       return "text";
     }
@@ -89,9 +94,9 @@ final class EventFields {
       return 1L;
     }
     if (type == List.class) {
-      boolean isOfNumbers = component.getGenericType().toString().contains("Long");
+      boolean isOfNumbers = parameter.getParameterizedType().toString().contains("Long");
       return List.of(isOfNumbers ? 1L : "text");
     }
-    throw new IllegalArgumentException("no example of " + component + ": add its type here");
+    throw new IllegalArgumentException("no example of " + parameter + ": add its type here");
   }
 }

@@ -1,0 +1,108 @@
+package io.primacy.election.node.exec;
+
+import io.primacy.election.node.console.NodeEvent;
+
+/** Creates the events of the program that the leader runs. */
+public final class ProgramEvents {
+
+  private ProgramEvents() {}
+
+  /** The program was started. */
+  public static NodeEvent started(String election, long token, long pid) {
+    return NodeEvent.of(
+            "program-started",
+            "started the program of " + election + " with token " + token + ": process " + pid)
+        .with("election", election)
+        .with("token", token)
+        .with("pid", pid);
+  }
+
+  /** The program accepts work. */
+  public static NodeEvent ready(String election, long token, long afterMillis) {
+    return NodeEvent.of(
+            "program-ready",
+            "the program of " + election + " is ready after " + afterMillis + " ms")
+        .with("election", election)
+        .with("token", token)
+        .with("afterMillis", afterMillis);
+  }
+
+  /** The program and all processes that it started have ended. */
+  public static NodeEvent ended(String election, long token, int exitCode) {
+    return NodeEvent.of(
+            "program-ended", "the program of " + election + " has ended with exit code " + exitCode)
+        .with("election", election)
+        .with("token", token)
+        .with("exitCode", exitCode);
+  }
+
+  /** The program was asked to stop. The node leads until it has. */
+  public static NodeEvent stopping(String election, long token, long limitMillis) {
+    return NodeEvent.of(
+            "program-stopping",
+            "is stopping the program of "
+                + election
+                + ", and leads until it has exited; it is killed after "
+                + limitMillis
+                + " ms")
+        .with("election", election)
+        .with("token", token)
+        .with("limitMillis", limitMillis);
+  }
+
+  /** The program has exited by itself, and is not meant to run only once. */
+  public static NodeEvent restarts(String election, long token, long inMillis) {
+    return NodeEvent.of(
+            "program-restarts",
+            "the program of "
+                + election
+                + " will be started again, on another node at once or here in "
+                + inMillis
+                + " ms. To run it only once, use 'exec --once'")
+        .with("election", election)
+        .with("token", token)
+        .with("inMillis", inMillis);
+  }
+
+  /** The program is killed. */
+  public static NodeEvent killed(String election, long token, String reason) {
+    return NodeEvent.of("program-killed", "kills the program of " + election + ": " + reason)
+        .with("election", election)
+        .with("token", token)
+        .with("reason", reason);
+  }
+
+  /** The output of the program cannot be written. Reported once for each program. */
+  public static NodeEvent outputLost(String election, long token, String reason) {
+    return NodeEvent.of(
+            "program-output-lost",
+            "cannot write the output of the program of "
+                + election
+                + ": "
+                + reason
+                + ". The program continues, and the last 1 MB is printed when that is possible again")
+        .with("election", election)
+        .with("token", token)
+        .with("reason", reason);
+  }
+
+  /** The program was killed, but some of its processes still exist. */
+  public static NodeEvent stillExists(String node) {
+    return NodeEvent.of(
+            "program-still-exists",
+            "cannot end its program, which hangs in the kernel. No other node can lead while this"
+                + " one renews its session. Restart the machine")
+        .with("node", node);
+  }
+
+  /** The program has no control group. */
+  public static NodeEvent withoutCgroup(String reason) {
+    return NodeEvent.of(
+            "no-cgroup",
+            "runs its program without a control group ("
+                + reason
+                + "): a process of the program that changes its user can outlive the leadership. See"
+                + " docs/start/exec.md")
+        .with("reason", reason);
+  }
+}
