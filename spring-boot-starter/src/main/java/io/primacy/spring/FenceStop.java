@@ -60,8 +60,7 @@ final class FenceStop {
   /* On another thread, because this one is often interrupted, and a pool can wait very long. */
   private Optional<FencingToken> highestToken() {
     CompletableFuture<Optional<FencingToken>> result = new CompletableFuture<>();
-    Thread lookup = new Thread(() -> result.complete(floor()), "primacy-fence-lookup");
-    lookup.setDaemon(true);
+    Thread lookup = StarterThreads.daemon("fence-lookup", () -> result.complete(floor()));
     lookup.start();
     try {
       return result.completeOnTimeout(Optional.empty(), LOOKUP_SECONDS, TimeUnit.SECONDS).join();

@@ -64,7 +64,7 @@ final class JobRunner implements Component {
 
     final Leadership leadership;
     final long since = time.nanoTime();
-    final ScheduledExecutorService checks = Executors.newSingleThreadScheduledExecutor(threads());
+    final ScheduledExecutorService checks = StarterThreads.scheduler("jobs-" + election);
 
     /* The time of the last recovery of the store. No job runs before it is known. */
     volatile @Nullable CompletableFuture<Optional<Instant>> recovery;
@@ -226,12 +226,7 @@ final class JobRunner implements Component {
     }
   }
 
-  private CustomizableThreadFactory threads() {
-    CustomizableThreadFactory threads =
-        new CustomizableThreadFactory("primacy-jobs-" + election + "-");
-    threads.setDaemon(true);
-    return threads;
-  }
+
 
   /** Checks at once, in addition to the periodic check. The result completes after that. */
   Future<?> checkNow() {

@@ -89,8 +89,7 @@ final class LeaderJobs implements SchedulingConfigurer, Ordered, DisposableBean 
     registrar.getCronTaskList().forEach(task -> reserve(task, Kind.CRON, cron(task)));
     TaskScheduler scheduler = registrar.getScheduler();
     if (scheduler == null) {
-      fallback = new ThreadPoolTaskScheduler();
-      fallback.initialize();
+      fallback = StarterThreads.applicationScheduler();
       scheduler = fallback;
     }
     registrar.setTaskScheduler(new Scheduler(scheduler));

@@ -1,5 +1,6 @@
 package io.primacy.election.node;
 
+import io.primacy.election.node.console.NodeThreads;
 import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.LogConfigurator;
@@ -133,16 +134,14 @@ public final class Main {
    */
   private static void prepareReading() {
     CommandOptions.logErrorsOnly(); // The log reads this when it is first used.
-    Thread thread =
-        new Thread(
-            () -> {
-              InstalledBackends.providers().available().forEach(ElectionProvider::settings);
-              System.getLogger(Main.class.getName()).isLoggable(Level.ERROR);
-            },
-            "prepares-reading");
-    thread.setDaemon(true);
-    thread.setUncaughtExceptionHandler((failed, error) -> {}); // The command will report it.
-    thread.start();
+    NodeThreads.start("preload", () -> {
+try {
+InstalledBackends.providers().available().forEach(ElectionProvider::settings);
+System.getLogger(Main.class.getName()).isLoggable(Level.ERROR);
+} catch (RuntimeException | Error e) {
+// The command loads the same classes, and reports the failure itself.
+}
+});
   }
 
   /** Reads and executes a command line. */

@@ -1,5 +1,6 @@
 package io.primacy.election.node;
 
+import io.primacy.election.node.console.NodeThreads;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.Candidacy;
@@ -209,7 +210,7 @@ final class RunCommands {
 
     /* The shutdown hook hands over and sets the exit code. It waits for the calling thread. */
     private static void exit() {
-      new Thread(() -> System.exit(ExitCode.OK), "exit").start();
+      NodeThreads.exitAsync(ExitCode.OK);
     }
 
     /** A program is killed some time before the end of the lease, which a short one never has. */

@@ -48,7 +48,7 @@ final class ComponentRunner implements Lifecycle.Work {
 
   ComponentRunner(
       List<Component> components, Supplier<LifecycleSettings> settings, Timing timing, Halt halt) {
-    this(components, settings, timing, halt, Thread::new);
+    this(components, settings, timing, halt, ServiceThreads.FACTORY);
   }
 
   ComponentRunner(
@@ -261,11 +261,13 @@ final class ComponentRunner implements Lifecycle.Work {
 
     private final CompletableFuture<Optional<Throwable>> back = new CompletableFuture<>();
     private final ThreadFactory threads;
-    private final Thread thread;
+    private final String name;
+private final Thread thread;
 
     private Call(String name, Body body, ThreadFactory threads) {
       this.threads = threads;
-      this.thread = newThread(name, () -> back.complete(run(body)));
+      this.name = name;
+this.thread = ServiceThreads.daemon(threads, name, () -> back.complete(run(body)));
     }
 
     static Call begin(String name, Body body, ThreadFactory threads) {
@@ -322,7 +324,7 @@ final class ComponentRunner implements Lifecycle.Work {
 
     private void runLate(Runnable task) {
       try {
-        newThread(thread.getName() + "-late", task).start();
+        ServiceThreads.daemon(threads, name + "-late", task).start();
       } catch (OutOfMemoryError e) { // This thread can be used instead.
         task.run();
       }
@@ -346,12 +348,7 @@ final class ComponentRunner implements Lifecycle.Work {
       }
     }
 
-    private Thread newThread(String name, Runnable task) {
-      Thread thread = threads.newThread(task);
-      thread.setName(name);
-      thread.setDaemon(true);
-      return thread;
-    }
+
   }
 
   /** Ends the process at once. */
@@ -368,17 +365,14 @@ final class ComponentRunner implements Lifecycle.Work {
      * hangs. The supervisor closes the session; without one it ends with its lease.
      */
     static void process(String why) {
-      Thread report =
-          new Thread(
+      Thread report = ServiceThreads.daemon("halt",
               () -> {
                 Logger log = System.getLogger(Halt.class.getName());
                 log.log(
                     Level.ERROR, "This process ends now (lifecycle.when-stuck = halt): {0}", why);
                 System.out.flush();
                 System.err.flush();
-              },
-              "halt");
-      report.setDaemon(true);
+              });
       try {
         report.start();
         report.join(REPORT_MILLIS); // Writing blocks if nobody reads the output.

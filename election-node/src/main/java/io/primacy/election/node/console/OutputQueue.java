@@ -33,9 +33,7 @@ final class OutputQueue<T> {
   OutputQueue(String thread, Consumer<T> output, IntFunction<T> report) {
     this.output = output;
     this.report = report;
-    Thread writer = new Thread(this::write, thread);
-    writer.setDaemon(true);
-    writer.start();
+    NodeThreads.start(thread, this::write);
   }
 
   synchronized void add(T part) {

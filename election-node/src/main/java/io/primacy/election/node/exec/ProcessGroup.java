@@ -1,5 +1,6 @@
 package io.primacy.election.node.exec;
 
+import io.primacy.election.node.console.NodeThreads;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -195,9 +196,7 @@ public final class ProcessGroup {
   private synchronized void addKnown(ProcessHandle process) {
     if (!searching) {
       // A search can take seconds on a busy machine, and must not delay a kill.
-      Thread search = new Thread(this::searchRegularly, "program-search");
-      search.setDaemon(true);
-      search.start();
+      NodeThreads.start("program-search", this::searchRegularly);
       searching = true;
     }
     Set<ProcessHandle> all = new LinkedHashSet<>(known);

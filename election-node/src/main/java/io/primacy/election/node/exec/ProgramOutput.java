@@ -1,5 +1,6 @@
 package io.primacy.election.node.exec;
 
+import io.primacy.election.node.console.NodeThreads;
 import io.primacy.election.node.console.PatientOutput;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,10 +42,7 @@ final class ProgramOutput {
   /** Reads a stream on a thread of its own until it ends. */
   void follow(InputStream from, OutputStream to) {
     PatientOutput patient = new PatientOutput(to, this::report);
-    Thread reader = new Thread(() -> copy(from, patient), "program-output");
-    reader.setDaemon(true);
-    reader.start();
-    readers.add(reader);
+    readers.add(NodeThreads.start("program-output", () -> copy(from, patient)));
   }
 
   /** Whether the program has printed the text. */

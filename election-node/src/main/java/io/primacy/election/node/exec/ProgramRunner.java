@@ -1,5 +1,6 @@
 package io.primacy.election.node.exec;
 
+import io.primacy.election.node.console.NodeThreads;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.Candidacy;
@@ -280,10 +281,7 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
         throw new IOException(
             "the supervisor did not confirm that it can kill the program in time");
       }
-      Thread watching = new Thread(() -> watch(shell), "program-" + token);
-      watching.setDaemon(true);
-      watching.start();
-      watch = watching;
+      watch = NodeThreads.start("program-" + token, () -> watch(shell));
       if (!mayRun()) {
         throw new IOException("the lease is almost over, so the program was not started");
       }

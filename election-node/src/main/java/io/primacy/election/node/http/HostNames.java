@@ -1,5 +1,6 @@
 package io.primacy.election.node.http;
 
+import io.primacy.election.node.console.NodeThreads;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Collection;
@@ -28,9 +29,7 @@ final class HostNames {
     Set<String> known = new HashSet<>(Set.of("localhost"));
     configured.forEach(name -> known.add(plain(name)));
     names = Set.copyOf(known);
-    Thread lookup = new Thread(() -> addOwn(known), "primacy-host-names");
-    lookup.setDaemon(true);
-    lookup.start();
+    NodeThreads.start("host-names", () -> addOwn(known));
   }
 
   private void addOwn(Set<String> known) {

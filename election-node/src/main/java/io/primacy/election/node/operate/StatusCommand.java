@@ -1,5 +1,7 @@
 package io.primacy.election.node.operate;
 
+import java.util.concurrent.ExecutorService;
+import io.primacy.election.node.console.NodeThreads;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.primacy.election.Actor;
 import io.primacy.election.DamagedRecordException;
@@ -80,13 +82,15 @@ public final class StatusCommand implements Callable<Integer> {
   public Integer call() {
     Namespaces namespaces = options.namespaces();
     Map<String, List<String>> wanted = wanted(namespaces);
-    Executor readers = wanted.size() == 1 ? Runnable::run : Executors.newWorkStealingPool(READERS);
+    ExecutorService pool = NodeThreads.pool("status", READERS);
+Executor readers = wanted.size() == 1 ? Runnable::run : pool;
     List<CompletableFuture<StatusReport>> reports = new ArrayList<>();
     wanted.forEach(
         (namespace, names) ->
             reports.add(
                 CompletableFuture.supplyAsync(() -> read(namespaces, namespace, names), readers)));
-    int code = ExitCode.OK;
+    pool.shutdown(); // The submitted reads still run.
+int code = ExitCode.OK;
     for (int i = 0; i < reports.size(); i++) {
       StatusReport report = await(reports.get(i));
       String gap = i == 0 ? "" : System.lineSeparator();

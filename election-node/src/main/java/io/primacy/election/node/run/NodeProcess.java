@@ -1,5 +1,6 @@
 package io.primacy.election.node.run;
 
+import io.primacy.election.node.console.NodeThreads;
 import io.primacy.election.Candidacy;
 import io.primacy.election.ElectionException;
 import io.primacy.election.Elections;
@@ -78,8 +79,7 @@ public final class NodeProcess {
       elections.close();
       throw e;
     }
-    Thread stop = new Thread(() -> stop(service, events, work, supervisor), "stop");
-    Runtime.getRuntime().addShutdownHook(stop);
+    Thread stop = NodeThreads.onShutdown(() -> stop(service, events, work, supervisor));
     try {
       ConfigReload reload = new ConfigReload(config, service, events, work::adjust);
       ConfigReload.HangupSignal.onSignal(reload);

@@ -1,5 +1,6 @@
 package io.primacy.election.node.run;
 
+import io.primacy.election.node.console.NodeThreads;
 import io.primacy.election.Elections;
 import io.primacy.election.node.console.ShortLines;
 import io.primacy.election.spi.Environment;
@@ -96,12 +97,12 @@ public final class SupervisorConnection {
       SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(path.get()));
       SupervisorConnection line = new SupervisorConnection(channel, elections, every);
       line.say(RUN + elections.runId());
-      start("lifeline-beats", line::beat);
-      start("lifeline-end", () -> line.awaitEnd(orphaned));
+      NodeThreads.start("lifeline-beats", line::beat);
+      NodeThreads.start("lifeline-end", () -> line.awaitEnd(orphaned));
       return Optional.of(line);
     } catch (IOException e) {
       // The supervisor died after it started this process.
-      start("lifeline-end", orphaned);
+      NodeThreads.start("lifeline-end", orphaned);
       return Optional.empty();
     }
   }
@@ -116,7 +117,7 @@ public final class SupervisorConnection {
     long end = System.nanoTime() + limit.toNanos();
     runsPrograms = true;
     // The supervisor may be suspended, and this call would wait for it without a limit.
-    start("lifeline-program", () -> request(pid));
+    NodeThreads.start("lifeline-program", () -> request(pid));
     while (true) {
       String answer = answers.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
       if (answer == null || answer.equals(GUARDED + pid)) {
@@ -137,7 +138,7 @@ public final class SupervisorConnection {
   void askedToEnd() {
     try {
       // A suspended supervisor does not read, and must not keep this process.
-      start("lifeline-last", () -> sayLast(ASKED_TO_END)).join(LAST_MESSAGE.toMillis());
+      NodeThreads.start("lifeline-last", () -> sayLast(ASKED_TO_END)).join(LAST_MESSAGE.toMillis());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -156,12 +157,7 @@ public final class SupervisorConnection {
     return byUptime + LEASE + (nanos + remaining.toNanos()) + " " + (wall + remaining.toMillis());
   }
 
-  private static Thread start(String name, Runnable task) {
-    Thread thread = new Thread(task, name);
-    thread.setDaemon(true);
-    thread.start();
-    return thread;
-  }
+
 
   private void beat() {
     try {

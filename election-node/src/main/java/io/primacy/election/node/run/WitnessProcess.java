@@ -1,5 +1,6 @@
 package io.primacy.election.node.run;
 
+import io.primacy.election.node.console.NodeThreads;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.node.console.EventSink;
 import io.primacy.election.node.console.ExitCode;
@@ -79,7 +80,7 @@ public final class WitnessProcess {
       throw e;
     }
     witness.logStoreWarnings();
-    Runtime.getRuntime().addShutdownHook(new Thread(witness::stop, "stop"));
+    NodeThreads.onShutdown(witness::stop);
     // Otherwise the signal, with which a node reads its configuration again, would end the process.
     ConfigReload.HangupSignal.onSignal(
         () ->

@@ -1,5 +1,6 @@
 package io.primacy.election.node.supervise;
 
+import io.primacy.election.node.console.NodeThreads;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.node.config.WatchdogConfig;
@@ -37,7 +38,7 @@ final class HeartbeatServer implements AutoCloseable {
   private final ServerSocketChannel server;
   private final HeartbeatMonitor vigil;
   private final Optional<ProgramGuard> guard;
-  private final Thread listener = new Thread(this::listen, "lifeline");
+  private final Thread listener = NodeThreads.daemon("lifeline", this::listen);
   private volatile Optional<String> run = Optional.empty(); // Written by the listener.
   private volatile boolean askedToEnd; // Written by the listener.
 
@@ -63,7 +64,7 @@ final class HeartbeatServer implements AutoCloseable {
       ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
       server.bind(UnixDomainSocketAddress.of(socket));
       HeartbeatServer listening = new HeartbeatServer(socket, server, vigil, guard);
-      listening.listener.setDaemon(true);
+      
       listening.listener.start();
       return listening;
     } catch (IOException e) {

@@ -1,5 +1,6 @@
 package io.primacy.election.node.supervise;
 
+import io.primacy.election.node.console.NodeThreads;
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.console.EventSink;
 import io.primacy.election.node.exec.ProcessGroup;
@@ -37,7 +38,7 @@ final class ProgramGuard implements AutoCloseable {
   private final long killBefore;
   private final EventSink events;
   private final TimeSource time = Environment.system().time();
-  private final Thread watch = new Thread(this::watch, "program-guard");
+  
 
   // All guarded by this.
   private boolean guards; // From the start of a program until the end of its node.
@@ -60,8 +61,7 @@ final class ProgramGuard implements AutoCloseable {
   /** Begins to watch. */
   static ProgramGuard start(NodeConfig node, ProcessGroup group, EventSink events) {
     ProgramGuard guard = new ProgramGuard(node, group, events);
-    guard.watch.setDaemon(true);
-    guard.watch.start();
+    NodeThreads.start("program-guard", guard::watch);
     return guard;
   }
 

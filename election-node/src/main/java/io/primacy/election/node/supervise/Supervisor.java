@@ -1,5 +1,6 @@
 package io.primacy.election.node.supervise;
 
+import io.primacy.election.node.console.NodeThreads;
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.Elections;
 import io.primacy.election.node.config.NodeConfig;
@@ -115,7 +116,7 @@ public final class Supervisor {
     Supervisor supervisor =
         new Supervisor(node, events, new ChildProcess.NodeProgram(arguments), leaders);
     supervisor.restarts = restarts;
-    Runtime.getRuntime().addShutdownHook(new Thread(supervisor::stop, "stop"));
+    NodeThreads.onShutdown(supervisor::stop);
     ConfigReload.HangupSignal.onSignal(supervisor::reload);
     int code = ExitCode.SOFTWARE;
     try {

@@ -65,7 +65,7 @@ class ProgramOutputTest {
 
   private static void awaitReaders() throws InterruptedException {
     for (Thread thread : Thread.getAllStackTraces().keySet()) {
-      if (thread.getName().equals("program-output")) {
+      if (thread.getName().equals("primacy-program-output")) {
         thread.join();
       }
     }

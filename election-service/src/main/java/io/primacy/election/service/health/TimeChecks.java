@@ -1,5 +1,7 @@
 package io.primacy.election.service.health;
 
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.TimeSource;
@@ -263,25 +265,27 @@ final class TimeChecks {
     private final TimeSource time;
     private final long limit;
     private final AtomicLong latest = new AtomicLong(); // Nanoseconds.
-    private final Thread heartbeat = new Thread(this::beat, "health-heartbeat");
+    
     private volatile long due; // Written by the heartbeat thread, read by check().
-    private volatile boolean closed; // Set by close(), read by the heartbeat thread.
+    private final CountDownLatch closed = new CountDownLatch(1);
 
     private StallCheck(TimeSource time, Duration limit) {
       this.time = time;
       this.limit = limit.toMillis();
       this.due = time.nanoTime() + BEAT_NANOS;
-      heartbeat.setDaemon(true);
+      
     }
 
     static StallCheck started(TimeSource time, Duration limit) {
       StallCheck check = new StallCheck(time, limit);
-      check.heartbeat.start();
+      Executor thread = Environment.system().newCallbacks("health-heartbeat");
+thread.execute(check::beat);
+Prober.Threads.close(thread); // The thread exits when its only task returns.
       return check;
     }
 
     @Override
-    public HealthCheck.Result check(Duration unused) {
+    public HealthCheck.Result check(Duration timeout) {
       long overdue = Math.max(latest.getAndSet(0), time.nanoTime() - due);
       long late = TimeUnit.NANOSECONDS.toMillis(Math.max(0, overdue));
       return late <= limit
@@ -292,17 +296,19 @@ final class TimeChecks {
 
     @Override
     public void close() {
-      closed = true;
-      LockSupport.unpark(heartbeat);
+      closed.countDown();
     }
 
     private void beat() {
-      while (!closed) {
-        due = time.nanoTime() + BEAT_NANOS;
-        LockSupport.parkNanos(BEAT_NANOS);
-        long late = time.nanoTime() - due;
-        latest.accumulateAndGet(late, Math::max);
-      }
+      try {
+due = time.nanoTime() + BEAT_NANOS;
+while (!closed.await(BEAT_NANOS, TimeUnit.NANOSECONDS)) {
+latest.accumulateAndGet(time.nanoTime() - due, Math::max);
+due = time.nanoTime() + BEAT_NANOS;
+}
+} catch (InterruptedException e) {
+Thread.currentThread().interrupt();
+}
     }
   }
 }
