@@ -21,7 +21,7 @@ final class DatabaseMigrations {
    */
   static void runIn(BeanFactory beans) {
     try {
-      DatabaseMigrations unused = beans.getBean(DatabaseMigrations.class);
+       beans.getBean(DatabaseMigrations.class);
     } catch (BeanCreationException e) {
       if (!e.contains(BeanCurrentlyInCreationException.class)) {
         throw e;

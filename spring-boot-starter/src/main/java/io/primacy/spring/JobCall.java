@@ -71,7 +71,7 @@ final class JobCall {
   void include(Future<?> work) {
     openParts.incrementAndGet();
     if (work instanceof CompletableFuture<?> completable) {
-      var unused = completable.whenComplete((value, failure) -> endPart(failure == null));
+      completable.whenComplete((value, failure) -> endPart(failure == null));
     } else {
       AtomicBoolean ended = new AtomicBoolean();
       polls.add(

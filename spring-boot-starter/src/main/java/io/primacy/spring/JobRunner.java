@@ -212,8 +212,7 @@ final class JobRunner implements Component {
   public void start(Activation activation) {
     Term begun = new Term(activation.leadership());
     term = begun;
-    var unused =
-        begun.checks.scheduleWithFixedDelay(this::check, 0, CHECK_EVERY, TimeUnit.MILLISECONDS);
+    begun.checks.scheduleWithFixedDelay(this::check, 0, CHECK_EVERY, TimeUnit.MILLISECONDS);
   }
 
   /* The jobs that still run are stopped together with all other methods. */
@@ -276,11 +275,10 @@ final class JobRunner implements Component {
     present.askedAt = time.nanoTime();
     CompletableFuture<Optional<Instant>> answer = history().refresh().toCompletableFuture();
     present.recovery = answer;
-    var unused =
-        answer.whenComplete(
+    answer.whenComplete(
             (recoveredAt, failure) -> {
               if (failure == null) {
-                var unusedCheck = checkNow();
+                checkNow();
               } else if (isFirst && present.leadership.isHeld()) {
                 LOG.log(
                     Level.WARNING,

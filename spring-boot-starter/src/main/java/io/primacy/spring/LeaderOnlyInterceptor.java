@@ -110,8 +110,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         return stage.toCompletableFuture();
       } catch (UnsupportedOperationException e) {
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
-        var unused =
-            stage.handle(
+        stage.handle(
                 (value, failure) ->
                     failure == null ? ended.complete(true) : ended.completeExceptionally(failure));
         return ended;

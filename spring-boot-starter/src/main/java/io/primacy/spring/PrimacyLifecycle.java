@@ -202,8 +202,7 @@ final class PrimacyLifecycle implements SmartInitializingSingleton, SmartLifecyc
     }
     setLogFilter(PrimacyLifecycle::logThroughSpring);
     // Only a restart helps then, so this belongs to the liveness of the application.
-    var unused =
-        elections
+    elections
             .failed()
             .thenAccept(why -> AvailabilityChangeEvent.publish(events, why, LivenessState.BROKEN));
     for (String election : methods.keySet()) {

@@ -28,10 +28,7 @@ import org.springframework.test.context.TestPropertySource;
     mergeMode = MergeMode.MERGE_WITH_DEFAULTS)
 @TestPropertySource(
     properties = {
-      // The leadership must not end while a debugger stops the test.
-      "primacy.election.timing.lease=10m",
-      "primacy.election.timing.drain-limit=10s",
-      "primacy.election.timing.renew-every=50ms",
-      "primacy.election.timing.call-timeout=200ms"
+      
+      TestTimings.LEASE, TestTimings.DRAIN_LIMIT, TestTimings.RENEW_EVERY, TestTimings.CALL_TIMEOUT
     })
 public @interface PrimacyTest {}

@@ -71,7 +71,7 @@ final class ReactiveWork {
       LeaderMethods methods, Method method, Flux<Object> work, Leadership leadership) {
     CompletableFuture<Boolean> subscription = new CompletableFuture<>();
     Sinks.Empty<Object> cancelled = Sinks.empty();
-    var unused = subscription.exceptionally(cancellation -> cancelled.tryEmitEmpty().isSuccess());
+    subscription.exceptionally(cancellation -> cancelled.tryEmitEmpty().isSuccess());
     methods.include(method, subscription);
     CompletableFuture<Boolean> result = new CompletableFuture<>();
     JobCall job = JobCall.take();

@@ -42,7 +42,7 @@ final class TaskHandle implements ScheduledFuture<Boolean> {
   }
 
   void whenDone(Runnable action) {
-    var unused = done.whenComplete((value, cancellation) -> action.run());
+    done.whenComplete((value, cancellation) -> action.run());
   }
 
   @Override

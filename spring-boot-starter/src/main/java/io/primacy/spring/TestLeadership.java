@@ -105,7 +105,7 @@ public final class TestLeadership {
     private static PropertySource<?> settings() {
       Properties settings = new Properties();
       for (String setting :
-          PrimacyTest.class.getAnnotation(TestPropertySource.class).properties()) {
+          TestTimings.ALL) {
         String[] keyAndValue = setting.split("=", 2);
         settings.setProperty(keyAndValue[0], keyAndValue[1]);
       }

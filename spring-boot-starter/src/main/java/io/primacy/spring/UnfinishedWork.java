@@ -42,7 +42,7 @@ final class UnfinishedWork {
     Entry entry = new Entry(method, work);
     entries.add(entry);
     if (work instanceof CompletableFuture<?> completable) {
-      var unused = completable.whenComplete((value, failure) -> entries.remove(entry));
+      completable.whenComplete((value, failure) -> entries.remove(entry));
     } else {
       entries.removeIf(each -> each.work.isDone()); // Other futures do not report their end.
     }

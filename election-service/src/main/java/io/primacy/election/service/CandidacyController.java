@@ -75,7 +75,7 @@ final class CandidacyController implements Lifecycle.Listener {
   }
 
   @Override
-  public void changed(String unused, LifecycleState before, LifecycleState now) {}
+  public void changed(String name, LifecycleState before, LifecycleState now) {}
 
   @Override
   public void stuck(String component, String what) {
@@ -151,7 +151,7 @@ final class CandidacyController implements Lifecycle.Listener {
   private void update() {
     if (campaigning) {
       // The views of the election show the result. An unchanged candidacy is not written.
-      var unused = election.change(candidacy());
+      election.change(candidacy());
     }
   }
 

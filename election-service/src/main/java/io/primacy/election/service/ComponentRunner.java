@@ -319,7 +319,7 @@ this.thread = ServiceThreads.daemon(threads, name, () -> back.complete(run(body)
 
     /** Runs an action on another thread when the call returns, or at once if it has returned. */
     void whenBack(Consumer<Optional<Throwable>> then) {
-      var unused = back.thenAcceptAsync(then, this::runLate);
+      back.thenAcceptAsync(then, this::runLate);
     }
 
     private void runLate(Runnable task) {

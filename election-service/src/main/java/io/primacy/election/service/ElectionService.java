@@ -136,7 +136,7 @@ public final class ElectionService implements AutoCloseable {
     }
     elections.election(election).observe(lifecycle);
     // The views of the election and Elections.failed() report how the campaign ends.
-    var unused = candidacy.campaign(contender);
+    candidacy.campaign(contender);
   }
 
   /* A session can end without a new view of the election. */

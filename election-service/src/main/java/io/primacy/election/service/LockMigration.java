@@ -168,7 +168,7 @@ public final class LockMigration implements AutoCloseable {
     if (isCandidate) {
       withdraw();
     }
-    var unused = withdrawn.whenComplete((out, why) -> whenWorkStopped(this::finish));
+    withdrawn.whenComplete((out, why) -> whenWorkStopped(this::finish));
   }
 
   /** The elections can be closed, or the session lost, while the contender still stops. */
@@ -177,7 +177,7 @@ public final class LockMigration implements AutoCloseable {
     if (last == null) {
       loop.execute(then);
     } else {
-      var unused = last.workStopped.thenRun(() -> loop.execute(then));
+      last.workStopped.thenRun(() -> loop.execute(then));
     }
   }
 
@@ -212,7 +212,7 @@ public final class LockMigration implements AutoCloseable {
 
   private void campaign() {
     try {
-      var unused = election.campaign(candidacy, work);
+      election.campaign(candidacy, work);
       isCandidate = true;
       isRefused = false;
     } catch (IllegalStateException e) { // Another contender, which is not withdrawn here.

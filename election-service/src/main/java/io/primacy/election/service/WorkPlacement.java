@@ -93,7 +93,7 @@ final class WorkPlacement {
     }
     handingOver = true;
     nextHandover = now + elections.config().timing().renewEvery().toNanos();
-    var unused = election.handOver(successor).whenComplete((outcome, e) -> handingOver = false);
+    election.handOver(successor).whenComplete((outcome, e) -> handingOver = false);
   }
 
   private void warnIfLasting(List<String> others) {

@@ -15,7 +15,11 @@ final class Postgres {
 
   interface Task<X extends Exception> {
     void run() throws SQLException, X;
-  }
+}
+
+interface Query<T, X extends Exception> {
+T run() throws SQLException, X;
+}
 
   static final String LOCK_NOT_AVAILABLE = "55P03";
 
@@ -38,6 +42,14 @@ final class Postgres {
    */
   static <X extends Exception> void inTransaction(
       Connection connection, Duration lockWait, Task<X> task) throws SQLException, X {
+Postgres.<Boolean, X>queryInTransaction(connection, lockWait, () -> {
+task.run();
+return true;
+});
+}
+
+/** Like {@link #inTransaction}, but returns the task's result once it has been committed. */
+static <T, X extends Exception> T queryInTransaction(Connection connection, Duration lockWait, Query<T, X> task) throws SQLException, X {
     boolean autoCommit = connection.getAutoCommit();
     if (!autoCommit) {
       connection.rollback(); // The isolation level must be set before the first query.
@@ -47,10 +59,11 @@ final class Postgres {
       try (Statement statement = connection.createStatement()) {
         statement.execute(SETTINGS.formatted(lockWait.toMillis()));
       }
-      task.run();
-      connection.clearWarnings();
+      T result = task.run();
+connection.clearWarnings();
       connection.commit();
       requireConfirmed(connection.getWarnings());
+return result;
     } finally {
       Jdbc.restore(connection, autoCommit);
     }

@@ -134,16 +134,15 @@ final class PostgresSchema {
   }
 
   private static boolean isPresent(Connection connection) throws SQLException {
-    boolean[] present = new boolean[1];
-    Postgres.inTransaction(
+    return Postgres.queryInTransaction(
         connection,
         WAIT,
         () -> {
           try (Statement statement = connection.createStatement()) {
-            present[0] = version(statement) >= SCRIPTS.size();
+            return version(statement) >= SCRIPTS.size();
           }
         });
-    return present[0];
+    
   }
 
   private static void update(Connection connection, String lock) throws SQLException {

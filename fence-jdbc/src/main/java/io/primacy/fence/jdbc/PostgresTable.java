@@ -237,20 +237,19 @@ final class PostgresTable implements FenceTable {
       Duration wait,
       Postgres.Task<StaleTokenException> beforeWriting)
       throws SQLException, StaleTokenException {
-    AtomicBoolean hasSlots = new AtomicBoolean();
-    Postgres.inTransaction(
+    boolean hasSlots = Postgres.queryInTransaction(
         connection,
         wait,
         () -> {
           requireNotStale(connection, election, mine);
           beforeWriting.run();
           write(connection, election, mine, wait);
-          hasSlots.set(PostgresSlots.create(connection, election));
+          return PostgresSlots.create(connection, election);
         });
-    if (!hasSlots.get()) {
+    if (!hasSlots) {
       PostgresSlots.warnOfAbsence(election);
     }
-    return new Row(mine.token(), mine.node(), mine.process(), hasSlots.get());
+    return new Row(mine.token(), mine.node(), mine.process(), hasSlots);
   }
 
   @Override

@@ -46,7 +46,7 @@ final class ExpandedSize {
         lists.add(key);
       }
       parts
-          .computeIfAbsent(key, unused -> new ArrayList<>())
+          .computeIfAbsent(key, absent -> new ArrayList<>())
           .add(
               new Part(
                   value.text().length() + EACH,

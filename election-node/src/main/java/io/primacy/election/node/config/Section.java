@@ -256,7 +256,7 @@ final class Section {
 
   private static boolean accepts(Setting<?> setting, String text) {
     try {
-      var unused = setting.parse(text);
+      setting.parse(text);
       return true;
     } catch (IllegalArgumentException e) {
       return false;

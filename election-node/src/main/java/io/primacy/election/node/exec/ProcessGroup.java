@@ -33,7 +33,7 @@ public final class ProcessGroup {
 
   private static final String PREFIX = "primacy-";
   private static final Path PROC = Path.of("/proc");
-  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  private static final long POLL_MILLIS = 5;
   private static final Duration KILL_AGAIN = Duration.ofMillis(100);
   private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long REPORT_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -306,7 +306,11 @@ public final class ProcessGroup {
       if (System.nanoTime() - end >= 0 || Thread.currentThread().isInterrupted()) {
         return false;
       }
-      LockSupport.parkNanos(POLL_NANOS);
+      try {
+Thread.sleep(POLL_MILLIS);
+} catch (InterruptedException e) {
+Thread.currentThread().interrupt(); // The next round checks once more, then returns.
+}
     }
     return true;
   }

@@ -24,7 +24,7 @@ final class ProgramNamespaces {
 
   private static final List<String> UNSHARE = List.of("unshare", "-u"); // BusyBox has no --uts.
   private static final Duration LONGEST_START = Duration.ofMinutes(1);
-  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+  private static final long POLL_MILLIS = 1;
 
   private final Path proc;
   private final String own;
@@ -64,12 +64,23 @@ final class ProgramNamespaces {
   static void awaitEntry(ProcessHandle process) throws IOException {
     Path name = Path.of("/proc", Long.toString(process.pid()), "comm");
     long begun = System.nanoTime();
-    while (read(name).equals(UNSHARE.get(0))) {
-      if (System.nanoTime() - begun > LONGEST_START.toNanos()) {
-        throw new IOException("'unshare' did not start the program within " + LONGEST_START);
-      }
-      LockSupport.parkNanos(POLL_NANOS);
-    }
+    boolean interrupted = false;
+try {
+while (read(name).equals(UNSHARE.get(0))) {
+if (System.nanoTime() - begun > LONGEST_START.toNanos()) {
+throw new IOException("'unshare' did not start the program within " + LONGEST_START);
+}
+try {
+Thread.sleep(POLL_MILLIS);
+} catch (InterruptedException e) {
+interrupted = true; // Keep waiting, or the program's namespace would stay unknown.
+}
+}
+} finally {
+if (interrupted) {
+Thread.currentThread().interrupt();
+}
+}
   }
 
   /** Takes note of the namespace of a process of the program, unless it is that of this node. */

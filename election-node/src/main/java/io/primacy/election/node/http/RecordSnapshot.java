@@ -117,8 +117,7 @@ final class RecordSnapshot {
     long begun = nanos.getAsLong();
     Operations operations = elections.operations();
     List<DamagedRecordException> damaged = new ArrayList<>();
-    var unused =
-        names
+    names
             .get()
             .thenCompose(listed -> inTurn(listed, operations::election, damaged::add))
             .thenCompose(

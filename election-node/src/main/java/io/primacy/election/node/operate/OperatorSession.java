@@ -319,7 +319,7 @@ final class OperatorSession implements AutoCloseable {
   private void requireAnswer() {
     long begun = System.nanoTime();
     try {
-      var unused = session(config().node());
+      session(config().node());
     } catch (
         CommandException e) { // Its message is about the record, which a witness does not have.
       Duration waited = Duration.ofNanos(System.nanoTime() - begun);
@@ -348,8 +348,7 @@ final class OperatorSession implements AutoCloseable {
       CompletableFuture<ElectionView> answer = new CompletableFuture<>();
       observing.add(elections.election(election).observe(answer::complete));
       // An observer does not learn of a record that cannot be read.
-      var unused =
-          patiently(() -> operations().election(election))
+      patiently(() -> operations().election(election))
               .whenComplete(
                   (view, why) -> {
                     Throwable cause = why instanceof CompletionException ? why.getCause() : why;
@@ -454,7 +453,7 @@ final class OperatorSession implements AutoCloseable {
   /** How far the clocks of these nodes are behind that of this machine, if they are running. */
   Map<String, Duration> clocksBehind(Collection<String> nodes) {
     RenewalTimes times = new RenewalTimes();
-    var unused = sessions(nodes, times, RenewalTimes::areMeasured, damaged -> {});
+    sessions(nodes, times, RenewalTimes::areMeasured, damaged -> {});
     Map<String, Duration> behind = new TreeMap<>();
     nodes.forEach(node -> times.behind(node).ifPresent(time -> behind.put(node, time)));
     return behind;
@@ -598,7 +597,7 @@ final class OperatorSession implements AutoCloseable {
                     view.leader()
                         .filter(now -> !now.node().equals(leader))
                         .ifPresent(now -> changed.countDown()));
-    var unused = changed.await(limit.toNanos(), TimeUnit.NANOSECONDS);
+    changed.await(limit.toNanos(), TimeUnit.NANOSECONDS);
     observing.close();
   }
 

@@ -70,7 +70,7 @@ final class StoreListing implements AutoCloseable {
   /** The same, but empty if the store refuses because it must be recovered. */
   Optional<StoreContents> readUnlessSuspect(Duration wait) {
     long end = System.nanoTime() + wait.toNanos();
-    Executor later = CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS);
+    
     while (true) {
       try {
         return ask().join();
@@ -85,7 +85,12 @@ final class StoreListing implements AutoCloseable {
           throw new CommandException(ExitCode.UNAVAILABLE, config.unusable(why));
         }
       }
-      CompletableFuture.runAsync(() -> {}, later).join();
+      try {
+Thread.sleep(RETRY_MILLIS);
+} catch (InterruptedException e) {
+Thread.currentThread().interrupt();
+throw new CommandException(ExitCode.UNAVAILABLE, "Interrupted while waiting for the store.");
+}
     }
   }
 

@@ -111,7 +111,7 @@ public final class StoreProbe {
   private static Optional<String> whySilent(ElectionBackend backend, RecordKey key, Duration limit)
       throws InterruptedException {
     try {
-      var unused = await(backend.read(key), limit);
+      await(backend.read(key), limit);
       return Optional.empty();
     } catch (ExecutionException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();

@@ -101,8 +101,7 @@ public final class WitnessProcess {
   /* As a node does: at the start and once a day. */
   private void logStoreWarnings() {
     warningsAskedAt = System.nanoTime();
-    var unused =
-        backend
+    backend
             .warnings(config.node())
             .whenComplete(
                 (warnings, error) -> {

@@ -83,7 +83,7 @@ final class SessionCloser implements AutoCloseable {
       LOG.log(Level.WARNING, "No new connection to the store; keeping the old one for a lease", e);
       return;
     }
-    var unused = elections.closeAsync();
+    elections.closeAsync();
     elections = next;
   }
 

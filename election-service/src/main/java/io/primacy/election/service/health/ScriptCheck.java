@@ -34,7 +34,7 @@ final class ScriptCheck implements DescribedCheck {
    * Between two looks at the output. A program waits while the pipe is full (64 KB), so the next look
    * comes soon after output, and later and later while there is none.
    */
-  private static final long SHORTEST_PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
+  private static final long SHORTEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
   private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final List<String> command;
@@ -52,12 +52,12 @@ final class ScriptCheck implements DescribedCheck {
       // A pipe that a left-behind child holds open never ends: look, do not wait for its end.
       long pause = SHORTEST_PAUSE_NANOS;
       while (process.isAlive()) {
-        pause = output.drain() ? SHORTEST_PAUSE_NANOS : Math.min(2 * pause, LONGEST_PAUSE_NANOS);
-        if (pause < LONGEST_PAUSE_NANOS) {
-          LockSupport.parkNanos(pause); // More exact than waitFor.
-        } else {
-          process.waitFor(pause, TimeUnit.NANOSECONDS);
-        }
+        if (output.drain()) {
+pause = SHORTEST_PAUSE_NANOS;
+} else {
+process.waitFor(pause, TimeUnit.NANOSECONDS);
+pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS);
+}
         if (Thread.interrupted()) {
           throw new InterruptedException();
         }
