@@ -7,8 +7,7 @@ import io.primacy.election.spi.TimeSource;
 import io.primacy.spring.JobRules.Decision;
 import io.primacy.spring.JobRules.Memory;
 import io.primacy.spring.JobRules.Outcome;
-import io.primacy.spring.JobRunner.Situation;
-import io.primacy.spring.JobRunner.Status;
+import io.primacy.spring.JobContext.Situation;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -29,13 +28,13 @@ import org.jspecify.annotations.Nullable;
 final class Job {
 
   /* Applications configure the log of all jobs by this name. */
-  private static final Logger LOG = System.getLogger(JobRunner.class.getName());
+  private static final Logger LOG = System.getLogger("io.primacy.spring.JobRunner");
 
   /** The pause after the store has failed. */
   static final long RETRY = Duration.ofSeconds(10).toMillis();
 
   private final String name;
-  private final JobRunner runner;
+  private final JobContext context;
   private final LeaderMethods methods;
   private final TimeSource time;
   private volatile Definition definition;
@@ -56,11 +55,11 @@ final class Job {
       String name,
       JobRules rules,
       SpringTask task,
-      JobRunner runner,
+      JobContext context,
       LeaderMethods methods,
       TimeSource time) {
     this.name = name;
-    this.runner = runner;
+    this.context = context;
     this.methods = methods;
     this.time = time;
     this.definition = define(rules, task);
@@ -94,7 +93,7 @@ final class Job {
     if (busy.get() || job.handle().isDone() || job.handle().isSubmitted()) {
       return;
     }
-    Situation now = runner.situation(name, job.since()).orElse(null);
+    Situation now = context.situation(name, job.since()).orElse(null);
     if (now == null || isPausedAfterFailure(now.leadership())) {
       return;
     }
@@ -102,7 +101,7 @@ final class Job {
     long wait = decision.nextAt() - now.moment().now();
     if (decision.runs() || !decision.last().equals(now.stored())) {
       job.handle().submit(this::attempt, 0);
-    } else if (wait <= JobRunner.CHECK_EVERY) {
+    } else if (wait <= JobContext.CHECK_EVERY) {
       job.handle().submit(this::attempt, wait + 1); // The two clocks round differently.
     }
   }
@@ -127,7 +126,7 @@ final class Job {
 
   private void attempt(Leadership leadership) {
     Definition job = definition;
-    Situation now = runner.situation(name, job.since()).orElse(null);
+    Situation now = context.situation(name, job.since()).orElse(null);
     if (now == null
         || job.handle().isDone()
         || !now.leadership().token().equals(leadership.token())) {
@@ -147,7 +146,7 @@ final class Job {
     }
     failure = null;
     written = Optional.of(new Memory(leadership.token().value(), next));
-    decision.notices().forEach(notice -> log(name, runner, notice));
+    decision.notices().forEach(notice -> log(name, context, notice));
     if (decision.runs()) {
       Run run = new Run(leadership, job.rules(), next);
       lastRun = run;
@@ -208,7 +207,7 @@ final class Job {
       if (!leadership.isHeld()) {
         return CompletableFuture.completedStage(reportUnrecorded("The leadership has ended."));
       }
-      return runner
+      return context
           .history()
           .replace(leadership, name, Optional.of(begun), withEnd(begun))
           .handle((stored, why) -> why == null || reportUnrecorded(why.getMessage()));
@@ -219,7 +218,7 @@ final class Job {
           Level.WARNING,
           "The store does not contain the end of job {0} of {1}, so another leader would report this run as unfinished. {2}",
           name,
-          runner.election(),
+          context.election(),
           why);
       return false;
     }
@@ -227,9 +226,9 @@ final class Job {
 
   /** Whether the store contains the new run now. Otherwise, it did not contain the expected one. */
   private boolean replace(Leadership leadership, Optional<JobRun> expected, JobRun run) {
-    Duration limit = runner.timing().callTimeout().multipliedBy(20);
+    Duration limit = context.timing().callTimeout().multipliedBy(20);
     try {
-      return runner
+      return context
           .history()
           .replace(leadership, name, expected, run)
           .toCompletableFuture()
@@ -253,30 +252,30 @@ final class Job {
           Level.WARNING,
           "Job {0} of {1} {2}, because the store cannot be changed. This is repeated until it succeeds. {3}",
           name,
-          runner.election(),
+          context.election(),
           due ? "is due and does not begin" : "is not recorded",
           why.getMessage());
     }
     failure = new Failure(leadership, time.nanoTime());
   }
 
-  static void log(String name, JobRunner runner, JobRules.Notice notice) {
+  static void log(String name, JobContext context, JobRules.Notice notice) {
     LOG.log(
         notice.warning() ? Level.WARNING : Level.INFO,
         "Job {0} of {1}: {2}",
         name,
-        runner.election(),
+        context.election(),
         notice.text());
   }
 
-  Status status() {
+  JobStatus status() {
     Definition job = definition;
     Optional<JobRun> last = stored();
     long next =
         job.handle().isDone()
             ? JobSchedule.NEVER
             : last.map(job.rules()::nextAfter).orElse(JobSchedule.NEVER);
-    return new Status(name, last, next, time.wallMillis());
+    return new JobStatus(name, last, next, time.wallMillis());
   }
 
   private long millisUntilNext() {
@@ -287,7 +286,7 @@ final class Job {
   }
 
   private Optional<JobRun> stored() {
-    return runner.history().latest().map(all -> all.get(name));
+    return context.history().latest().map(all -> all.get(name));
   }
 
   private long millisSince(long nanoTime) {

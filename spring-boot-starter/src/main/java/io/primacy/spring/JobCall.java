@@ -115,7 +115,7 @@ final class JobCall {
     while (!recorded.isDone() && (!hasEnded() || leadership.isHeld())) {
       poll();
       try {
-        recorded.get(JobRunner.CHECK_EVERY, TimeUnit.MILLISECONDS);
+        recorded.get(JobContext.CHECK_EVERY, TimeUnit.MILLISECONDS);
       } catch (ExecutionException | TimeoutException e) {
         // The condition of the loop tells them apart, and the job logs a failure.
       }

@@ -9,7 +9,6 @@ import io.primacy.election.JobRun.Result;
 import io.primacy.election.service.LifecycleState;
 import io.primacy.election.service.NodeExtension;
 import io.primacy.election.service.NodeStatus;
-import io.primacy.spring.JobRunner.Status;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
@@ -84,7 +83,7 @@ final class JobMetrics implements NodeExtension, ApplicationListener<Application
 
   private static void register(MeterRegistry registry, JobRunner runner, String job) {
     Tags tags = Tags.of("election", runner.election(), "job", job);
-    Supplier<Status> status = () -> runner.status(job);
+    Supplier<JobStatus> status = () -> runner.status(job);
     seconds("last.run.age", "The time since the last run began.", () -> status.get().age())
         .tags(tags)
         .register(registry);

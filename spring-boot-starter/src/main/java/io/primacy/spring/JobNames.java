@@ -2,7 +2,6 @@ package io.primacy.spring;
 
 import io.primacy.election.JobHistory;
 import io.primacy.election.Names;
-import io.primacy.spring.LeaderOnlyProcessor.Found;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,11 +26,11 @@ final class JobNames {
   private static final class Entry {
 
     final String name;
-    final Found method;
+    final LeaderOnlyMethod method;
     final Kind kind;
     boolean taken;
 
-    Entry(String name, Found method, Kind kind) {
+    Entry(String name, LeaderOnlyMethod method, Kind kind) {
       this.name = name;
       this.method = method;
       this.kind = kind;
@@ -41,7 +40,7 @@ final class JobNames {
   private final List<Entry> entries = new ArrayList<>();
 
   /** Sets the next name aside for a schedule, unless the record is full. */
-  synchronized void reserve(Found method, Kind kind) {
+  synchronized void reserve(LeaderOnlyMethod method, Kind kind) {
     if (entries.size() < JobHistory.MOST_JOBS) {
       List<String> used = entries.stream().map(entry -> entry.name).toList();
       String name = name(method);
@@ -53,7 +52,7 @@ final class JobNames {
   }
 
   /** The name for a schedule; empty if the record is full. */
-  synchronized Optional<String> take(Found method, Kind kind) {
+  synchronized Optional<String> take(LeaderOnlyMethod method, Kind kind) {
     if (free(method, kind).isEmpty()) {
       reserve(method, kind);
     }
@@ -68,7 +67,7 @@ final class JobNames {
   }
 
   /* A refreshed bean can have another kind of schedule, and is still the same job. */
-  private Optional<Entry> free(Found method, Kind kind) {
+  private Optional<Entry> free(LeaderOnlyMethod method, Kind kind) {
     List<Entry> free =
         entries.stream().filter(entry -> !entry.taken && entry.method.equals(method)).toList();
     return free.stream()
@@ -77,7 +76,7 @@ final class JobNames {
         .or(() -> free.stream().findFirst());
   }
 
-  private static String name(Found found) {
+  private static String name(LeaderOnlyMethod found) {
     String given = found.annotation().job();
     if (!given.isEmpty()) {
       return given;
@@ -100,7 +99,7 @@ final class JobNames {
    *
    * @throws StartupException if the store cannot contain it
    */
-  static void requireValidName(Found found) {
+  static void requireValidName(LeaderOnlyMethod found) {
     String name = found.annotation().job();
     if (!name.isEmpty() && (!Names.isValid(name) || name.length() > LONGEST_NAME)) {
       throw new StartupException(

@@ -42,12 +42,11 @@ import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
  * hands them to the application's scheduler. No check depends on an earlier one, so a wake-up
  * cannot be lost. The check has its own thread, because a long job can occupy the scheduler.
  */
-final class JobRunner implements Component {
+final class JobRunner implements Component, JobContext {
 
   private static final Logger LOG = System.getLogger(JobRunner.class.getName());
 
-  /** The time between two checks. It does not delay a job: each check looks this far ahead. */
-  static final long CHECK_EVERY = 250;
+  
 
   private final String election;
   private final LeaderMethods methods;
@@ -78,51 +77,9 @@ final class JobRunner implements Component {
     }
   }
 
-  /**
-   * What this instance knows about a job.
-   *
-   * @param last the last run; empty if it has never run, or before the first answer of the store
-   * @param nextAt when it runs next, in the past if it is overdue; {@link JobSchedule#NEVER} if
-   *     that is not known
-   * @param now when this was asked
-   */
-  record Status(String job, Optional<JobRun> last, long nextAt, long now) {
 
-    /** The last run, if there was one. */
-    Optional<JobRun> lastRun() {
-      return last.filter(run -> run.result() != Result.WAITING);
-    }
 
-    Optional<Duration> age() {
-      return lastRun().map(run -> Duration.ofMillis(now - run.startedAt()));
-    }
 
-    /** How long the last run took, if it has ended. */
-    Optional<Duration> took() {
-      return lastRun()
-          .filter(run -> run.result() == Result.SUCCEEDED || run.result() == Result.FAILED)
-          .map(run -> Duration.ofMillis(run.tookMillis()));
-    }
-
-    /** The time until the next run, if it is known; negative if the run is overdue. */
-    Optional<Duration> remaining() {
-      return nextAt == JobSchedule.NEVER
-          ? Optional.empty()
-          : Optional.of(Duration.ofMillis(nextAt - now));
-    }
-
-    long missed() {
-      return last.map(JobRun::missed).orElse(0L);
-    }
-
-    Result result() {
-      return last.map(run -> run.interrupted() ? Result.UNFINISHED : run.result())
-          .orElse(Result.WAITING);
-    }
-  }
-
-  /** What the rules need to decide about a job, and the leadership under which it would run. */
-  record Situation(Leadership leadership, Moment moment, Optional<JobRun> stored) {}
 
   JobRunner(LeaderMethods methods, Elections elections, TimeSource time) {
     this.election = methods.election();
@@ -173,7 +130,7 @@ final class JobRunner implements Component {
     onNewJob = listener;
   }
 
-  String election() {
+  @Override public String election() {
     return election;
   }
 
@@ -182,12 +139,12 @@ final class JobRunner implements Component {
   }
 
   /** The state of one of the jobs. Does not access the store. */
-  Status status(String name) {
+  JobStatus status(String name) {
     return find(name).orElseThrow().status();
   }
 
   /** The state of all jobs. Does not access the store. */
-  List<Status> status() {
+  List<JobStatus> status() {
     return jobs.stream().map(Job::status).toList();
   }
 
@@ -195,11 +152,11 @@ final class JobRunner implements Component {
     return jobs.stream().filter(job -> job.name().equals(name)).findFirst();
   }
 
-  JobHistory history() {
+  @Override public JobHistory history() {
     return requireNonNull(history, "There are no jobs.");
   }
 
-  Timing timing() {
+  @Override public Timing timing() {
     return elections.config().timing();
   }
 
@@ -289,11 +246,7 @@ final class JobRunner implements Component {
             });
   }
 
-  /**
-   * The situation of a job; empty unless this instance leads and has read the store since then.
-   *
-   * @param scheduledAt when the application scheduled the job, in nanoseconds
-   */
+  @Override public
   Optional<Situation> situation(String job, long scheduledAt) {
     Term present = term;
     CompletableFuture<Optional<Instant>> recovery = present == null ? null : present.recovery;

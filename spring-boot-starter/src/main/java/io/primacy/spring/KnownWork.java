@@ -1,6 +1,5 @@
 package io.primacy.spring;
 
-import io.primacy.spring.LeaderOnlyProcessor.Found;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
@@ -34,7 +33,7 @@ final class KnownWork {
     this.beans = beans;
     for (String bean : beans.getBeanNamesForType(Object.class)) {
       Class<?> type = AutoProxyUtils.determineTargetClass(beans, bean);
-      if (type != null && !belongsToSpring(type) && listens(type)) {
+      if (type != null && !LeaderOnlyScanner.belongsToSpring(type) && listens(type)) {
         listeners.add(ClassUtils.getUserClass(type).getSimpleName());
       }
     }
@@ -45,7 +44,7 @@ final class KnownWork {
    *
    * @param methods those with {@link LeaderOnly} for this election
    */
-  Set<String> of(List<Found> methods) {
+  Set<String> of(List<LeaderOnlyMethod> methods) {
     Set<String> work = new TreeSet<>(listeners);
     methods.stream()
         .filter(found -> !isSwitchedOff(found.method()))
@@ -68,11 +67,7 @@ final class KnownWork {
             .allMatch(Scheduled.CRON_DISABLED::equals);
   }
 
-  /* Most beans do, and reading their methods would slow down the start. */
-  private static boolean belongsToSpring(Class<?> type) {
-    return type.getName().startsWith("org.springframework.")
-        && !type.getName().startsWith("org.springframework.samples.");
-  }
+
 
   private static boolean listens(Class<?> type) {
     try {

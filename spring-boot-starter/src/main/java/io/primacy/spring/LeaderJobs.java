@@ -4,7 +4,6 @@ import io.primacy.election.JobHistory;
 import io.primacy.spring.JobNames.Kind;
 import io.primacy.spring.JobSchedule.Cron;
 import io.primacy.spring.JobSchedule.Every;
-import io.primacy.spring.LeaderOnlyProcessor.Found;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Clock;
@@ -136,7 +135,7 @@ final class LeaderJobs implements SchedulingConfigurer, Ordered, DisposableBean 
         .ifPresent(method -> names(method).reserve(method, kind));
   }
 
-  private JobNames names(Found method) {
+  private JobNames names(LeaderOnlyMethod method) {
     return names.computeIfAbsent(lifecycle.jobs(method.annotation()), runner -> new JobNames());
   }
 
@@ -172,7 +171,7 @@ final class LeaderJobs implements SchedulingConfigurer, Ordered, DisposableBean 
 
     @Override
     public ScheduledFuture<?> schedule(Runnable task, Instant start) {
-      Optional<Found> method = owners.of(task);
+      Optional<LeaderOnlyMethod> method = owners.of(task);
       if (method.isEmpty()) {
         return target.schedule(task, start);
       }
@@ -180,8 +179,7 @@ final class LeaderJobs implements SchedulingConfigurer, Ordered, DisposableBean 
       return OneTimeRun.schedule(
           SpringTask.on(target, task),
           start,
-          lifecycle.methods(annotation.value()),
-          lifecycle.jobs(annotation));
+          lifecycle.methods(annotation.value()), lifecycle.jobs(annotation)::postpone);
     }
 
     @Override
@@ -222,7 +220,7 @@ final class LeaderJobs implements SchedulingConfigurer, Ordered, DisposableBean 
     /** Makes a task a job whose runs are recorded, if it belongs to a method of the leader. */
     private Optional<ScheduledFuture<?>> asJob(
         Runnable task, Kind kind, Function<Clock, JobSchedule> schedule) {
-      Found method = owners.of(task).orElse(null);
+      LeaderOnlyMethod method = owners.of(task).orElse(null);
       if (method == null) {
         return Optional.empty();
       }

@@ -164,7 +164,7 @@ final class LeaderMethods implements Component {
       if (job != null) {
         job.interrupt();
       }
-      if (method.getReturnType() == void.class && !StandbyResponse.Detector.isInController()) {
+      if (method.getReturnType() == void.class && !ControllerDetector.isInController()) {
         startupWork.leftOut(method);
         return null;
       }

@@ -1,5 +1,7 @@
 package io.primacy.spring;
 
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.Schedules;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
@@ -87,7 +89,13 @@ final class LeaderOnlyAnnotations {
     return resolved(ofClass, method, properties);
   }
 
-  private static boolean isCoveredByClass(Method method, Class<?> bean) {
+    static boolean isScheduled(Method method) {
+    return !AnnotatedElementUtils.getMergedRepeatableAnnotations(
+            method, Scheduled.class, Schedules.class)
+        .isEmpty();
+  }
+
+private static boolean isCoveredByClass(Method method, Class<?> bean) {
     EventListener listener =
         AnnotatedElementUtils.findMergedAnnotation(method, EventListener.class);
     if (listener != null) {
@@ -96,7 +104,7 @@ final class LeaderOnlyAnnotations {
           .flatMap(Arrays::stream)
           .noneMatch(LeadershipEvent.class::isAssignableFrom);
     }
-    if (LeaderOnlyProcessor.isScheduled(method)) {
+    if (isScheduled(method)) {
       return true; // Even if it is private: it is then refused, and does not run unguarded.
     }
     return (method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC)) == 0

@@ -1,5 +1,6 @@
 package io.primacy.spring;
 
+import org.springframework.aop.scope.ScopedObject;
 import static java.util.Objects.requireNonNull;
 
 import java.lang.System.Logger;
@@ -32,7 +33,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
       ClassUtils.isPresent(
           "reactor.core.publisher.Flux", LeaderOnlyInterceptor.class.getClassLoader());
 
-  private final ObjectProvider<PrimacyLifecycle> lifecycle;
+  private final ObjectProvider<? extends LeaderCalls> lifecycle;
   private final ConfigurableBeanFactory properties;
   private final Map<MethodClassKey, LeaderOnly> annotations = new ConcurrentHashMap<>();
   private final Set<Method> reported = ConcurrentHashMap.newKeySet();
@@ -41,12 +42,17 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
    * @param lifecycle read at the first call, because a post-processor is created before other beans
    */
   LeaderOnlyInterceptor(
-      ObjectProvider<PrimacyLifecycle> lifecycle, ConfigurableBeanFactory properties) {
+      ObjectProvider<? extends LeaderCalls> lifecycle, ConfigurableBeanFactory properties) {
     this.properties = properties;
     this.lifecycle = lifecycle;
   }
 
-  /** Whether a method declares a reactive result that Primacy can guard. */
+    /** Whether calls pass the check. A scoped proxy calls another bean, which has its own proxy. */
+  static boolean isGuarded(Object bean) {
+    return bean instanceof ScopedObject || Proxies.hasAdvice(bean, LeaderOnlyInterceptor.class);
+  }
+
+/** Whether a method declares a reactive result that Primacy can guard. */
   static boolean isReactive(Method method) {
     return HAS_REACTOR && ReactiveWork.supports(method.getReturnType());
   }
@@ -63,9 +69,9 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         annotations.computeIfAbsent(
             new MethodClassKey(method, type),
             key -> requireNonNull(LeaderOnlyAnnotations.of(method, type, properties)));
-    PrimacyLifecycle instance = lifecycle.getObject();
+    LeaderCalls instance = lifecycle.getObject();
     LeaderMethods methods = instance.methods(annotation.value());
-    if (isReactive(method) && LeaderOnlyProcessor.isScheduled(method)) {
+    if (isReactive(method) && LeaderOnlyAnnotations.isScheduled(method)) {
       // Spring calls it only once, before any instance leads, and subscribes for each run.
       return ReactiveWork.deferred(
           methods, method, () -> proceed(((ProxyMethodInvocation) call).invocableClone()));

@@ -51,14 +51,14 @@ final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
   /* By name, because another post-processor can hide the proxy, too. */
   private final transient Set<String> guarded = ConcurrentHashMap.newKeySet();
 
-  private final transient ObjectProvider<PrimacyLifecycle> lifecycle;
+  private final transient ObjectProvider<? extends LeaderCalls> lifecycle;
   private final transient TaskOwners owners;
   private transient @Nullable ConfigurableListableBeanFactory beans;
 
   private record Creation(Thread thread, String bean) {}
 
   LeaderOnlyProcessor(
-      ObjectProvider<PrimacyLifecycle> lifecycle, TaskOwners owners, boolean proxyTargetClass) {
+      ObjectProvider<? extends LeaderCalls> lifecycle, TaskOwners owners, boolean proxyTargetClass) {
     this.owners = owners;
     setProxyTargetClass(proxyTargetClass);
     // Outside of @Transactional, so that the transaction ends before the method counts as finished.
@@ -116,7 +116,7 @@ final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
       requireGuardable(name, type); // The product of a FactoryBean is not initialized.
     }
     Object proxy = proxy(bean, name, type);
-    if (!(proxy instanceof Advised advised) || !Proxies.isGuarded(proxy)) {
+    if (!(proxy instanceof Advised advised) || !LeaderOnlyInterceptor.isGuarded(proxy)) {
       throw new StartupException(
           "@LeaderOnly has no effect in bean '"
               + name
@@ -187,29 +187,28 @@ final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
     }
   }
 
-  /** A method with the annotation. */
-  record Found(String bean, Method method, LeaderOnly annotation) {}
+
 
   /**
    * Finds all methods with the annotation, including those of beans that do not exist yet.
    *
    * @throws StartupException if one of them would run unguarded
    */
-  List<Found> find() {
+  List<LeaderOnlyMethod> find() {
     ConfigurableListableBeanFactory factory = requireNonNull(beans);
-    List<Found> found = find(factory);
-    for (Found each : found) {
+    List<LeaderOnlyMethod> found = LeaderOnlyScanner.find(factory);
+    for (LeaderOnlyMethod each : found) {
       String bean = each.bean();
       if (!factory.containsSingleton(bean)) {
         requireGuardable(bean, requireNonNull(AutoProxyUtils.determineTargetClass(factory, bean)));
-      } else if (!Proxies.isGuarded(factory.getBean(bean)) && !guarded.contains(bean)) {
+      } else if (!LeaderOnlyInterceptor.isGuarded(factory.getBean(bean)) && !guarded.contains(bean)) {
         throw new StartupException(
             "@LeaderOnly has no effect in bean '"
                 + bean
                 + "', because Spring created it before the post-processors. Move the method to"
                 + " another bean.");
       }
-      if (isScheduled(each.method())
+      if (LeaderOnlyAnnotations.isScheduled(each.method())
           && factory.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class).length == 0) {
         LOG.log(
             Level.WARNING,
@@ -239,9 +238,9 @@ final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
     if (factory.getBeanNamesForType(LeaderOnlyProcessor.class, false, false).length > 0) {
       return;
     }
-    for (Found each : find(factory)) {
+    for (LeaderOnlyMethod each : LeaderOnlyScanner.find(factory)) {
       if (factory.containsSingleton(each.bean())
-          && !Proxies.isGuarded(factory.getBean(each.bean()))) {
+          && !LeaderOnlyInterceptor.isGuarded(factory.getBean(each.bean()))) {
         throw new StartupException(
             "@LeaderOnly has no effect in bean '"
                 + each.bean()
@@ -251,62 +250,17 @@ final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
     }
   }
 
-  private static List<Found> find(ConfigurableListableBeanFactory factory) {
-    List<Found> found = new ArrayList<>();
-    for (String bean : factory.getBeanNamesForType(Object.class)) {
-      Class<?> type = AutoProxyUtils.determineTargetClass(factory, bean);
-      if (type == null || TestDoubles.contains(factory, bean)) {
-        continue;
-      }
-      Map<Method, LeaderOnly> methods = methodsOfApplication(type, factory);
-      if (methods.isEmpty()
-          && Proxy.isProxyClass(type)
-          && factory.getSingleton(bean) instanceof Advised proxy) {
-        // A JDK proxy lacks the annotations of the class behind it.
-        methods = methodsOfApplication(Proxies.classBehind(proxy), factory);
-      }
-      methods.forEach((method, annotation) -> found.add(new Found(bean, method, annotation)));
-    }
-    return found;
-  }
 
-  private static Map<Method, LeaderOnly> methodsOfApplication(
-      Class<?> type, ConfigurableListableBeanFactory factory) {
-    return belongsToSpring(type) || !AnnotationUtils.isCandidateClass(type, LeaderOnly.class)
-        ? Map.of()
-        : methodsOf(type, factory);
-  }
 
-  /*
-   * Most beans do. To read all their methods would take a noticeable part of the start. The sample
-   * applications of Spring are applications.
-   */
-  private static boolean belongsToSpring(Class<?> type) {
-    String name = type.getName();
-    return name.startsWith("org.springframework.")
-        && !name.startsWith("org.springframework.samples.");
-  }
 
-  static boolean isScheduled(Method method) {
-    return !AnnotatedElementUtils.getMergedRepeatableAnnotations(
-            method, Scheduled.class, Schedules.class)
-        .isEmpty();
-  }
+
+
+
+
 
   private Map<Method, LeaderOnly> methodsOf(Class<?> type) {
-    return methodsOf(type, requireNonNull(beans));
+    return LeaderOnlyScanner.methodsOf(type, requireNonNull(beans));
   }
 
-  private static Map<Method, LeaderOnly> methodsOf(
-      Class<?> type, ConfigurableListableBeanFactory factory) {
-    MetadataLookup<LeaderOnly> lookup = method -> LeaderOnlyAnnotations.of(method, type, factory);
-    try {
-      return MethodIntrospector.selectMethods(type, lookup);
-    } catch (StartupException e) {
-      throw e;
-    } catch (IllegalStateException | LinkageError e) {
-      // A method uses a missing class. Spring permits this in a bean that is never created.
-      return Map.of();
-    }
-  }
+
 }

@@ -1,5 +1,6 @@
 package io.primacy.spring;
 
+import java.util.function.Consumer;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -16,22 +17,22 @@ final class OneTimeRun {
 
   private final SpringTask task;
   private final LeaderMethods methods;
-  private final JobRunner runner;
+  private final Consumer<OneTimeRun> postpone;
   private final TaskHandle handle;
   private final AtomicBoolean begun = new AtomicBoolean();
   private final AtomicBoolean postponed = new AtomicBoolean();
 
-  private OneTimeRun(SpringTask task, Instant start, LeaderMethods methods, JobRunner runner) {
+  private OneTimeRun(SpringTask task, Instant start, LeaderMethods methods, Consumer<OneTimeRun> postpone) {
     this.task = task;
     this.methods = methods;
-    this.runner = runner;
+    this.postpone = postpone;
     this.handle =
         new TaskHandle(task, () -> Duration.between(task.clock().instant(), start).toMillis());
   }
 
   static TaskHandle schedule(
-      SpringTask task, Instant start, LeaderMethods methods, JobRunner runner) {
-    OneTimeRun run = new OneTimeRun(task, start, methods, runner);
+      SpringTask task, Instant start, LeaderMethods methods, Consumer<OneTimeRun> postpone) {
+    OneTimeRun run = new OneTimeRun(task, start, methods, postpone);
     run.handle.submit(run::run, Duration.between(task.clock().instant(), start).toMillis() + 1);
     return run.handle;
   }
@@ -54,7 +55,7 @@ final class OneTimeRun {
           "The one-time task {0} is due, but this instance does not lead {1}. It runs as soon as this instance leads.",
           task.method(),
           methods.election());
-      runner.postpone(this);
+      postpone.accept(this);
     }
   }
 

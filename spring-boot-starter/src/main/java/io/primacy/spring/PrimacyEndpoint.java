@@ -42,7 +42,7 @@ final class PrimacyEndpoint {
    * @param jobs the periodic jobs of an election
    */
   static Map<String, Object> document(
-      NodeStatus node, Function<String, List<JobRunner.Status>> jobs) {
+      NodeStatus node, Function<String, List<JobStatus>> jobs) {
     ElectionsConfig config = node.elections().config();
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("node", node.elections().node());
@@ -74,7 +74,7 @@ final class PrimacyEndpoint {
   }
 
   private static Map<String, Object> election(
-      NodeStatus node, ElectionStatus status, List<JobRunner.Status> jobs) {
+      NodeStatus node, ElectionStatus status, List<JobStatus> jobs) {
     Map<String, NodeView> sessions = node.watchedSessions(status);
     Map<String, Object> election = new LinkedHashMap<>();
     election.put("election", status.election());
@@ -104,7 +104,7 @@ final class PrimacyEndpoint {
     return election;
   }
 
-  private static Map<String, Object> job(JobRunner.Status status) {
+  private static Map<String, Object> job(JobStatus status) {
     Map<String, Object> job = new LinkedHashMap<>();
     job.put("job", status.job());
     job.put("result", status.result().name().toLowerCase(Locale.ROOT));

@@ -42,10 +42,9 @@ import org.springframework.core.env.Environment;
  * Makes this instance a candidate when the application has started. When the application stops,
  * finishes the methods of the leader and hands over first, while all other beans still work.
  */
-final class PrimacyLifecycle implements SmartInitializingSingleton, SmartLifecycle, AutoCloseable {
+final class PrimacyLifecycle implements LeaderCalls, SmartInitializingSingleton, SmartLifecycle, AutoCloseable {
 
-  /* While this thread passes a message to the logger of Spring. */
-  private static final ThreadLocal<@Nullable Boolean> LOGS = new ThreadLocal<>();
+  
 
   private final Elections elections;
   private final Map<String, LeaderMethods> methods = new LinkedHashMap<>();
@@ -60,7 +59,7 @@ final class PrimacyLifecycle implements SmartInitializingSingleton, SmartLifecyc
   /* All set once, while the application starts. */
   private ElectionService.@Nullable Builder description;
   private @Nullable FencedTransactions fencedTransactions; // Only if there are fenced methods.
-  private List<LeaderOnlyProcessor.Found> found = List.of();
+  private List<LeaderOnlyMethod> found = List.of();
 
   private volatile boolean running;
   private volatile boolean closed;
@@ -88,7 +87,7 @@ final class PrimacyLifecycle implements SmartInitializingSingleton, SmartLifecyc
     }
   }
 
-  /** The methods of an election; of the first one if the name is empty. */
+  @Override public
   LeaderMethods methods(String election) {
     LeaderMethods found =
         election.isEmpty() ? methods.values().iterator().next() : methods.get(election);
@@ -103,7 +102,7 @@ final class PrimacyLifecycle implements SmartInitializingSingleton, SmartLifecyc
     return found;
   }
 
-  /** Runs a method with the annotation. */
+  @Override public
   @Nullable Object run(
       Method method, LeaderOnly annotation, @Nullable JobCall job, Callable<@Nullable Object> body)
       throws Exception {
@@ -117,7 +116,7 @@ final class PrimacyLifecycle implements SmartInitializingSingleton, SmartLifecyc
   }
 
   /** All methods with the annotation. */
-  List<LeaderOnlyProcessor.Found> found() {
+  List<LeaderOnlyMethod> found() {
     return found;
   }
 
@@ -154,7 +153,7 @@ final class PrimacyLifecycle implements SmartInitializingSingleton, SmartLifecyc
   private void prepare() {
     Set<String> fenced = new HashSet<>();
     found = beans.getBean(LeaderOnlyProcessor.class).find();
-    for (LeaderOnlyProcessor.Found method : found) {
+    for (LeaderOnlyMethod method : found) {
       JobNames.requireValidName(method);
       String election = methods(method.annotation().value()).election();
       if (method.annotation().fenced()) {
@@ -186,7 +185,7 @@ final class PrimacyLifecycle implements SmartInitializingSingleton, SmartLifecyc
     service = builder.build();
   }
 
-  private List<LeaderOnlyProcessor.Found> found(LeaderMethods ofElection) {
+  private List<LeaderOnlyMethod> found(LeaderMethods ofElection) {
     return found.stream()
         .filter(method -> methods(method.annotation().value()).equals(ofElection))
         .toList();
@@ -200,7 +199,7 @@ final class PrimacyLifecycle implements SmartInitializingSingleton, SmartLifecyc
       service = requireNonNull(description).build();
       closed = false;
     }
-    setLogFilter(PrimacyLifecycle::logThroughSpring);
+    SpringLogBridge.install();
     // Only a restart helps then, so this belongs to the liveness of the application.
     elections
             .failed()
@@ -223,60 +222,22 @@ final class PrimacyLifecycle implements SmartInitializingSingleton, SmartLifecyc
     running = false;
     closed = true;
     if (service != null) {
-      setLogFilter(PrimacyLifecycle::logThroughSpring); // Also of loggers that are new.
+      SpringLogBridge.install(); // Also of loggers that are new.
       try {
         service.close();
       } finally {
-        setLogFilter(null);
+        SpringLogBridge.remove();
       }
     }
   }
 
-  /*
-   * By default, the loggers of Primacy are those of java.util.logging. As soon as the JVM shuts down,
-   * it removes their handlers, but not their filters. Elections and Spring both begin to close then.
-   */
-  private static void setLogFilter(@Nullable Filter filter) {
-    LogManager manager = LogManager.getLogManager();
-    for (String name : Collections.list(manager.getLoggerNames())) {
-      Logger logger = name.matches("(io[.])?primacy[.].*") ? manager.getLogger(name) : null;
-      if (logger != null) {
-        logger.setFilter(filter);
-      }
-    }
-  }
 
-  private static boolean logThroughSpring(LogRecord entry) {
-    if (LOGS.get() != null) {
-      return true; // The logger of Spring is the same one, so its handlers write the message.
-    }
-    LOGS.set(true);
-    try {
-      log(entry);
-      return false; // Not to the handlers as well.
-    } finally {
-      LOGS.remove();
-    }
-  }
 
-  private static void log(LogRecord entry) {
-    Log log = LogFactory.getLog(entry.getLoggerName());
-    String message = new SimpleFormatter().formatMessage(entry);
-    if (entry.getLevel().intValue() >= Level.SEVERE.intValue()) {
-      log.error(message, entry.getThrown());
-    } else if (entry.getLevel().intValue() >= Level.WARNING.intValue()) {
-      log.warn(message, entry.getThrown());
-    } else if (entry.getLevel().intValue() >= Level.INFO.intValue() && !isForPrograms(entry)) {
-      log.info(message, entry.getThrown());
-    } else {
-      log.debug(message, entry.getThrown());
-    }
-  }
 
-  /* The states of the work. People read the sentence about each change of leader instead. */
-  private static boolean isForPrograms(LogRecord entry) {
-    return entry.getLoggerName().equals("primacy.transitions");
-  }
+
+
+
+
 
   @Override
   public boolean isRunning() {

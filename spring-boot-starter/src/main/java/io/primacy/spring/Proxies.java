@@ -25,10 +25,7 @@ final class Proxies {
     return target == null ? bean : beanBehind(target);
   }
 
-  /** Whether calls pass the check. A scoped proxy calls another bean, which has its own proxy. */
-  static boolean isGuarded(Object bean) {
-    return bean instanceof ScopedObject || hasAdvice(bean, LeaderOnlyInterceptor.class);
-  }
+
 
   /** Whether a proxy inside this one moves calls to another thread. */
   static boolean hasInnerAsync(Object proxy) {
@@ -48,7 +45,7 @@ final class Proxies {
     }
   }
 
-  private static boolean hasAdvice(@Nullable Object bean, Class<?> type) {
+  static boolean hasAdvice(@Nullable Object bean, Class<?> type) {
     return bean instanceof Advised proxy
         && (!advisors(proxy, type).isEmpty()
             || hasAdvice(AopProxyUtils.getSingletonTarget(proxy), type));

@@ -47,7 +47,7 @@ final class ReactiveWork {
   static Object deferred(LeaderMethods methods, Method method, Callable<@Nullable Object> body) {
     boolean likeVoid =
         ResolvableType.forMethodReturnType(method).getGeneric().resolve() == Void.class
-            && !StandbyResponse.Detector.isInController();
+            && !ControllerDetector.isInController();
     Flux<Object> standby =
         likeVoid ? Flux.empty() : Flux.error(() -> NotLeadingException.without(methods.election()));
     Flux<Object> work = Mono.fromCallable(body).flatMapMany(result -> (Publisher<?>) result);

@@ -24,49 +24,7 @@ final class StandbyResponse implements HandlerExceptionResolver, Ordered {
   /** Another instance probably leads already, and the load balancer can choose it next time. */
   static final String RETRY_AFTER_SECONDS = "1";
 
-  /** Whether this thread runs a controller, whose caller would take silence for success. */
-  static final class Detector {
 
-    private static final boolean HAS_CONTROLLERS =
-        isPresent("org.springframework.web.servlet.HandlerMapping");
-    private static final boolean HAS_REACTIVE_CONTROLLERS =
-        isPresent("org.springframework.web.reactive.HandlerMapping");
-
-    /* These classes of WebFlux call annotated methods and functions. No thread belongs to a request. */
-    private static final Set<String> REACTIVE_CALLERS =
-        Set.of(
-            "org.springframework.web.reactive.result.method.InvocableHandlerMethod",
-            "org.springframework.web.reactive.function.server.support.HandlerFunctionAdapter");
-
-    private Detector() {}
-
-    private static boolean isPresent(String type) {
-      return ClassUtils.isPresent(type, Detector.class.getClassLoader());
-    }
-
-    static boolean isInController() {
-      return (HAS_CONTROLLERS && hasHandler(RequestContextHolder.getRequestAttributes()))
-          || (HAS_REACTIVE_CONTROLLERS && StackWalker.getInstance().walk(Detector::hasCaller));
-    }
-
-    private static boolean hasCaller(Stream<StackWalker.StackFrame> calls) {
-      return calls.anyMatch(call -> REACTIVE_CALLERS.contains(call.getClassName()));
-    }
-
-    private static boolean hasHandler(@Nullable RequestAttributes request) {
-      try {
-        return request != null
-            && (has(request, HandlerMapping.BEST_MATCHING_HANDLER_ATTRIBUTE)
-                || has(request, HandlerMapping.BEST_MATCHING_PATTERN_ATTRIBUTE));
-      } catch (IllegalStateException e) {
-        return false; // This thread has inherited a request that is over.
-      }
-    }
-
-    private static boolean has(RequestAttributes request, String name) {
-      return request.getAttribute(name, RequestAttributes.SCOPE_REQUEST) != null;
-    }
-  }
 
   @Override
   public int getOrder() {

@@ -1,6 +1,5 @@
 package io.primacy.spring;
 
-import io.primacy.spring.LeaderOnlyProcessor.Found;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
@@ -39,9 +38,9 @@ final class TaskOwners
   /* The guarded bean that this thread is creating. */
   private static final ThreadLocal<@Nullable Creation> CREATION = new ThreadLocal<>();
 
-  private record Creation(String bean, List<Found> methods, Set<Runnable> earlierTasks) {
+  private record Creation(String bean, List<LeaderOnlyMethod> methods, Set<Runnable> earlierTasks) {
 
-    Optional<Found> ownerOf(Runnable task) {
+    Optional<LeaderOnlyMethod> ownerOf(Runnable task) {
       return methods.stream()
           .filter(found -> task.toString().endsWith("." + found.method().getName()))
           .findFirst();
@@ -49,7 +48,7 @@ final class TaskOwners
   }
 
   private final ConfigurableListableBeanFactory beans;
-  private final Map<Runnable, Found> owners = Collections.synchronizedMap(new WeakHashMap<>());
+  private final Map<Runnable, LeaderOnlyMethod> owners = Collections.synchronizedMap(new WeakHashMap<>());
 
   /* The proxies of the guarded beans with tasks, by the bean behind each. */
   private final Map<Object, Object> proxies = Collections.synchronizedMap(new IdentityHashMap<>());
@@ -60,10 +59,10 @@ final class TaskOwners
 
   /** Spring is about to schedule the methods of a bean, of which these are guarded. */
   void expect(String bean, Map<Method, LeaderOnly> guarded) {
-    List<Found> scheduled =
+    List<LeaderOnlyMethod> scheduled =
         guarded.entrySet().stream()
-            .filter(each -> LeaderOnlyProcessor.isScheduled(each.getKey()))
-            .map(each -> new Found(bean, each.getKey(), each.getValue()))
+            .filter(each -> LeaderOnlyAnnotations.isScheduled(each.getKey()))
+            .map(each -> new LeaderOnlyMethod(bean, each.getKey(), each.getValue()))
             .toList();
     if (!scheduled.isEmpty()) {
       CREATION.set(new Creation(bean, scheduled, knownTasks()));
@@ -86,7 +85,7 @@ final class TaskOwners
         }
       }
     }
-    if (Proxies.isGuarded(bean)) {
+    if (LeaderOnlyInterceptor.isGuarded(bean)) {
       AsyncJobs.addTo(bean); // Only now does the proxy have the advice of @Async.
     }
     return bean;
@@ -129,7 +128,7 @@ final class TaskOwners
   }
 
   /** The guarded method that a task calls. Spring schedules a late bean while it creates it. */
-  Optional<Found> of(Runnable task) {
+  Optional<LeaderOnlyMethod> of(Runnable task) {
     Creation creation = CREATION.get();
     return Optional.ofNullable(owners.get(task))
         .or(() -> creation == null ? Optional.empty() : creation.ownerOf(task));
@@ -139,7 +138,7 @@ final class TaskOwners
    * Recognizes tasks that code has added, by the class and method in their text. If several beans
    * have that method, the tasks are taken to be in the order in which Spring created the beans.
    */
-  void addTasksOfConfigurers(List<? extends Task> tasks, List<Found> guarded) {
+  void addTasksOfConfigurers(List<? extends Task> tasks, List<LeaderOnlyMethod> guarded) {
     Set<Runnable> annotated = knownTasks();
     List<String> created = List.of(beans.getSingletonNames());
     tasks.stream()
@@ -148,7 +147,7 @@ final class TaskOwners
         .collect(Collectors.groupingBy(TaskOwners::withoutProxySuffix))
         .forEach(
             (text, same) -> {
-              List<Found> methods =
+              List<LeaderOnlyMethod> methods =
                   guarded.stream()
                       .filter(found -> created.contains(found.bean()) && isCalled(found, text))
                       .sorted(Comparator.comparingInt(found -> created.indexOf(found.bean())))
@@ -166,7 +165,7 @@ final class TaskOwners
     return task.toString().replaceFirst("\\$\\$[^.]*(?=[.][^.]*$)", "");
   }
 
-  private boolean isCalled(Found found, String text) {
+  private boolean isCalled(LeaderOnlyMethod found, String text) {
     return found.method().getParameterCount() == 0
         && declaringType(found)
             .filter(type -> text.equals(type.getName() + "." + found.method().getName()))
@@ -174,7 +173,7 @@ final class TaskOwners
   }
 
   /** The type whose method Spring calls: an interface, if the proxy has no other. */
-  private Optional<Class<?>> declaringType(Found found) {
+  private Optional<Class<?>> declaringType(LeaderOnlyMethod found) {
     try {
       return Optional.of(
           AopUtils.selectInvocableMethod(found.method(), beans.getBean(found.bean()).getClass())
@@ -184,7 +183,7 @@ final class TaskOwners
     }
   }
 
-  private boolean canTellApart(List<Found> methods) {
+  private boolean canTellApart(List<LeaderOnlyMethod> methods) {
     Class<?> type = declaringType(methods.get(0)).orElseThrow();
     boolean guardsAllBeans =
         !type.isInterface()

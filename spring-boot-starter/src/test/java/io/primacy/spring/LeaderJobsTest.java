@@ -332,7 +332,7 @@ final class LeaderJobsTest {
               () ->
                   lifecycle.jobs("cleaning").status().stream()
                       .filter(job -> job.last().isPresent())
-                      .map(JobRunner.Status::job)
+                      .map(JobStatus::job)
                       .toList()
                       .containsAll(expected));
       assertEquals(8, lifecycle.jobs("cleaning").status().size());

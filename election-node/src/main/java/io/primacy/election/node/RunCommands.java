@@ -44,7 +44,10 @@ import picocli.CommandLine.Spec;
 /** Commands that run a node or a witness until it is stopped. */
 final class RunCommands {
 
-  private RunCommands() {}
+  /** A supervisor starts its node with this class. */
+private static final String MAIN_CLASS = "io.primacy.election.node.Main";
+
+private RunCommands() {}
 
   /** Runs a node. */
   @Command(
@@ -90,7 +93,7 @@ final class RunCommands {
 
     private List<String> unsupervised() {
       List<String> arguments =
-          new ArrayList<>(List.of(Main.class.getName(), "run", "--config", String.valueOf(config)));
+          new ArrayList<>(List.of(MAIN_CLASS, "run", "--config", String.valueOf(config)));
       if (output.json()) {
         arguments.add("--json");
       }
@@ -182,7 +185,7 @@ final class RunCommands {
       }
       List<String> arguments = new ArrayList<>(List.of("-D" + GROUP + "=" + group.id()));
       arguments.addAll(
-          List.of(Main.class.getName(), "exec", election, "--config", String.valueOf(config)));
+          List.of(MAIN_CLASS, "exec", election, "--config", String.valueOf(config)));
       if (output.json()) {
         arguments.add("--json");
       }

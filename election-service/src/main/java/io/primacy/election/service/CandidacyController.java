@@ -18,17 +18,20 @@ import java.util.stream.Collectors;
  *
  * <p>While a health check fails, this node is not eligible, and a leader hands over. The same
  * applies while a component is stuck, because this node could only refuse to lead. The candidate
- * attribute {@value ElectionService#HEALTH_ATTRIBUTE} shows the reason to all nodes. Boosts are
- * added to the priority, within its limits, and listed in {@value ElectionService#BOOST_ATTRIBUTE}.
+ * attribute {@value #HEALTH_ATTRIBUTE} shows the reason to all nodes. Boosts are
+ * added to the priority, within its limits, and listed in {@value #BOOST_ATTRIBUTE}.
  * The store is written to only if the resulting candidacy changes, so a reason should not contain a
  * value that changes all the time.
  *
  * <p>A node that was withdrawn, also by an operator, becomes a candidate again only by {@link
  * #campaign}. Thread-safe; no method waits.
  */
-final class CandidacyController implements Lifecycle.Listener {
+final class CandidacyController implements LifecycleListener {
 
-  private static final int LONGEST_VALUE = 200;
+  static final String HEALTH_ATTRIBUTE = "health";
+static final String BOOST_ATTRIBUTE = "boost";
+
+private static final int LONGEST_VALUE = 200;
   private static final int MOST_ATTRIBUTES = 16;
 
   private final LeaderElection election;
@@ -127,11 +130,11 @@ final class CandidacyController implements Lifecycle.Listener {
     Map<String, String> attributes = new TreeMap<>(configured.attributes());
     put(
         attributes,
-        ElectionService.HEALTH_ATTRIBUTE,
+        HEALTH_ATTRIBUTE,
         joined(failures, (who, why) -> who + ": " + why));
     put(
         attributes,
-        ElectionService.BOOST_ATTRIBUTE,
+        BOOST_ATTRIBUTE,
         joined(boosts, (who, by) -> who + (by < 0 ? "" : "+") + by));
     if (attributes.size() < MOST_ATTRIBUTES) {
       put(attributes, WorkRules.ATTRIBUTE, work);

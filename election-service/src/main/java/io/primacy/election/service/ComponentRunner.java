@@ -31,11 +31,11 @@ import org.jspecify.annotations.Nullable;
  * <p>If the process halts because of such a call ({@link WhenStuck#HALT}), all components together
  * must stop before the drain limit is over, or before the lease of a lost leadership ends.
  */
-final class ComponentRunner implements Lifecycle.Work {
+final class ComponentRunner implements LeaderWork {
 
   private static final Logger LOG = System.getLogger(ComponentRunner.class.getName());
   private static final Duration LEASE_CHECK = Duration.ofMillis(10);
-  private static final int REPORT_MILLIS = 100;
+  
 
   private final List<Component> components;
   private final Supplier<LifecycleSettings> settings;
@@ -98,7 +98,7 @@ final class ComponentRunner implements Lifecycle.Work {
   private void start(Component component, Activation activation, Reports reports)
       throws StartFailedException {
     Duration limit = settings.get().startLimit();
-    Call call = begin("start", component, activation, () -> component.start(activation));
+    ComponentCall call = begin("start", component, activation, () -> component.start(activation));
     boolean inTime = call.await(limit, activation.cancelled());
     if (!inTime) {
       call.interrupt();
@@ -136,7 +136,7 @@ final class ComponentRunner implements Lifecycle.Work {
     Duration limit = stopLimit(activation);
     Duration beforeInterrupt = nineTenths(limit);
     long begun = System.nanoTime();
-    Call call;
+    ComponentCall call;
     try {
       call = begin("stop", component, activation, () -> component.stop(activation, reason));
     } catch (OutOfMemoryError e) { // This is how Java reports that it cannot create a thread.
@@ -187,7 +187,7 @@ final class ComponentRunner implements Lifecycle.Work {
   }
 
   /* With HALT, this also ends just before the lease, which nobody renews if the store is silent. */
-  private boolean returns(Call call, Duration limit, Activation activation) {
+  private boolean returns(ComponentCall call, Duration limit, Activation activation) {
     if (!mustHalt() || wasLost(activation)) {
       return call.await(limit);
     }
@@ -205,14 +205,14 @@ final class ComponentRunner implements Lifecycle.Work {
   }
 
   private void giveUp(
-      Call call,
+      ComponentCall call,
       Component component,
       Activation activation,
       Reports reports,
       String what,
       boolean starting) {
     String told = component.name() + " " + what;
-    Lifecycle.report(
+    Callbacks.runSafely(
         () -> LOG.log(Level.WARNING, "{0} in {1}; it is at {2}", told, activation, call.where()));
     stuck.put(component.name(), activation.token().value());
     reports.stuck(component.name(), what);
@@ -241,158 +241,17 @@ final class ComponentRunner implements Lifecycle.Work {
 
   private static void warn(Component component, Activation activation, Throwable thrown) {
     String told = component.name() + " threw when it was stopped in " + activation;
-    Lifecycle.report(() -> LOG.log(Level.WARNING, told, thrown));
+    Callbacks.runSafely(() -> LOG.log(Level.WARNING, told, thrown));
   }
 
-  private Call begin(String what, Component component, Activation activation, Call.Body body) {
+  private ComponentCall begin(String what, Component component, Activation activation, ComponentCall.Body body) {
     String name = activation.election() + "-" + activation.token();
-    return Call.begin(what + "-" + component.name() + "-" + name, body, threads);
+    return ComponentCall.begin(what + "-" + component.name() + "-" + name, body, threads);
   }
 
-  /** A call of application code on its own thread, so that it can be interrupted and abandoned. */
-  static final class Call {
-
-    private static final int MOST_FRAMES = 5;
-
-    /** The application code. */
-    interface Body {
-      void run() throws Exception;
-    }
-
-    private final CompletableFuture<Optional<Throwable>> back = new CompletableFuture<>();
-    private final ThreadFactory threads;
-    private final String name;
-private final Thread thread;
-
-    private Call(String name, Body body, ThreadFactory threads) {
-      this.threads = threads;
-      this.name = name;
-this.thread = ServiceThreads.daemon(threads, name, () -> back.complete(run(body)));
-    }
-
-    static Call begin(String name, Body body, ThreadFactory threads) {
-      Call call = new Call(name, body, threads);
-      call.thread.start();
-      return call;
-    }
-
-    /**
-     * Waits until the call returns.
-     *
-     * @param unless ends the wait as well
-     * @return whether the call has returned
-     */
-    boolean await(Duration limit, CompletableFuture<?> unless) {
-      long until = System.nanoTime() + limit.toNanos();
-      boolean interrupted = false;
-      try {
-        while (true) {
-          try {
-            CompletableFuture.anyOf(back, unless)
-                .get(Math.max(0, until - System.nanoTime()), TimeUnit.NANOSECONDS);
-            return back.isDone();
-          } catch (InterruptedException e) {
-            interrupted = true; // Keeps waiting. The flag is restored below.
-          } catch (TimeoutException | ExecutionException e) {
-            return back.isDone();
-          }
-        }
-      } finally {
-        if (interrupted) {
-          Thread.currentThread().interrupt();
-        }
-      }
-    }
-
-    boolean await(Duration limit) {
-      return await(limit, new CompletableFuture<>());
-    }
-
-    void interrupt() {
-      thread.interrupt();
-    }
-
-    /** The exception of the call, if it has returned with one. */
-    Optional<Throwable> thrown() {
-      return back.getNow(Optional.empty());
-    }
-
-    /** Runs an action on another thread when the call returns, or at once if it has returned. */
-    void whenBack(Consumer<Optional<Throwable>> then) {
-      back.thenAcceptAsync(then, this::runLate);
-    }
-
-    private void runLate(Runnable task) {
-      try {
-        ServiceThreads.daemon(threads, name + "-late", task).start();
-      } catch (OutOfMemoryError e) { // This thread can be used instead.
-        task.run();
-      }
-    }
-
-    /** The stack of the thread without the methods of the JDK, for the log. */
-    String where() {
-      return Arrays.stream(thread.getStackTrace())
-          .filter(frame -> !"java.base".equals(frame.getModuleName()))
-          .limit(MOST_FRAMES)
-          .map(StackTraceElement::toString)
-          .collect(Collectors.joining(" < "));
-    }
-
-    private static Optional<Throwable> run(Body body) {
-      try {
-        body.run();
-        return Optional.empty();
-      } catch (Throwable e) { // Any failure of application code ends only this call.
-        return Optional.of(e);
-      }
-    }
 
 
-  }
 
-  /** Ends the process at once. */
-  @FunctionalInterface
-  interface Halt {
 
-    /** The exit code if a component does not stop. */
-    int EXIT_CODE = 76;
 
-    void now(String why);
-
-    /**
-     * Ends the process without shutdown hooks, because a hook could wait for the component that
-     * hangs. The supervisor closes the session; without one it ends with its lease.
-     */
-    static void process(String why) {
-      Thread report = ServiceThreads.daemon("halt",
-              () -> {
-                Logger log = System.getLogger(Halt.class.getName());
-                log.log(
-                    Level.ERROR, "This process ends now (lifecycle.when-stuck = halt): {0}", why);
-                System.out.flush();
-                System.err.flush();
-              });
-      try {
-        report.start();
-        report.join(REPORT_MILLIS); // Writing blocks if nobody reads the output.
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      } finally {
-        Runtime.getRuntime().halt(EXIT_CODE);
-      }
-    }
-  }
-
-  /**
-   * A component did not start, so this node cannot lead now. The message names it and the reason.
-   */
-  static final class StartFailedException extends Exception {
-
-    @Serial private static final long serialVersionUID = 1;
-
-    StartFailedException(String message, @Nullable Throwable cause) {
-      super(message, cause);
-    }
-  }
 }

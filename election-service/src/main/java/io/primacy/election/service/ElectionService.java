@@ -38,10 +38,10 @@ import org.jspecify.annotations.Nullable;
 public final class ElectionService implements AutoCloseable {
 
   /** The candidate attribute that lists the failed health checks and the stuck components. */
-  public static final String HEALTH_ATTRIBUTE = "health";
+  public static final String HEALTH_ATTRIBUTE = CandidacyController.HEALTH_ATTRIBUTE;
 
   /** The candidate attribute that lists what raises the priority. */
-  public static final String BOOST_ATTRIBUTE = "boost";
+  public static final String BOOST_ATTRIBUTE = CandidacyController.BOOST_ATTRIBUTE;
 
   private static final Duration REFRESH_EVERY = Duration.ofMillis(250);
 
@@ -201,7 +201,7 @@ public final class ElectionService implements AutoCloseable {
 
   /* An exception of one extension must concern neither the others nor this node. */
   private void tellExtensions(Consumer<NodeExtension> call) {
-    extensions.forEach(extension -> Lifecycle.report(() -> call.accept(extension)));
+    extensions.forEach(extension -> Callbacks.runSafely(() -> call.accept(extension)));
   }
 
   private Stream<CandidacyController> affected(Predicate<String> elections) {

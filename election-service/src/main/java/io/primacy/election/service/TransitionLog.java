@@ -10,7 +10,7 @@ import java.util.function.Supplier;
  * from=ACTIVATING to=ACTIVE reason="3 started"}. To logger {@value #NAME} of the platform, at INFO;
  * into FAILED at WARNING.
  */
-final class TransitionLog implements Lifecycle.Listener {
+final class TransitionLog implements LifecycleListener {
 
   /** The logger's name. */
   public static final String NAME = "primacy.transitions";

@@ -273,7 +273,7 @@ class StuckComponentTest {
     try {
       lifecycle.granted(leadership);
       return true;
-    } catch (ComponentRunner.StartFailedException e) {
+    } catch (StartFailedException e) {
       lifecycle.revoked(leadership, EndReason.CONTENDER_FAILED);
       return false;
     }

@@ -37,7 +37,7 @@ class TransitionLogTest {
         });
     try {
       lifecycle.granted(new FakeLeadership(9));
-    } catch (ComponentRunner.StartFailedException expected) {
+    } catch (StartFailedException expected) {
       // Told below.
     }
 

@@ -73,7 +73,7 @@ public final class FenceEntry {
   public void guard(Connection connection) throws SQLException, StaleTokenException {
     requireTransaction(connection);
     try {
-      FenceTable.of(connection).guardUntilCommit(connection, election, row, committer);
+      FenceTables.of(connection).guardUntilCommit(connection, election, row, committer);
     } catch (StaleTokenException e) {
       refused.run();
       throw e;
@@ -87,7 +87,7 @@ public final class FenceEntry {
    * the transaction with {@link #commit}, or call this again directly before a framework commits.
    */
   public void guardUntilReleased(Connection connection) throws SQLException, StaleTokenException {
-    guarded(FenceTable.of(connection), connection);
+    guarded(FenceTables.of(connection), connection);
   }
 
   /**
@@ -102,7 +102,7 @@ public final class FenceEntry {
   public void release(Connection connection) {
     try {
       if (!connection.isClosed()) {
-        FenceTable.of(connection).release(connection, row);
+        FenceTables.of(connection).release(connection, row);
       }
     } catch (SQLException e) {
       Jdbc.discard(connection);
@@ -151,7 +151,7 @@ public final class FenceEntry {
           "The connection is in autocommit mode: its writes are already committed without a fence."
               + " Call setAutoCommit(false) before the first statement.");
     }
-    FenceTable table = FenceTable.of(connection);
+    FenceTable table = FenceTables.of(connection);
     committer.sawCommit();
     try {
       if (!endsIdleTransactions) {
@@ -203,7 +203,7 @@ public final class FenceEntry {
   }
 
   private <T> T executeAndCommit(Connection connection, Work<T> work) throws Exception {
-    FenceTable table = FenceTable.of(connection);
+    FenceTable table = FenceTables.of(connection);
     T result;
     FenceTable.Transaction transaction;
     try {
@@ -253,7 +253,7 @@ public final class FenceEntry {
       throws SQLException, StaleTokenException {
     Optional<FenceTable.Row> last;
     try {
-      last = ask(failed, connection -> FenceTable.of(connection).row(connection, election));
+      last = ask(failed, connection -> FenceTables.of(connection).row(connection, election));
     } catch (SQLException e) {
       failure.addSuppressed(e);
       return;

@@ -62,24 +62,9 @@ interface FenceTable {
     UNKNOWN
   }
 
-  /** The table of the database that a connection leads to. */
-  static FenceTable of(Connection connection) throws SQLException {
-    return of(connection, MysqlDurability.AUTO);
-  }
 
-  /** The same, for the methods that judge the server: those that migrate or enter. */
-  static FenceTable of(Connection connection, MysqlDurability durability) throws SQLException {
-    String found = connection.getMetaData().getDatabaseProductName();
-    return switch (String.valueOf(found)) {
-      case "PostgreSQL" -> PostgresTable.INSTANCE;
-      case "MySQL", "MariaDB" -> new MysqlTable(durability);
-      default ->
-          throw new SQLFeatureNotSupportedException(
-              "JdbcFence requires PostgreSQL, MySQL or MariaDB, but its DataSource connects to "
-                  + found
-                  + ".");
-    };
-  }
+
+
 
   /** Creates or updates the table, and returns the version of the schema. */
   int migrate(Connection connection) throws SQLException;

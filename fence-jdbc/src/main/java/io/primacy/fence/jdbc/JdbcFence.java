@@ -114,7 +114,7 @@ public final class JdbcFence {
   /** The same, for a fence {@linkplain #withDurability with another durability}. */
   public static int migrate(Connection connection, MysqlDurability durability) throws SQLException {
     requireNonNull(durability, "durability");
-    return FenceTable.of(connection, durability).migrate(connection);
+    return FenceTables.of(connection, durability).migrate(connection);
   }
 
   /** The name of the election. */
@@ -128,7 +128,7 @@ public final class JdbcFence {
    */
   public Optional<FencingToken> floor() throws SQLException {
     try (Connection connection = source.getConnection()) {
-      return FenceTable.of(connection)
+      return FenceTables.of(connection)
           .row(connection, election)
           .filter(row -> row.token() > 0)
           .map(row -> new FencingToken(row.token()));
@@ -163,7 +163,7 @@ public final class JdbcFence {
     Set<Long> ended = new TreeSet<>();
     for (boolean byForce = false; ; byForce = true) {
       try (Connection connection = source.getConnection()) {
-        FenceTable table = FenceTable.of(connection, durability);
+        FenceTable table = FenceTables.of(connection, durability);
         try {
           FenceTable.Row entered =
               byForce

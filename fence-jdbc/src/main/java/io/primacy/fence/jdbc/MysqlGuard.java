@@ -1,5 +1,6 @@
 package io.primacy.fence.jdbc;
 
+import java.util.UUID;
 import static io.primacy.fence.jdbc.MysqlMark.EVER_GUARDED;
 import static io.primacy.fence.jdbc.MysqlMark.ROW;
 import static io.primacy.fence.jdbc.MysqlMark.UNTIL_COMMIT;
@@ -46,6 +47,10 @@ final class MysqlGuard {
   private record Marks(int work, boolean everGuarded) {}
 
   private MysqlGuard() {}
+
+  static Row read(ResultSet rows) throws SQLException {
+    return new Row(rows.getLong(1), rows.getString(2), UUID.fromString(rows.getString(3)));
+  }
 
   private static String guard(String ifAccepted) {
     return query(ifAccepted, EVER_GUARDED.take(0));
@@ -109,7 +114,7 @@ final class MysqlGuard {
       if (!rows.next()) {
         throw mine.missing(election);
       }
-      last = MysqlTable.read(rows);
+      last = read(rows);
       marks = new Marks(rows.getInt(5), rows.getBoolean(6));
     } catch (SQLException e) {
       throw e.getErrorCode() == CHANGED_SINCE_SNAPSHOT

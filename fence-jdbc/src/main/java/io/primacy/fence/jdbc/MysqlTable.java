@@ -118,7 +118,7 @@ final class MysqlTable implements FenceTable {
   public Optional<Row> row(Connection connection, String election) throws SQLException {
     try (PreparedStatement statement = MysqlSession.prepared(connection, ROW, election);
         ResultSet rows = statement.executeQuery()) {
-      return rows.next() ? Optional.of(read(rows)) : Optional.empty();
+      return rows.next() ? Optional.of(MysqlGuard.read(rows)) : Optional.empty();
     } catch (SQLException e) {
       throw e.getErrorCode() == NO_SUCH_TABLE
           ? new SQLException(
@@ -321,7 +321,5 @@ final class MysqlTable implements FenceTable {
     return isOutcomeUnknown(failure) ? Outcome.UNKNOWN : Outcome.ABORTED;
   }
 
-  static Row read(ResultSet rows) throws SQLException {
-    return new Row(rows.getLong(1), rows.getString(2), UUID.fromString(rows.getString(3)));
-  }
+
 }

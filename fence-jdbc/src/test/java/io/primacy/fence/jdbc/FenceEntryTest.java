@@ -249,7 +249,7 @@ class FenceEntryTest {
   private FenceTable.Row rowOf(JdbcFence fence) throws Exception {
     fence.enter(token(1), "n1");
     try (Connection connection = server.dataSource().getConnection()) {
-      return FenceTable.of(connection).row(connection, Ledger.ELECTION).orElseThrow();
+      return FenceTables.of(connection).row(connection, Ledger.ELECTION).orElseThrow();
     }
   }
 

@@ -25,7 +25,7 @@ record ConfigFile(SourceFiles files) {
       Pattern.compile(" \\((?:if you|perhaps|Reserved).*", Pattern.DOTALL);
   private static final Pattern SUBSTITUTION = Pattern.compile("\\$\\{[^}]*}");
 
-  static final int DEEPEST = 32;
+  private static final int DEEPEST = ExpandedSize.DEEPEST;
 
   ConfigObject parse() {
     try {

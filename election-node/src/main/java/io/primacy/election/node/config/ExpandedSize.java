@@ -23,7 +23,10 @@ final class ExpandedSize {
 
   /* What a value costs in addition to its text. */
   private static final int EACH = 50;
-  private static final Pattern REFERENCE = Pattern.compile("\\$\\{\\??([^}]*)}");
+  /** The limit for the nesting of objects and lists. */
+static final int DEEPEST = 32;
+
+private static final Pattern REFERENCE = Pattern.compile("\\$\\{\\??([^}]*)}");
 
   /** A part of a value: its own characters, and the keys that it refers to. */
   private record Part(long length, List<List<String>> references, boolean replaces) {}
@@ -69,7 +72,7 @@ final class ExpandedSize {
 
   private boolean isInList(String key) {
     int dot = key.indexOf('.');
-    for (int level = 0; dot > 0 && level < ConfigFile.DEEPEST; level++) {
+    for (int level = 0; dot > 0 && level < DEEPEST; level++) {
       if (lists.contains(key.substring(0, dot))) {
         return true;
       }

@@ -2,7 +2,6 @@ package io.primacy.election.node.config;
 
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.ElectionsConfig;
-import io.primacy.election.node.config.ConfigChange.ConfigSnapshot;
 import io.primacy.election.service.LifecycleSettings;
 import io.primacy.election.service.health.CheckConfig;
 import io.primacy.election.service.health.DatabaseConfig;

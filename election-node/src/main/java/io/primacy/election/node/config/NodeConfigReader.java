@@ -5,7 +5,6 @@ import io.primacy.election.ElectionsConfig;
 import io.primacy.election.Providers;
 import io.primacy.election.Timing;
 import io.primacy.election.node.backends.InstalledBackends;
-import io.primacy.election.node.config.ConfigChange.ConfigSnapshot;
 import io.primacy.election.node.config.NodeConfig.WitnessConfig;
 import io.primacy.election.service.LifecycleSettings;
 import io.primacy.election.service.health.CheckConfig;
@@ -172,7 +171,7 @@ final class NodeConfigReader {
 
   private Section primacy() {
     Section root = Section.root(new ConfigFile(files).parse(), problems);
-    files.reportDoubts(problems);
+    files.reportDoubts(problems::doubt);
     root.refuseUnknownKeys(List.of(ROOT));
     if (!root.has(ROOT)) {
       root.report(

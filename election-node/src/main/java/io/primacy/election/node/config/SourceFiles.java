@@ -179,15 +179,20 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
                     + slip.sentence());
   }
 
-  /** Reports values that are probably not what somebody meant. */
-  void reportDoubts(Problems problems) {
-    missing.forEach(file -> problems.doubt("", file.place(), file.sentence()));
+  /** Receives a warning about a key. */
+interface Warnings {
+void add(String key, Place place, String sentence);
+}
+
+/** Reports values that are probably not what somebody meant. */
+  void reportDoubts(Warnings warnings) {
+    missing.forEach(file -> warnings.add("", file.place(), file.sentence()));
     for (String name : names) {
       WrittenText written = texts.get(name);
       if (written != null) {
         for (Doubts.Doubt doubt : Doubts.in(written)) {
           Place place = new Place(names.indexOf(name), name, doubt.line());
-          problems.doubt(doubt.key(), place, doubt.sentence());
+          warnings.add(doubt.key(), place, doubt.sentence());
         }
       }
     }

@@ -48,14 +48,14 @@ public final class NodeEndpoints implements NodeExtension {
 
     private final NodeStatus node;
     private final NodeMetrics metrics;
-    private final Probe.LoopMonitor pulse;
+    private final LoopMonitor pulse;
     private final RecordSnapshot snapshot;
 
     Endpoints(NodeStatus node, NodeMetrics metrics) {
       this.node = node;
       this.metrics = metrics;
       this.pulse =
-          new Probe.LoopMonitor(System::nanoTime, node.elections().config().timing().lease());
+          new LoopMonitor(System::nanoTime, node.elections().config().timing().lease());
       this.snapshot = new RecordSnapshot(node, node.clock(), System::nanoTime);
     }
 

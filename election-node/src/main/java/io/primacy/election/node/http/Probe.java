@@ -90,39 +90,5 @@ record Probe(Optional<String> no) {
     return detail.isEmpty() ? "" : ": " + detail;
   }
 
-  /**
-   * Detects that the event loop of the elections hangs. The loop marks a session as closed when its
-   * lease ends; a session that stays open afterwards shows that the loop does not run. A suspended
-   * process looks the same for a moment when it continues, so the result needs two observations,
-   * one lease apart.
-   */
-  static final class LoopMonitor {
 
-    private final LongSupplier nanos;
-    private final long lease;
-
-    // All guarded by this.
-    private boolean suspected;
-    private long incarnation;
-    private long since;
-
-    LoopMonitor(LongSupplier nanos, Duration lease) {
-      this.nanos = nanos;
-      this.lease = lease.toNanos();
-    }
-
-    /** Observes the session once more. Returns false if the event loop hangs. */
-    synchronized boolean beats(SessionView session) {
-      boolean overdue = session.state() == SessionView.State.OPEN && session.remaining().isZero();
-      long now = nanos.getAsLong();
-      if (!overdue) {
-        suspected = false;
-      } else if (!suspected || session.incarnation() != incarnation) {
-        suspected = true;
-        incarnation = session.incarnation();
-        since = now;
-      }
-      return !suspected || now - since < lease;
-    }
-  }
 }

@@ -21,11 +21,32 @@ record Namespaces(CommandConfig config, Duration limit, Optional<StoreContents> 
       return new Namespaces(config, wait, Optional.empty());
     }
     try (StoreListing listing = new StoreListing(config)) {
-      return new Namespaces(config, wait, listing.read(wait));
+      return new Namespaces(config, wait, list(config, listing, wait));
     }
   }
 
-  /** Opens the only namespace, or any if the whole store is refused until it is recovered. */
+    /**
+   * Retries until the store answers or refuses, or the time is over.
+   *
+   * @throws CommandException with the last failure
+   */
+  static Optional<StoreContents> list(CommandConfig config, StoreListing listing, Duration wait) {
+    Optional<StoreContents> contents = listing.readUnlessSuspect(wait);
+    if (contents.isPresent() || !listing.isSuspect()) {
+      return contents;
+    }
+    // The backend knows only that it must refuse. A session can say how far the recovery is.
+    try (OperatorSession operator = new OperatorSession(config, wait, contents)) {
+      String state =
+          operator
+              .await("describe its recovery", operator.operations().pendingRecovery())
+              .orElse("The store has just been recovered. Repeat the command.");
+      // The store has answered, so advice about the URL and the password would mislead.
+      throw new CommandException(ExitCode.UNAVAILABLE, state);
+    }
+  }
+
+/** Opens the only namespace, or any if the whole store is refused until it is recovered. */
   static OperatorSession openForRecovery(CommandConfig config, Duration wait) {
     Optional<StoreContents> contents = Optional.empty();
     if (!config.hasNamespace()) {

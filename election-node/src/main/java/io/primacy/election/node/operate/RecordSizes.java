@@ -4,8 +4,6 @@ import io.primacy.election.ElectionException;
 import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.node.console.CommandException;
-import io.primacy.election.node.operate.DoctorCommand.Finding;
-import io.primacy.election.node.operate.DoctorCommand.Verdict;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;

@@ -42,28 +42,9 @@ final class StoreListing implements AutoCloseable {
         .orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /**
-   * Retries until the store answers or refuses, or the time is over.
-   *
-   * @throws CommandException with the last failure
-   */
-  Optional<StoreContents> read(Duration wait) {
-    Optional<StoreContents> contents = readUnlessSuspect(wait);
-    if (contents.isPresent() || !isSuspect()) {
-      return contents;
-    }
-    // The backend knows only that it must refuse. A session can say how far the recovery is.
-    try (OperatorSession operator = new OperatorSession(config, wait, contents)) {
-      String state =
-          operator
-              .await("describe its recovery", operator.operations().pendingRecovery())
-              .orElse("The store has just been recovered. Repeat the command.");
-      // The store has answered, so advice about the URL and the password would mislead.
-      throw new CommandException(ExitCode.UNAVAILABLE, state);
-    }
-  }
 
-  private boolean isSuspect() {
+
+  boolean isSuspect() {
     return backend.recovery().filter(StoreRecovery::isNeeded).isPresent();
   }
 

@@ -113,7 +113,7 @@ final class StoreOptions {
   /* Like psql, this tries without a password first: many databases trust a certificate or the host. */
   private static boolean asksForPassword(CommandConfig config) {
     try (StoreListing listing = new StoreListing(config)) {
-      listing.read(Duration.ZERO);
+      Namespaces.list(config, listing, Duration.ZERO);
       return false;
     } catch (CommandException e) {
       return String.valueOf(e.getMessage()).contains("password");

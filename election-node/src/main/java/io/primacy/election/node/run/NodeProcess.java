@@ -82,7 +82,7 @@ public final class NodeProcess {
     Thread stop = NodeThreads.onShutdown(() -> stop(service, events, work, supervisor));
     try {
       ConfigReload reload = new ConfigReload(config, service, events, work::adjust);
-      ConfigReload.HangupSignal.onSignal(reload);
+      HangupSignal.onSignal(reload);
       work.adjustedBy(reload::refresh);
       supervisor.ifPresent(work::supervisedBy);
       start(service, events);

@@ -82,7 +82,7 @@ public final class WitnessProcess {
     witness.logStoreWarnings();
     NodeThreads.onShutdown(witness::stop);
     // Otherwise the signal, with which a node reads its configuration again, would end the process.
-    ConfigReload.HangupSignal.onSignal(
+    HangupSignal.onSignal(
         () ->
             LOG.log(
                 Level.WARNING,

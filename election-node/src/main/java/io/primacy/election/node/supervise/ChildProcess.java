@@ -30,7 +30,7 @@ final class ChildProcess implements AutoCloseable {
   private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
 
   private final Process process;
-  private final HeartbeatServer.HeartbeatMonitor vigil;
+  private final HeartbeatMonitor vigil;
   private final HeartbeatServer listening;
 
   // Both confined to the thread that supervises.
@@ -39,7 +39,7 @@ final class ChildProcess implements AutoCloseable {
 
   private ChildProcess(
       Process process,
-      HeartbeatServer.HeartbeatMonitor vigil,
+      HeartbeatMonitor vigil,
       HeartbeatServer listening,
       long started) {
     this.process = process;
@@ -50,7 +50,7 @@ final class ChildProcess implements AutoCloseable {
 
   static ChildProcess start(Program program, WatchdogConfig config, Optional<ProgramGuard> guard) {
     long now = System.nanoTime();
-    HeartbeatServer.HeartbeatMonitor vigil = new HeartbeatServer.HeartbeatMonitor(config, now);
+    HeartbeatMonitor vigil = new HeartbeatMonitor(config, now);
     HeartbeatServer listening = HeartbeatServer.begin(vigil, guard);
     try {
       return new ChildProcess(program.start(listening.socket()), vigil, listening, now);
@@ -140,52 +140,5 @@ final class ChildProcess implements AutoCloseable {
     listening.close();
   }
 
-  /**
-   * Starts the node with the program of this process, and with the same standard input, output and
-   * error. The node gets the JVM options of this process without those in {@code
-   * PRIMACY_SUPERVISOR_OPTS}, which only keep the supervisor small, and in addition those in {@code
-   * PRIMACY_OPTS}.
-   */
-  static final class NodeProgram implements ChildProcess.Program {
 
-    private final List<String> arguments;
-
-    /**
-     * Starts nothing yet.
-     *
-     * @param arguments the main class and its command line
-     */
-    NodeProgram(List<String> arguments) {
-      this.arguments = List.copyOf(arguments);
-    }
-
-    @Override
-    public Process start(Path lifeline) {
-      try {
-        return new ProcessBuilder(command(lifeline)).inheritIO().start();
-      } catch (IOException e) {
-        throw new CommandException(
-            ExitCode.SOFTWARE, "The node's process cannot be started: " + e.getMessage() + ".");
-      }
-    }
-
-    private List<String> command(Path lifeline) {
-      List<String> command = new ArrayList<>();
-      command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-      List<String> supervisors = words("PRIMACY_SUPERVISOR_OPTS");
-      ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-          .filter(option -> !supervisors.contains(option))
-          .forEach(command::add);
-      command.addAll(words("PRIMACY_OPTS"));
-      command.add("-D" + SupervisorConnection.PROPERTY + "=" + lifeline);
-      command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-      command.addAll(arguments);
-      return command;
-    }
-
-    private static List<String> words(String variable) {
-      String value = System.getenv(variable);
-      return value == null || value.isBlank() ? List.of() : List.of(value.strip().split("\\s+"));
-    }
-  }
 }

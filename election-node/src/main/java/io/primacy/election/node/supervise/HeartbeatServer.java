@@ -150,56 +150,5 @@ final class HeartbeatServer implements AutoCloseable {
     }
   }
 
-  /**
-   * Decides by the time of the last heartbeat whether a process hangs. All times are of the same
-   * monotonic clock. Thread-safe.
-   *
-   * <p>Ignores time during which the supervisor itself was suspended: the process then gets the
-   * whole limit again.
-   */
-  static final class HeartbeatMonitor {
 
-    /** The limit for a process that has closed its elections and only has to end. */
-    static final Duration LAST_STEPS = Duration.ofSeconds(10);
-
-    private final long stallNanos;
-    private final long startNanos;
-    private final long longestGap;
-
-    // All guarded by this.
-    private long since; // The last heartbeat, or what counts as one.
-    private long lookedAt;
-    private long limit;
-
-    /** Monitors a process that starts now. */
-    HeartbeatMonitor(WatchdogConfig config, long now) {
-      this.stallNanos = config.stallLimit().toNanos();
-      this.startNanos = config.startLimit().toNanos();
-      this.longestGap = stallNanos / 2;
-      this.since = now;
-      this.lookedAt = now;
-      this.limit = startNanos;
-    }
-
-    /** The process sent a heartbeat. */
-    synchronized void beat(long now) {
-      since = now;
-      limit = stallNanos;
-    }
-
-    /** The process reported that its elections are closed. */
-    synchronized void closed(long now) {
-      since = now;
-      limit = LAST_STEPS.toNanos();
-    }
-
-    /** The time since the last heartbeat if it exceeds the limit, otherwise zero. */
-    synchronized Duration silentTooLong(long now) {
-      if (now - lookedAt > longestGap) {
-        since = now;
-      }
-      lookedAt = now;
-      return now - since >= limit ? Duration.ofNanos(now - since) : Duration.ZERO;
-    }
-  }
 }

@@ -1,5 +1,6 @@
 package io.primacy.election.node.supervise;
 
+import io.primacy.election.node.run.HangupSignal;
 import io.primacy.election.node.console.NodeThreads;
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.Elections;
@@ -114,10 +115,10 @@ public final class Supervisor {
                   + " so only 'run' without --supervised can take a free name."));
     }
     Supervisor supervisor =
-        new Supervisor(node, events, new ChildProcess.NodeProgram(arguments), leaders);
+        new Supervisor(node, events, new NodeProgram(arguments), leaders);
     supervisor.restarts = restarts;
     NodeThreads.onShutdown(supervisor::stop);
-    ConfigReload.HangupSignal.onSignal(supervisor::reload);
+    HangupSignal.onSignal(supervisor::reload);
     int code = ExitCode.SOFTWARE;
     try {
       code = supervisor.supervise();

@@ -1,7 +1,6 @@
 package io.primacy.election.node.config;
 
 import io.primacy.election.ElectionsConfig;
-import io.primacy.election.node.config.ConfigChange.ConfigSnapshot;
 import io.primacy.election.service.health.CheckConfig;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.Settings;

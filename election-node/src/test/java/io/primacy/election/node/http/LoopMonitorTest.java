@@ -15,7 +15,7 @@ class LoopMonitorTest {
   private static final SessionView OVERDUE = open(1, Duration.ZERO);
 
   private long now = Long.MAX_VALUE - Duration.ofSeconds(2).toNanos();
-  private final Probe.LoopMonitor pulse = new Probe.LoopMonitor(() -> now, LEASE);
+  private final LoopMonitor pulse = new LoopMonitor(() -> now, LEASE);
 
   @Test
   void aLoopThatSaysNothingForALeaseAfterItsLeaseHasStopped() {

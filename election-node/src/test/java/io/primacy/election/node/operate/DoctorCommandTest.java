@@ -12,7 +12,6 @@ import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.ElectionView.Holder;
 import io.primacy.election.FencingToken;
 import io.primacy.election.NodeView;
-import io.primacy.election.node.operate.DoctorCommand.Verdict;
 import io.primacy.election.node.run.NodeCommand;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,7 +35,7 @@ class DoctorCommandTest {
     assertEquals(Verdict.BAD, voters("::1:2181"));
     assertEquals(Verdict.BAD, voters("[::1]:2379"));
     assertEquals(Verdict.GOOD, voters("zk1:2181", "zk2:2181", "zk3:2181"));
-    assertThat(DoctorCommand.voters(Set.of())).isEmpty();
+    assertThat(Diagnosis.voters(Set.of())).isEmpty();
   }
 
   @Test
@@ -46,9 +45,9 @@ class DoctorCommandTest {
 
   @Test
   void anElectionWithoutALivingLeaderIsAProblem() {
-    DoctorCommand.Finding healthy = redundancy(1_000, Directives.NONE);
+    Finding healthy = redundancy(1_000, Directives.NONE);
     assertEquals(Verdict.GOOD, healthy.verdict(), healthy.found());
-    DoctorCommand.Finding lost = redundancy(30_000, Directives.NONE);
+    Finding lost = redundancy(30_000, Directives.NONE);
     assertEquals(Verdict.BAD, lost.verdict(), lost.found());
     assertEquals(
         "has no leader: n1 does not renew its session. See 'explain ledger'", lost.found());
@@ -57,7 +56,7 @@ class DoctorCommandTest {
   @Test
   void aPauseIsNotedBecauseNoNodeFollowsTheLeader() {
     Actor anna = new Actor("anna", "maintenance");
-    DoctorCommand.Finding paused =
+    Finding paused =
         redundancy(
             1_000,
             Directives.NONE.with(
@@ -90,8 +89,8 @@ class DoctorCommandTest {
         Map.of("n1", session("n1", application1), "n2", session("n2", application2));
     assertEquals(
         verdict,
-        DoctorCommand.idleLeader(new SuccessionPreview(view, sessions, NOW))
-            .map(DoctorCommand.Finding::verdict)
+        Diagnosis.idleLeader(new SuccessionPreview(view, sessions, NOW))
+            .map(Finding::verdict)
             .orElse(Verdict.GOOD));
   }
 
@@ -149,9 +148,9 @@ class DoctorCommandTest {
   }
 
   /** n1 leads and has renewed its session before this time, n2 just now. */
-  private static DoctorCommand.Finding redundancy(long ageMillis, Directives directives) {
+  private static Finding redundancy(long ageMillis, Directives directives) {
     ElectionView view = view(directives, Map.of(), Map.of());
-    return DoctorCommand.redundancy(
+    return Diagnosis.redundancy(
         new SuccessionPreview(
             view,
             Map.of(
@@ -161,6 +160,6 @@ class DoctorCommandTest {
   }
 
   private static Verdict voters(String... servers) {
-    return Optional.of(Set.of(servers)).flatMap(DoctorCommand::voters).orElseThrow().verdict();
+    return Optional.of(Set.of(servers)).flatMap(Diagnosis::voters).orElseThrow().verdict();
   }
 }

@@ -2,8 +2,6 @@ package io.primacy.election.node.operate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.primacy.election.node.operate.DoctorCommand.Finding;
-import io.primacy.election.node.operate.DoctorCommand.Verdict;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

@@ -26,7 +26,6 @@ import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.node.console.StatusDocument;
 import io.primacy.election.node.operate.HistoryCommand.TransitionHistory;
-import io.primacy.election.node.operate.StatusCommand.StatusReport;
 import io.primacy.election.service.LeaderState;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;

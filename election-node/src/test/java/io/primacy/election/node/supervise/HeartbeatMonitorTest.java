@@ -18,8 +18,8 @@ class HeartbeatMonitorTest {
           Optional.empty());
 
   private final long begin = Long.MAX_VALUE - nanos(3000); // The clock may overflow.
-  private final HeartbeatServer.HeartbeatMonitor vigil =
-      new HeartbeatServer.HeartbeatMonitor(CONFIG, begin);
+  private final HeartbeatMonitor vigil =
+      new HeartbeatMonitor(CONFIG, begin);
 
   @Test
   void theFirstSignMayTakeAsLongAsAStart() {

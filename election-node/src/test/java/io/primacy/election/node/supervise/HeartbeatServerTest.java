@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(300)
 class HeartbeatServerTest {
 
-  private final HeartbeatServer.HeartbeatMonitor vigil =
-      new HeartbeatServer.HeartbeatMonitor(
+  private final HeartbeatMonitor vigil =
+      new HeartbeatMonitor(
           new WatchdogConfig(
               Duration.ofSeconds(10),
               Duration.ofSeconds(10),

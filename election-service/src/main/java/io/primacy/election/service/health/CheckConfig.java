@@ -1,5 +1,6 @@
 package io.primacy.election.service.health;
 
+import java.util.stream.Stream;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.Settings;
 import java.util.List;
@@ -20,15 +21,7 @@ public record CheckConfig(
 
   /** The types that a configuration can name. */
   public static List<Type> types() {
-    return List.of(
-        ConnectionChecks.JdbcCheck.TYPE,
-        ConnectionChecks.TcpCheck.TYPE,
-        ConnectionChecks.HttpCheck.TYPE,
-        DiskCheck.TYPE,
-        TimeChecks.ClockCheck.TYPE,
-        TimeChecks.NtpCheck.TYPE,
-        TimeChecks.StallCheck.TYPE,
-        ScriptCheck.TYPE);
+    return Stream.of(JdbcCheck.TYPE, TcpCheck.TYPE, HttpCheck.TYPE, DiskCheck.TYPE, ClockCheck.TYPE, NtpCheck.TYPE, StallCheck.TYPE, ScriptCheck.TYPE).map(type -> new Type(type.name(), type.settings(), type.schedule(), type.factory())).toList();
   }
 
   /** Creates the check. */

@@ -22,8 +22,8 @@ final class DiskCheck implements DescribedCheck {
       Setting.of("free", "how much must be free there", Bytes.FORM, Bytes::parse)
           .withDefault(Bytes.parse("1GiB"));
 
-  static final CheckConfig.Type TYPE =
-      new CheckConfig.Type(
+  static final CheckType TYPE =
+      new CheckType(
           "disk",
           List.of(DIRECTORY, FREE),
           Schedule.DEFAULT,

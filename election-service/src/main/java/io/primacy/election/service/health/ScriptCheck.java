@@ -21,8 +21,8 @@ final class ScriptCheck implements DescribedCheck {
   private static final Setting<List<String>> COMMAND =
       Setting.command("command", "the program and its arguments");
 
-  static final CheckConfig.Type TYPE =
-      new CheckConfig.Type(
+  static final CheckType TYPE =
+      new CheckType(
           "script",
           List.of(COMMAND),
           Schedule.DEFAULT,

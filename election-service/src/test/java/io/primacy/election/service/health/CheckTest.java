@@ -49,9 +49,9 @@ class CheckTest {
   @Test
   void tcpTellsAnOpenPortFromAClosedOne() throws Exception {
     ServerSocket open = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-    ConnectionChecks.TcpCheck check =
-        new ConnectionChecks.TcpCheck(
-            ConnectionChecks.Addresses.parse("127.0.0.1:" + open.getLocalPort()));
+    TcpCheck check =
+        new TcpCheck(
+            Addresses.parse("127.0.0.1:" + open.getLocalPort()));
     try (open) {
       assertTrue(check.check(LIMIT).healthy());
     }
@@ -65,7 +65,7 @@ class CheckTest {
   @ValueSource(
       strings = {"host", "host:0", "host:65536", "host:x", ":1", "u@host:1", "host:1/x", "::1:80"})
   void anAddressIsAHostAndAPort(String text) {
-    assertThrows(IllegalArgumentException.class, () -> ConnectionChecks.Addresses.parse(text));
+    assertThrows(IllegalArgumentException.class, () -> Addresses.parse(text));
   }
 
   @ParameterizedTest
@@ -79,7 +79,7 @@ class CheckTest {
   })
   void anAddressIsReadIfJavaCanConnectToIt(String text, String host, int port) {
     assertEquals(
-        InetSocketAddress.createUnresolved(host, port), ConnectionChecks.Addresses.parse(text));
+        InetSocketAddress.createUnresolved(host, port), Addresses.parse(text));
   }
 
   @Test
@@ -147,11 +147,11 @@ class CheckTest {
   void jdbcShowsOnlyTheHostsOfItsUrl(String url, String shown) {
     JdbcAccess access = new JdbcAccess(url, Optional.empty(), Optional.empty(), Map.of());
     assertEquals(
-        "run 'select 1'" + shown, new ConnectionChecks.JdbcCheck(access, "select 1").attempt());
+        "run 'select 1'" + shown, new JdbcCheck(access, "select 1").attempt());
   }
 
-  private static ConnectionChecks.HttpCheck http(String place, Integer... status) {
-    return new ConnectionChecks.HttpCheck(URI.create("http://" + place), Set.of(status));
+  private static HttpCheck http(String place, Integer... status) {
+    return new HttpCheck(URI.create("http://" + place), Set.of(status));
   }
 
   @Test
@@ -194,8 +194,8 @@ class CheckTest {
   void aClockThatWasSetIsUnhealthyForOneWindow() {
     AtomicLong nanos = new AtomicLong(77);
     AtomicLong step = new AtomicLong();
-    TimeChecks.ClockCheck check =
-        new TimeChecks.ClockCheck(
+    ClockCheck check =
+        new ClockCheck(
             clock(nanos, step), Duration.ofMillis(500), Duration.ofSeconds(60));
     assertTrue(check.check(LIMIT).healthy());
 
@@ -226,8 +226,8 @@ class CheckTest {
   void aClockIsComparedOverTheWholeWindowHoweverOftenItIsRead() {
     AtomicLong nanos = new AtomicLong(77);
     AtomicLong step = new AtomicLong();
-    TimeChecks.ClockCheck check =
-        new TimeChecks.ClockCheck(clock(nanos, step), Duration.ofMillis(500), Duration.ofHours(1));
+    ClockCheck check =
+        new ClockCheck(clock(nanos, step), Duration.ofMillis(500), Duration.ofHours(1));
     assertTrue(check.check(LIMIT).healthy());
     step.set(600);
 
@@ -255,8 +255,8 @@ class CheckTest {
             return real.wallMillis();
           }
         };
-    try (TimeChecks.StallCheck check =
-        TimeChecks.StallCheck.started(jumping, Duration.ofMinutes(1))) {
+    try (StallCheck check =
+        StallCheck.started(jumping, Duration.ofMinutes(1))) {
       assertTrue(check.check(LIMIT).healthy());
       jump.addAndGet(Duration.ofMinutes(10).toNanos());
       HealthCheck.Result late = check.check(LIMIT);

@@ -64,8 +64,8 @@ class JdbcCheckTest {
     }
   }
 
-  private static ConnectionChecks.JdbcCheck check(PostgresServer server, String query) {
-    return new ConnectionChecks.JdbcCheck(
+  private static JdbcCheck check(PostgresServer server, String query) {
+    return new JdbcCheck(
         new JdbcAccess(server.url(), Optional.empty(), Optional.empty(), Map.of()), query);
   }
 

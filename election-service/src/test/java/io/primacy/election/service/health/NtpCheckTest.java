@@ -28,14 +28,14 @@ class NtpCheckTest {
 
   private final AtomicLong passed = new AtomicLong();
   private final TimeServer server;
-  private final TimeChecks.NtpCheck check;
+  private final NtpCheck check;
 
   NtpCheckTest() throws IOException {
     server = new TimeServer(RIGHT);
     check =
-        new TimeChecks.NtpCheck(
+        new NtpCheck(
             lateBy(passed),
-            ConnectionChecks.Addresses.parse(server.address()),
+            Addresses.parse(server.address()),
             Duration.ofMinutes(1),
             Duration.ofHours(1));
   }

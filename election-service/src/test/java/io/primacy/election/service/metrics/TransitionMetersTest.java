@@ -24,8 +24,8 @@ class TransitionMetersTest {
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
   private long now = Long.MAX_VALUE - SECOND / 2;
   private OptionalLong silence = OptionalLong.empty();
-  private final ElectionMetrics.TransitionMeters changes =
-      new ElectionMetrics.TransitionMeters(
+  private final TransitionMeters changes =
+      new TransitionMeters(
           registry, Tags.of("election", "ledger"), () -> now, view -> silence);
 
   @Test

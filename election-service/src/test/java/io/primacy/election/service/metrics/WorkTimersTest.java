@@ -15,8 +15,8 @@ class WorkTimersTest {
 
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
   private long millis;
-  private final ElectionMetrics.WorkTimers times =
-      new ElectionMetrics.WorkTimers(
+  private final WorkTimers times =
+      new WorkTimers(
           registry, name -> Tags.of("election", name), () -> millis * 1_000_000);
   private LifecycleState.Phase state = LifecycleState.Phase.STANDBY;
 

@@ -1,0 +1,15 @@
+package io.primacy.election.service.health;
+
+import io.primacy.election.spi.Setting;
+import io.primacy.election.spi.Settings;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * How a built-in health check declares itself. {@link CheckConfig#types} publishes these values.
+ *
+ * @param name the value of {@code type} in the configuration
+ * @param schedule the default schedule
+ */
+record CheckType(String name, List<Setting<?>> settings, Schedule schedule, Function<Settings, HealthCheck> factory) {}

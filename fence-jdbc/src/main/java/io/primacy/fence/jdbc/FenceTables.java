@@ -1,0 +1,36 @@
+package io.primacy.fence.jdbc;
+
+import io.primacy.election.FencingToken;
+import io.primacy.election.spi.jdbc.MysqlDurability;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+
+/** Chooses the {@link FenceTable} for a connection's database. */
+final class FenceTables {
+
+private FenceTables() {}
+
+  /** The table of the database that a connection leads to. */
+  static FenceTable of(Connection connection) throws SQLException {
+    return of(connection, MysqlDurability.AUTO);
+  }
+
+  /** The same, for the methods that judge the server: those that migrate or enter. */
+  static FenceTable of(Connection connection, MysqlDurability durability) throws SQLException {
+    String found = connection.getMetaData().getDatabaseProductName();
+    return switch (String.valueOf(found)) {
+      case "PostgreSQL" -> PostgresTable.INSTANCE;
+      case "MySQL", "MariaDB" -> new MysqlTable(durability);
+      default ->
+          throw new SQLFeatureNotSupportedException(
+              "JdbcFence requires PostgreSQL, MySQL or MariaDB, but its DataSource connects to "
+                  + found
+                  + ".");
+    };
+  }
+}
