@@ -1,60 +1,54 @@
 package io.primacy.spring;
 
-import io.primacy.election.NotLeadingException;
-import jakarta.servlet.http.HttpServletRequest;
-import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.Ordered;
 import org.springframework.util.ClassUtils;
 import org.springframework.web.context.request.RequestAttributes;
 import org.springframework.web.context.request.RequestContextHolder;
-import org.springframework.web.servlet.HandlerExceptionResolver;
 import org.springframework.web.servlet.HandlerMapping;
-import org.springframework.web.servlet.ModelAndView;
 
-  /** Whether this thread runs a controller, whose caller would take silence for success. */
-  final class ControllerDetector {
+/** Whether this thread runs a controller, whose caller would take silence for success. */
+final class ControllerDetector {
 
-    private static final boolean HAS_CONTROLLERS =
-        isPresent("org.springframework.web.servlet.HandlerMapping");
-    private static final boolean HAS_REACTIVE_CONTROLLERS =
-        isPresent("org.springframework.web.reactive.HandlerMapping");
+  private static final boolean HAS_CONTROLLERS =
+      isPresent("org.springframework.web.servlet.HandlerMapping");
+  private static final boolean HAS_REACTIVE_CONTROLLERS =
+      isPresent("org.springframework.web.reactive.HandlerMapping");
 
-    /* These classes of WebFlux call annotated methods and functions. No thread belongs to a request. */
-    private static final Set<String> REACTIVE_CALLERS =
-        Set.of(
-            "org.springframework.web.reactive.result.method.InvocableHandlerMethod",
-            "org.springframework.web.reactive.function.server.support.HandlerFunctionAdapter");
+  /* These classes of WebFlux call annotated methods and functions. No thread belongs to a request. */
+  private static final Set<String> REACTIVE_CALLERS =
+      Set.of(
+          "org.springframework.web.reactive.result.method.InvocableHandlerMethod",
+          "org.springframework.web.reactive.function.server.support.HandlerFunctionAdapter");
 
-    private ControllerDetector() {}
+  private ControllerDetector() {}
 
-    private static boolean isPresent(String type) {
-      return ClassUtils.isPresent(type, ControllerDetector.class.getClassLoader());
-    }
+  private static boolean isPresent(String type) {
+    return ClassUtils.isPresent(type, ControllerDetector.class.getClassLoader());
+  }
 
-    static boolean isInController() {
-      return (HAS_CONTROLLERS && hasHandler(RequestContextHolder.getRequestAttributes()))
-          || (HAS_REACTIVE_CONTROLLERS && StackWalker.getInstance().walk(ControllerDetector::hasCaller));
-    }
+  static boolean isInController() {
+    return (HAS_CONTROLLERS && hasHandler(RequestContextHolder.getRequestAttributes()))
+        || (HAS_REACTIVE_CONTROLLERS
+            && StackWalker.getInstance().walk(ControllerDetector::hasCaller));
+  }
 
-    private static boolean hasCaller(Stream<StackWalker.StackFrame> calls) {
-      return calls.anyMatch(call -> REACTIVE_CALLERS.contains(call.getClassName()));
-    }
+  private static boolean hasCaller(Stream<StackWalker.StackFrame> calls) {
+    return calls.anyMatch(call -> REACTIVE_CALLERS.contains(call.getClassName()));
+  }
 
-    private static boolean hasHandler(@Nullable RequestAttributes request) {
-      try {
-        return request != null
-            && (has(request, HandlerMapping.BEST_MATCHING_HANDLER_ATTRIBUTE)
-                || has(request, HandlerMapping.BEST_MATCHING_PATTERN_ATTRIBUTE));
-      } catch (IllegalStateException e) {
-        return false; // This thread has inherited a request that is over.
-      }
-    }
-
-    private static boolean has(RequestAttributes request, String name) {
-      return request.getAttribute(name, RequestAttributes.SCOPE_REQUEST) != null;
+  private static boolean hasHandler(@Nullable RequestAttributes request) {
+    try {
+      return request != null
+          && (has(request, HandlerMapping.BEST_MATCHING_HANDLER_ATTRIBUTE)
+              || has(request, HandlerMapping.BEST_MATCHING_PATTERN_ATTRIBUTE));
+    } catch (IllegalStateException e) {
+      return false; // This thread has inherited a request that is over.
     }
   }
+
+  private static boolean has(RequestAttributes request, String name) {
+    return request.getAttribute(name, RequestAttributes.SCOPE_REQUEST) != null;
+  }
+}

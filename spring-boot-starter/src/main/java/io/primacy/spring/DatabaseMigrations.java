@@ -21,7 +21,7 @@ final class DatabaseMigrations {
    */
   static void runIn(BeanFactory beans) {
     try {
-       beans.getBean(DatabaseMigrations.class);
+      beans.getBean(DatabaseMigrations.class);
     } catch (BeanCreationException e) {
       if (!e.contains(BeanCurrentlyInCreationException.class)) {
         throw e;

@@ -91,10 +91,10 @@ final class FencedTransactions implements NodeExtension {
     this.source = database(manager);
     this.durability = durability(elections, beans.getBean(Environment.class));
     ElectionProvider store = elections.config().provider();
-    boolean standsIn =
+    boolean isTestStore =
         store instanceof MemoryStore
             || (beans.containsBean(SpringTest.BEAN) && store.name().equals("simulated"));
-    this.inDatabase = !standsIn || StoreChoice.DATABASES.contains(StoreChoice.product(source));
+    this.inDatabase = !isTestStore || StoreChoice.DATABASES.contains(StoreChoice.product(source));
     if (inDatabase) {
       createTables();
     }

@@ -28,7 +28,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
   private static final long ON_TIME = Duration.ofSeconds(1).toMillis();
 
   /** A job that runs each minute misses so many runs in a week. */
-  private static final int MOST_COUNTED = 10_000;
+  private static final int MAX_COUNTED = 10_000;
 
   private static final String DELAYED =
       "its previous run, a busy scheduler or the store delayed it.";
@@ -95,11 +95,11 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
                     mine.token() == moment.token()
                         || stored.filter(run -> isNewer(mine.run(), run)).isPresent())
             .map(Memory::run);
-    Deciding deciding = new Deciding(moment);
+    Evaluation evaluation = new Evaluation(moment);
     return remembered
         .or(() -> stored)
-        .map(run -> deciding.after(run, remembered.isPresent()))
-        .orElseGet(deciding::first);
+        .map(run -> evaluation.after(run, remembered.isPresent()))
+        .orElseGet(evaluation::first);
   }
 
   /** Whether the store lacks a run or its end: the write failed, or the store has lost it. */
@@ -212,13 +212,13 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
       return new Times(Math.max(0, (until - after) / every.period()), first);
     }
     int count = 0;
-    for (long at = first; at <= until && count < MOST_COUNTED; at = schedule.next(at)) {
+    for (long at = first; at <= until && count < MAX_COUNTED; at = schedule.next(at)) {
       count++;
     }
     return new Times(count, first);
   }
 
-  private final class Deciding {
+  private final class Evaluation {
 
     private final Moment moment;
     private final long now;
@@ -230,7 +230,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
 
     private final List<Notice> notices = new ArrayList<>();
 
-    Deciding(Moment moment) {
+    Evaluation(Moment moment) {
       this.moment = moment;
       this.now = moment.now();
       this.leadingSince = now - moment.leadingFor();

@@ -7,7 +7,6 @@ import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
 import io.primacy.election.JobHistory;
 import io.primacy.election.JobRun;
-import io.primacy.election.JobRun.Result;
 import io.primacy.election.Leadership;
 import io.primacy.election.Timing;
 import io.primacy.election.service.Activation;
@@ -27,7 +26,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -35,7 +33,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.NestedExceptionUtils;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
  * Checks several times a second which jobs of one election are due, while this instance leads, and
@@ -45,8 +42,6 @@ import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 final class JobRunner implements Component, JobContext {
 
   private static final Logger LOG = System.getLogger(JobRunner.class.getName());
-
-  
 
   private final String election;
   private final LeaderMethods methods;
@@ -76,10 +71,6 @@ final class JobRunner implements Component, JobContext {
       this.leadership = leadership;
     }
   }
-
-
-
-
 
   JobRunner(LeaderMethods methods, Elections elections, TimeSource time) {
     this.election = methods.election();
@@ -130,7 +121,8 @@ final class JobRunner implements Component, JobContext {
     onNewJob = listener;
   }
 
-  @Override public String election() {
+  @Override
+  public String election() {
     return election;
   }
 
@@ -152,11 +144,13 @@ final class JobRunner implements Component, JobContext {
     return jobs.stream().filter(job -> job.name().equals(name)).findFirst();
   }
 
-  @Override public JobHistory history() {
+  @Override
+  public JobHistory history() {
     return requireNonNull(history, "There are no jobs.");
   }
 
-  @Override public Timing timing() {
+  @Override
+  public Timing timing() {
     return elections.config().timing();
   }
 
@@ -181,8 +175,6 @@ final class JobRunner implements Component, JobContext {
       ended.checks.shutdown();
     }
   }
-
-
 
   /** Checks at once, in addition to the periodic check. The result completes after that. */
   Future<?> checkNow() {
@@ -233,21 +225,21 @@ final class JobRunner implements Component, JobContext {
     CompletableFuture<Optional<Instant>> answer = history().refresh().toCompletableFuture();
     present.recovery = answer;
     answer.whenComplete(
-            (recoveredAt, failure) -> {
-              if (failure == null) {
-                checkNow();
-              } else if (isFirst && present.leadership.isHeld()) {
-                LOG.log(
-                    Level.WARNING,
-                    "No job of {0} runs until Primacy can read their last runs. It keeps trying. {1}",
-                    election,
-                    NestedExceptionUtils.getMostSpecificCause(failure).getMessage());
-              }
-            });
+        (recoveredAt, failure) -> {
+          if (failure == null) {
+            checkNow();
+          } else if (isFirst && present.leadership.isHeld()) {
+            LOG.log(
+                Level.WARNING,
+                "No job of {0} runs until Primacy can read their last runs. It keeps trying. {1}",
+                election,
+                NestedExceptionUtils.getMostSpecificCause(failure).getMessage());
+          }
+        });
   }
 
-  @Override public
-  Optional<Situation> situation(String job, long scheduledAt) {
+  @Override
+  public Optional<Situation> situation(String job, long scheduledAt) {
     Term present = term;
     CompletableFuture<Optional<Instant>> recovery = present == null ? null : present.recovery;
     if (present == null

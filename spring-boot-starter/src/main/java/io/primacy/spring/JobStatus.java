@@ -1,80 +1,49 @@
 package io.primacy.spring;
 
-import static java.util.Objects.requireNonNull;
-import io.primacy.election.ElectionView;
-import io.primacy.election.Elections;
-import io.primacy.election.EndReason;
-import io.primacy.election.JobHistory;
 import io.primacy.election.JobRun;
 import io.primacy.election.JobRun.Result;
-import io.primacy.election.Leadership;
-import io.primacy.election.Timing;
-import io.primacy.election.service.Activation;
-import io.primacy.election.service.Component;
-import io.primacy.election.spi.TimeSource;
-import io.primacy.spring.JobRules.Moment;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.Collection;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
-import org.springframework.core.NestedExceptionUtils;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
-  /**
-   * What this instance knows about a job.
-   *
-   * @param last the last run; empty if it has never run, or before the first answer of the store
-   * @param nextAt when it runs next, in the past if it is overdue; {@link JobSchedule#NEVER} if
-   *     that is not known
-   * @param now when this was asked
-   */
-  record JobStatus(String job, Optional<JobRun> last, long nextAt, long now) {
+/**
+ * What this instance knows about a job.
+ *
+ * @param last the last run; empty if it has never run, or before the first answer of the store
+ * @param nextAt when it runs next, in the past if it is overdue; {@link JobSchedule#NEVER} if that
+ *     is not known
+ * @param now when this was asked
+ */
+record JobStatus(String job, Optional<JobRun> last, long nextAt, long now) {
 
-    /** The last run, if there was one. */
-    Optional<JobRun> lastRun() {
-      return last.filter(run -> run.result() != Result.WAITING);
-    }
-
-    Optional<Duration> age() {
-      return lastRun().map(run -> Duration.ofMillis(now - run.startedAt()));
-    }
-
-    /** How long the last run took, if it has ended. */
-    Optional<Duration> took() {
-      return lastRun()
-          .filter(run -> run.result() == Result.SUCCEEDED || run.result() == Result.FAILED)
-          .map(run -> Duration.ofMillis(run.tookMillis()));
-    }
-
-    /** The time until the next run, if it is known; negative if the run is overdue. */
-    Optional<Duration> remaining() {
-      return nextAt == JobSchedule.NEVER
-          ? Optional.empty()
-          : Optional.of(Duration.ofMillis(nextAt - now));
-    }
-
-    long missed() {
-      return last.map(JobRun::missed).orElse(0L);
-    }
-
-    Result result() {
-      return last.map(run -> run.interrupted() ? Result.UNFINISHED : run.result())
-          .orElse(Result.WAITING);
-    }
+  /** The last run, if there was one. */
+  Optional<JobRun> lastRun() {
+    return last.filter(run -> run.result() != Result.WAITING);
   }
+
+  Optional<Duration> age() {
+    return lastRun().map(run -> Duration.ofMillis(now - run.startedAt()));
+  }
+
+  /** How long the last run took, if it has ended. */
+  Optional<Duration> took() {
+    return lastRun()
+        .filter(run -> run.result() == Result.SUCCEEDED || run.result() == Result.FAILED)
+        .map(run -> Duration.ofMillis(run.tookMillis()));
+  }
+
+  /** The time until the next run, if it is known; negative if the run is overdue. */
+  Optional<Duration> remaining() {
+    return nextAt == JobSchedule.NEVER
+        ? Optional.empty()
+        : Optional.of(Duration.ofMillis(nextAt - now));
+  }
+
+  long missed() {
+    return last.map(JobRun::missed).orElse(0L);
+  }
+
+  Result result() {
+    return last.map(run -> run.interrupted() ? Result.UNFINISHED : run.result())
+        .orElse(Result.WAITING);
+  }
+}

@@ -67,8 +67,6 @@ final class KnownWork {
             .allMatch(Scheduled.CRON_DISABLED::equals);
   }
 
-
-
   private static boolean listens(Class<?> type) {
     try {
       // The events are not ApplicationEvents, so such a listener receives them as a payload.

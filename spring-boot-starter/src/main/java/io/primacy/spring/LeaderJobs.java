@@ -154,7 +154,7 @@ final class LeaderJobs implements SchedulingConfigurer, Ordered, DisposableBean 
      */
     @Override
     public Clock getClock() {
-      return new ReadClock(target.getClock());
+      return new RecordingClock(target.getClock());
     }
 
     @Override
@@ -179,7 +179,8 @@ final class LeaderJobs implements SchedulingConfigurer, Ordered, DisposableBean 
       return OneTimeRun.schedule(
           SpringTask.on(target, task),
           start,
-          lifecycle.methods(annotation.value()), lifecycle.jobs(annotation)::postpone);
+          lifecycle.methods(annotation.value()),
+          lifecycle.jobs(annotation)::postpone);
     }
 
     @Override
@@ -208,7 +209,7 @@ final class LeaderJobs implements SchedulingConfigurer, Ordered, DisposableBean 
 
     private Duration until(Instant start) {
       return Duration.between(
-          ReadClock.takeLastReading().orElseGet(target.getClock()::instant), start);
+          RecordingClock.takeLastReading().orElseGet(target.getClock()::instant), start);
     }
 
     private Optional<ScheduledFuture<?>> asJob(
@@ -265,13 +266,13 @@ final class LeaderJobs implements SchedulingConfigurer, Ordered, DisposableBean 
   }
 
   /** A clock that remembers what it last told each thread. */
-  private static final class ReadClock extends Clock {
+  private static final class RecordingClock extends Clock {
 
     private static final ThreadLocal<@Nullable Instant> LAST = new ThreadLocal<>();
 
     private final Clock clock;
 
-    ReadClock(Clock clock) {
+    RecordingClock(Clock clock) {
       this.clock = clock;
     }
 

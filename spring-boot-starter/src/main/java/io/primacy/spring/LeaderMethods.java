@@ -165,7 +165,7 @@ final class LeaderMethods implements Component {
         job.interrupt();
       }
       if (method.getReturnType() == void.class && !ControllerDetector.isInController()) {
-        startupWork.leftOut(method);
+        startupWork.skipped(method);
         return null;
       }
       throw NotLeadingException.without(election);

@@ -1,7 +1,5 @@
 package io.primacy.spring;
 
-import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.scheduling.annotation.Schedules;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
@@ -29,6 +27,8 @@ import org.springframework.context.event.EventListener;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.util.ClassUtils;
 
@@ -89,13 +89,13 @@ final class LeaderOnlyAnnotations {
     return resolved(ofClass, method, properties);
   }
 
-    static boolean isScheduled(Method method) {
+  static boolean isScheduled(Method method) {
     return !AnnotatedElementUtils.getMergedRepeatableAnnotations(
             method, Scheduled.class, Schedules.class)
         .isEmpty();
   }
 
-private static boolean isCoveredByClass(Method method, Class<?> bean) {
+  private static boolean isCoveredByClass(Method method, Class<?> bean) {
     EventListener listener =
         AnnotatedElementUtils.findMergedAnnotation(method, EventListener.class);
     if (listener != null) {

@@ -1,6 +1,5 @@
 package io.primacy.spring;
 
-import org.springframework.aop.scope.ScopedObject;
 import static java.util.Objects.requireNonNull;
 
 import java.lang.System.Logger;
@@ -18,6 +17,7 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
@@ -47,12 +47,12 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
     this.lifecycle = lifecycle;
   }
 
-    /** Whether calls pass the check. A scoped proxy calls another bean, which has its own proxy. */
+  /** Whether calls pass the check. A scoped proxy calls another bean, which has its own proxy. */
   static boolean isGuarded(Object bean) {
     return bean instanceof ScopedObject || Proxies.hasAdvice(bean, LeaderOnlyInterceptor.class);
   }
 
-/** Whether a method declares a reactive result that Primacy can guard. */
+  /** Whether a method declares a reactive result that Primacy can guard. */
   static boolean isReactive(Method method) {
     return HAS_REACTOR && ReactiveWork.supports(method.getReturnType());
   }
@@ -117,8 +117,8 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
       } catch (UnsupportedOperationException e) {
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
         stage.handle(
-                (value, failure) ->
-                    failure == null ? ended.complete(true) : ended.completeExceptionally(failure));
+            (value, failure) ->
+                failure == null ? ended.complete(true) : ended.completeExceptionally(failure));
         return ended;
       }
     }

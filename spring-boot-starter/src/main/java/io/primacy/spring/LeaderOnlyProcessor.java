@@ -5,8 +5,6 @@ import static java.util.Objects.requireNonNull;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,15 +24,10 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ContextRefreshedEvent;
-import org.springframework.core.MethodIntrospector;
-import org.springframework.core.MethodIntrospector.MetadataLookup;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.scheduling.annotation.Async;
-import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
-import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.scheduling.config.TaskManagementConfigUtils;
 import org.springframework.util.ClassUtils;
 
@@ -58,7 +51,9 @@ final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
   private record Creation(Thread thread, String bean) {}
 
   LeaderOnlyProcessor(
-      ObjectProvider<? extends LeaderCalls> lifecycle, TaskOwners owners, boolean proxyTargetClass) {
+      ObjectProvider<? extends LeaderCalls> lifecycle,
+      TaskOwners owners,
+      boolean proxyTargetClass) {
     this.owners = owners;
     setProxyTargetClass(proxyTargetClass);
     // Outside of @Transactional, so that the transaction ends before the method counts as finished.
@@ -187,8 +182,6 @@ final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
     }
   }
 
-
-
   /**
    * Finds all methods with the annotation, including those of beans that do not exist yet.
    *
@@ -201,7 +194,8 @@ final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
       String bean = each.bean();
       if (!factory.containsSingleton(bean)) {
         requireGuardable(bean, requireNonNull(AutoProxyUtils.determineTargetClass(factory, bean)));
-      } else if (!LeaderOnlyInterceptor.isGuarded(factory.getBean(bean)) && !guarded.contains(bean)) {
+      } else if (!LeaderOnlyInterceptor.isGuarded(factory.getBean(bean))
+          && !guarded.contains(bean)) {
         throw new StartupException(
             "@LeaderOnly has no effect in bean '"
                 + bean
@@ -250,17 +244,7 @@ final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
     }
   }
 
-
-
-
-
-
-
-
-
   private Map<Method, LeaderOnly> methodsOf(Class<?> type) {
     return LeaderOnlyScanner.methodsOf(type, requireNonNull(beans));
   }
-
-
 }

@@ -1,46 +1,21 @@
 package io.primacy.spring;
 
-import static java.util.Objects.requireNonNull;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.Advised;
-import org.springframework.aop.framework.AopConfigException;
-import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
-import org.springframework.aop.scope.ScopedObject;
-import org.springframework.aop.support.AopUtils;
-import org.springframework.aop.support.DefaultPointcutAdvisor;
-import org.springframework.beans.factory.BeanFactory;
-import org.springframework.beans.factory.FactoryBean;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.beans.factory.support.AbstractBeanDefinition;
-import org.springframework.context.ApplicationListener;
-import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.MethodIntrospector.MetadataLookup;
-import org.springframework.core.Ordered;
-import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
-import org.springframework.scheduling.annotation.Async;
-import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
-import org.springframework.scheduling.annotation.Schedules;
-import org.springframework.scheduling.config.TaskManagementConfigUtils;
-import org.springframework.util.ClassUtils;
 
 /** Finds the {@link LeaderOnly} methods of a bean factory without creating its beans. */
 final class LeaderOnlyScanner {
 
-private LeaderOnlyScanner() {}
+  private LeaderOnlyScanner() {}
 
   static List<LeaderOnlyMethod> find(ConfigurableListableBeanFactory factory) {
     List<LeaderOnlyMethod> found = new ArrayList<>();
@@ -56,7 +31,8 @@ private LeaderOnlyScanner() {}
         // A JDK proxy lacks the annotations of the class behind it.
         methods = methodsOfApplication(Proxies.classBehind(proxy), factory);
       }
-      methods.forEach((method, annotation) -> found.add(new LeaderOnlyMethod(bean, method, annotation)));
+      methods.forEach(
+          (method, annotation) -> found.add(new LeaderOnlyMethod(bean, method, annotation)));
     }
     return found;
   }
@@ -78,8 +54,7 @@ private LeaderOnlyScanner() {}
         && !name.startsWith("org.springframework.samples.");
   }
 
-  static Map<Method, LeaderOnly> methodsOf(
-      Class<?> type, ConfigurableListableBeanFactory factory) {
+  static Map<Method, LeaderOnly> methodsOf(Class<?> type, ConfigurableListableBeanFactory factory) {
     MetadataLookup<LeaderOnly> lookup = method -> LeaderOnlyAnnotations.of(method, type, factory);
     try {
       return MethodIntrospector.selectMethods(type, lookup);

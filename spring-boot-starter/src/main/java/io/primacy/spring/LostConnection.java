@@ -28,7 +28,7 @@ final class LostConnection {
   private static final int CHECK_SECONDS = 2;
 
   /* What Spring calls to roll back, and to restore the connection for its pool. */
-  private static final Set<String> POINTLESS =
+  private static final Set<String> SKIPPED_METHODS =
       Set.of("rollback", "setAutoCommit", "setTransactionIsolation", "setReadOnly");
 
   private LostConnection() {}
@@ -88,7 +88,9 @@ final class LostConnection {
             new Class<?>[] {Connection.class},
             (proxy, method, arguments) -> {
               try {
-                return POINTLESS.contains(method.getName()) ? null : method.invoke(lost, arguments);
+                return SKIPPED_METHODS.contains(method.getName())
+                    ? null
+                    : method.invoke(lost, arguments);
               } catch (InvocationTargetException e) {
                 throw e.getTargetException();
               }

@@ -1,11 +1,11 @@
 package io.primacy.spring;
 
-import java.util.function.Consumer;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /**
  * A task with only an initial delay. If it falls due on a standby, it waits until that instance
@@ -22,7 +22,8 @@ final class OneTimeRun {
   private final AtomicBoolean begun = new AtomicBoolean();
   private final AtomicBoolean postponed = new AtomicBoolean();
 
-  private OneTimeRun(SpringTask task, Instant start, LeaderMethods methods, Consumer<OneTimeRun> postpone) {
+  private OneTimeRun(
+      SpringTask task, Instant start, LeaderMethods methods, Consumer<OneTimeRun> postpone) {
     this.task = task;
     this.methods = methods;
     this.postpone = postpone;

@@ -41,8 +41,7 @@ final class PrimacyEndpoint {
    *
    * @param jobs the periodic jobs of an election
    */
-  static Map<String, Object> document(
-      NodeStatus node, Function<String, List<JobStatus>> jobs) {
+  static Map<String, Object> document(NodeStatus node, Function<String, List<JobStatus>> jobs) {
     ElectionsConfig config = node.elections().config();
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("node", node.elections().node());

@@ -10,7 +10,6 @@ import io.primacy.election.service.NodeStatus;
 import io.primacy.election.spi.TimeSource;
 import java.lang.reflect.Method;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,13 +17,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
-import java.util.logging.Filter;
-import java.util.logging.Level;
-import java.util.logging.LogManager;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
-import java.util.logging.SimpleFormatter;
-import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
@@ -42,9 +34,8 @@ import org.springframework.core.env.Environment;
  * Makes this instance a candidate when the application has started. When the application stops,
  * finishes the methods of the leader and hands over first, while all other beans still work.
  */
-final class PrimacyLifecycle implements LeaderCalls, SmartInitializingSingleton, SmartLifecycle, AutoCloseable {
-
-  
+final class PrimacyLifecycle
+    implements LeaderCalls, SmartInitializingSingleton, SmartLifecycle, AutoCloseable {
 
   private final Elections elections;
   private final Map<String, LeaderMethods> methods = new LinkedHashMap<>();
@@ -87,8 +78,8 @@ final class PrimacyLifecycle implements LeaderCalls, SmartInitializingSingleton,
     }
   }
 
-  @Override public
-  LeaderMethods methods(String election) {
+  @Override
+  public LeaderMethods methods(String election) {
     LeaderMethods found =
         election.isEmpty() ? methods.values().iterator().next() : methods.get(election);
     if (found == null) {
@@ -102,8 +93,8 @@ final class PrimacyLifecycle implements LeaderCalls, SmartInitializingSingleton,
     return found;
   }
 
-  @Override public
-  @Nullable Object run(
+  @Override
+  public @Nullable Object run(
       Method method, LeaderOnly annotation, @Nullable JobCall job, Callable<@Nullable Object> body)
       throws Exception {
     FencedTransactions fence = fencedTransactions;
@@ -202,8 +193,8 @@ final class PrimacyLifecycle implements LeaderCalls, SmartInitializingSingleton,
     SpringLogBridge.install();
     // Only a restart helps then, so this belongs to the liveness of the application.
     elections
-            .failed()
-            .thenAccept(why -> AvailabilityChangeEvent.publish(events, why, LivenessState.BROKEN));
+        .failed()
+        .thenAccept(why -> AvailabilityChangeEvent.publish(events, why, LivenessState.BROKEN));
     for (String election : methods.keySet()) {
       elections.election(election).observe(new StandbyLog(elections));
     }
@@ -230,14 +221,6 @@ final class PrimacyLifecycle implements LeaderCalls, SmartInitializingSingleton,
       }
     }
   }
-
-
-
-
-
-
-
-
 
   @Override
   public boolean isRunning() {

@@ -28,7 +28,9 @@ import org.springframework.test.context.TestPropertySource;
     mergeMode = MergeMode.MERGE_WITH_DEFAULTS)
 @TestPropertySource(
     properties = {
-      
-      TestTimings.LEASE, TestTimings.DRAIN_LIMIT, TestTimings.RENEW_EVERY, TestTimings.CALL_TIMEOUT
+      TestTimings.LEASE,
+      TestTimings.DRAIN_LIMIT,
+      TestTimings.RENEW_EVERY,
+      TestTimings.CALL_TIMEOUT
     })
 public @interface PrimacyTest {}

@@ -7,7 +7,6 @@ import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
-import org.springframework.aop.scope.ScopedObject;
 
 /** Reads and orders the advice in the proxies around a bean. */
 final class Proxies {
@@ -24,8 +23,6 @@ final class Proxies {
     Object target = AopProxyUtils.getSingletonTarget(bean);
     return target == null ? bean : beanBehind(target);
   }
-
-
 
   /** Whether a proxy inside this one moves calls to another thread. */
   static boolean hasInnerAsync(Object proxy) {

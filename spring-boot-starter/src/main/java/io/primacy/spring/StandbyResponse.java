@@ -4,15 +4,9 @@ import io.primacy.election.NotLeadingException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.Ordered;
-import org.springframework.util.ClassUtils;
-import org.springframework.web.context.request.RequestAttributes;
-import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.servlet.HandlerExceptionResolver;
-import org.springframework.web.servlet.HandlerMapping;
 import org.springframework.web.servlet.ModelAndView;
 
 /**
@@ -23,8 +17,6 @@ final class StandbyResponse implements HandlerExceptionResolver, Ordered {
 
   /** Another instance probably leads already, and the load balancer can choose it next time. */
   static final String RETRY_AFTER_SECONDS = "1";
-
-
 
   @Override
   public int getOrder() {

@@ -1,48 +1,49 @@
 package io.primacy.spring;
 
 import java.lang.System.Logger.Level;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /** Creates and names the starter's threads, and logs their uncaught exceptions. */
 final class StarterThreads {
 
-private static final String PREFIX = "primacy-";
+  private static final String PREFIX = "primacy-";
 
-private StarterThreads() {}
+  private StarterThreads() {}
 
-/** Creates a daemon thread without starting it. */
-static Thread daemon(String name, Runnable task) {
-Thread thread = new Thread(task, PREFIX + name);
-thread.setDaemon(true);
-thread.setUncaughtExceptionHandler(StarterThreads::report);
-return thread;
-}
+  /** Creates a daemon thread without starting it. */
+  static Thread daemon(String name, Runnable task) {
+    Thread thread = new Thread(task, PREFIX + name);
+    thread.setDaemon(true);
+    thread.setUncaughtExceptionHandler(StarterThreads::report);
+    return thread;
+  }
 
-/** Creates a scheduler with one daemon thread. */
-static ScheduledExecutorService scheduler(String name) {
-return Executors.newSingleThreadScheduledExecutor(task -> daemon(name, task));
-}
+  /** Creates a scheduler with one daemon thread. */
+  static ScheduledExecutorService scheduler(String name) {
+    return Executors.newSingleThreadScheduledExecutor(task -> daemon(name, task));
+  }
 
-/** Creates Spring's default scheduler, which keeps the application alive and logs failed tasks. */
-static ThreadPoolTaskScheduler applicationScheduler() {
-ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
-scheduler.initialize();
-return scheduler;
-}
+  /**
+   * Creates Spring's default scheduler, which keeps the application alive and logs failed tasks.
+   */
+  static ThreadPoolTaskScheduler applicationScheduler() {
+    ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
+    scheduler.initialize();
+    return scheduler;
+  }
 
-
-
-/* The application's own handler still gets the failure, because it may want to exit. */
-private static void report(Thread thread, Throwable failure) {
-try {
-System.getLogger(StarterThreads.class.getName()).log(Level.ERROR, "Thread " + thread.getName() + " failed", failure);
-} finally {
-Thread.UncaughtExceptionHandler ofApplication = Thread.getDefaultUncaughtExceptionHandler();
-if (ofApplication != null) {
-ofApplication.uncaughtException(thread, failure);
-}
-}
-}
+  /* The application's own handler still gets the failure, because it may want to exit. */
+  private static void report(Thread thread, Throwable failure) {
+    try {
+      System.getLogger(StarterThreads.class.getName())
+          .log(Level.ERROR, "Thread " + thread.getName() + " failed", failure);
+    } finally {
+      Thread.UncaughtExceptionHandler ofApplication = Thread.getDefaultUncaughtExceptionHandler();
+      if (ofApplication != null) {
+        ofApplication.uncaughtException(thread, failure);
+      }
+    }
+  }
 }

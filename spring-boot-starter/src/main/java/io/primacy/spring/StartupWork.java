@@ -25,7 +25,7 @@ final class StartupWork {
   private final Set<Method> reported = ConcurrentHashMap.newKeySet();
 
   /** Called when a method does not run, because this instance does not lead. */
-  void leftOut(Method method) {
+  void skipped(Method method) {
     if (isCalledAtStart(method) && reported.add(method)) {
       LOG.log(
           Level.WARNING,

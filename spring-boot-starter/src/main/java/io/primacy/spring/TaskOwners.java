@@ -48,7 +48,8 @@ final class TaskOwners
   }
 
   private final ConfigurableListableBeanFactory beans;
-  private final Map<Runnable, LeaderOnlyMethod> owners = Collections.synchronizedMap(new WeakHashMap<>());
+  private final Map<Runnable, LeaderOnlyMethod> owners =
+      Collections.synchronizedMap(new WeakHashMap<>());
 
   /* The proxies of the guarded beans with tasks, by the bean behind each. */
   private final Map<Object, Object> proxies = Collections.synchronizedMap(new IdentityHashMap<>());

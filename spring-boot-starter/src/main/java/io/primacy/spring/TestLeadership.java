@@ -16,7 +16,6 @@ import org.springframework.core.env.PropertiesPropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.test.context.TestContext;
 import org.springframework.test.context.TestExecutionListener;
-import org.springframework.test.context.TestPropertySource;
 
 /**
  * Revokes and grants the leadership of the application in a test whose store is simulated: with
@@ -104,8 +103,7 @@ public final class TestLeadership {
 
     private static PropertySource<?> settings() {
       Properties settings = new Properties();
-      for (String setting :
-          TestTimings.ALL) {
+      for (String setting : TestTimings.ALL) {
         String[] keyAndValue = setting.split("=", 2);
         settings.setProperty(keyAndValue[0], keyAndValue[1]);
       }

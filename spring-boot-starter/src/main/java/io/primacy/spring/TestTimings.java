@@ -1,27 +1,18 @@
 package io.primacy.spring;
 
-import java.lang.annotation.Documented;
-import java.lang.annotation.ElementType;
-import java.lang.annotation.Retention;
-import java.lang.annotation.RetentionPolicy;
-import java.lang.annotation.Target;
-import org.springframework.context.annotation.Import;
-import org.springframework.test.context.TestExecutionListeners;
-import org.springframework.test.context.TestExecutionListeners.MergeMode;
-import org.springframework.test.context.TestPropertySource;
 import java.util.List;
 
 /** The timing properties of a test that uses the simulated store. */
 final class TestTimings {
 
-/** The lease is long, so that the leadership survives a breakpoint in a debugger. */
-static final String LEASE = "primacy.election.timing.lease=10m";
+  /** The lease is long, so that the leadership survives a breakpoint in a debugger. */
+  static final String LEASE = "primacy.election.timing.lease=10m";
 
-static final String DRAIN_LIMIT = "primacy.election.timing.drain-limit=10s";
-static final String RENEW_EVERY = "primacy.election.timing.renew-every=50ms";
-static final String CALL_TIMEOUT = "primacy.election.timing.call-timeout=200ms";
+  static final String DRAIN_LIMIT = "primacy.election.timing.drain-limit=10s";
+  static final String RENEW_EVERY = "primacy.election.timing.renew-every=50ms";
+  static final String CALL_TIMEOUT = "primacy.election.timing.call-timeout=200ms";
 
-static final List<String> ALL = List.of(LEASE, DRAIN_LIMIT, RENEW_EVERY, CALL_TIMEOUT);
+  static final List<String> ALL = List.of(LEASE, DRAIN_LIMIT, RENEW_EVERY, CALL_TIMEOUT);
 
-private TestTimings() {}
+  private TestTimings() {}
 }

@@ -25,7 +25,7 @@ record ReleasedJobRules(JobSchedule schedule, boolean makesUpMissed, boolean rep
   private static final long ON_TIME = Duration.ofSeconds(1).toMillis();
 
   /** A job that runs each minute misses so many runs in a week. */
-  private static final int MOST_COUNTED = 10_000;
+  private static final int MAX_COUNTED = 10_000;
 
   /**
    * The leader at one moment.
@@ -177,7 +177,7 @@ record ReleasedJobRules(JobSchedule schedule, boolean makesUpMissed, boolean rep
       int missed = 0;
       for (long at = first; at <= Math.min(leadingSince, now); at = schedule.next(at)) {
         latest = at;
-        if (++missed == MOST_COUNTED) {
+        if (++missed == MAX_COUNTED) {
           latest = Math.min(leadingSince, now);
           break;
         }

@@ -1,11 +1,11 @@
 package io.primacy.election.node;
 
-import io.primacy.election.node.console.NodeThreads;
 import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.LogConfigurator;
+import io.primacy.election.node.console.NodeThreads;
 import io.primacy.election.node.console.Output.Failure;
-import io.primacy.election.node.console.PatientOutput;
+import io.primacy.election.node.console.RetryingOutput;
 import io.primacy.election.node.operate.AcceptCommand;
 import io.primacy.election.node.operate.CommandOptions;
 import io.primacy.election.node.operate.DirectiveCommands;
@@ -103,11 +103,11 @@ public final class Main {
     System.setProperty("picocli.disable.closures", "true");
     LogConfigurator.Provider.select();
     if (args.length > 0 && NODES.contains(args[0])) {
-      PatientOutput.install();
+      RetryingOutput.install();
     }
     if (!Collections.disjoint(Arrays.asList(args), List.of("--config", "-c", "--url"))
         && !LONG_RUNNING.contains(args[0])) {
-      prepareReading();
+      preloadClasses();
     }
     boolean isPlainStatus =
         args.length == 3 && args[0].equals("status") && args[1].equals("--config");
@@ -132,16 +132,18 @@ public final class Main {
    * Loads the classes of the stores and of the log, while this thread reads the command line and
    * the configuration: most of the time until a command prints its result is spent on classes.
    */
-  private static void prepareReading() {
+  private static void preloadClasses() {
     CommandOptions.logErrorsOnly(); // The log reads this when it is first used.
-    NodeThreads.start("preload", () -> {
-try {
-InstalledBackends.providers().available().forEach(ElectionProvider::settings);
-System.getLogger(Main.class.getName()).isLoggable(Level.ERROR);
-} catch (RuntimeException | Error e) {
-// The command loads the same classes, and reports the failure itself.
-}
-});
+    NodeThreads.start(
+        "preload",
+        () -> {
+          try {
+            InstalledBackends.providers().available().forEach(ElectionProvider::settings);
+            System.getLogger(Main.class.getName()).isLoggable(Level.ERROR);
+          } catch (RuntimeException | Error e) {
+            // The command loads the same classes, and reports the failure itself.
+          }
+        });
   }
 
   /** Reads and executes a command line. */

@@ -1,6 +1,5 @@
 package io.primacy.election.node;
 
-import io.primacy.election.node.console.NodeThreads;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.Candidacy;
@@ -11,6 +10,7 @@ import io.primacy.election.node.config.NodeConfig.WitnessConfig;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.EventPrinter;
 import io.primacy.election.node.console.ExitCode;
+import io.primacy.election.node.console.NodeThreads;
 import io.primacy.election.node.console.Output;
 import io.primacy.election.node.exec.ProcessGroup;
 import io.primacy.election.node.exec.ProgramEvents;
@@ -45,9 +45,9 @@ import picocli.CommandLine.Spec;
 final class RunCommands {
 
   /** A supervisor starts its node with this class. */
-private static final String MAIN_CLASS = "io.primacy.election.node.Main";
+  private static final String MAIN_CLASS = "io.primacy.election.node.Main";
 
-private RunCommands() {}
+  private RunCommands() {}
 
   /** Runs a node. */
   @Command(
@@ -184,8 +184,7 @@ private RunCommands() {}
         events.accept(ProgramEvents.withoutCgroup(String.valueOf(e.getMessage())));
       }
       List<String> arguments = new ArrayList<>(List.of("-D" + GROUP + "=" + group.id()));
-      arguments.addAll(
-          List.of(MAIN_CLASS, "exec", election, "--config", String.valueOf(config)));
+      arguments.addAll(List.of(MAIN_CLASS, "exec", election, "--config", String.valueOf(config)));
       if (output.json()) {
         arguments.add("--json");
       }

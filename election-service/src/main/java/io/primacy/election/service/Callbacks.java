@@ -1,31 +1,15 @@
 package io.primacy.election.service;
 
-import static java.util.Objects.requireNonNull;
-import io.primacy.election.Contender;
-import io.primacy.election.ElectionObserver;
-import io.primacy.election.ElectionView;
-import io.primacy.election.Elections;
-import io.primacy.election.EndReason;
-import io.primacy.election.Leadership;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.time.InstantSource;
-import java.util.ArrayDeque;
-import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Calls the listeners, extensions and loggers of the application, and contains their failures. */
 final class Callbacks {
 
-/* Applications may have configured this logger name. */
-private static final Logger LOG = System.getLogger("io.primacy.election.service.Lifecycle");
+  /* Applications may have configured this logger name. */
+  private static final Logger LOG = System.getLogger("io.primacy.election.service.Lifecycle");
 
-private Callbacks() {}
+  private Callbacks() {}
 
   /**
    * Reports something to code of the application, which includes its loggers. What that code throws

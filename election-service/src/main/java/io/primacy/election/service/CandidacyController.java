@@ -18,10 +18,10 @@ import java.util.stream.Collectors;
  *
  * <p>While a health check fails, this node is not eligible, and a leader hands over. The same
  * applies while a component is stuck, because this node could only refuse to lead. The candidate
- * attribute {@value #HEALTH_ATTRIBUTE} shows the reason to all nodes. Boosts are
- * added to the priority, within its limits, and listed in {@value #BOOST_ATTRIBUTE}.
- * The store is written to only if the resulting candidacy changes, so a reason should not contain a
- * value that changes all the time.
+ * attribute {@value #HEALTH_ATTRIBUTE} shows the reason to all nodes. Boosts are added to the
+ * priority, within its limits, and listed in {@value #BOOST_ATTRIBUTE}. The store is written to
+ * only if the resulting candidacy changes, so a reason should not contain a value that changes all
+ * the time.
  *
  * <p>A node that was withdrawn, also by an operator, becomes a candidate again only by {@link
  * #campaign}. Thread-safe; no method waits.
@@ -29,10 +29,10 @@ import java.util.stream.Collectors;
 final class CandidacyController implements LifecycleListener {
 
   static final String HEALTH_ATTRIBUTE = "health";
-static final String BOOST_ATTRIBUTE = "boost";
+  static final String BOOST_ATTRIBUTE = "boost";
 
-private static final int LONGEST_VALUE = 200;
-  private static final int MOST_ATTRIBUTES = 16;
+  private static final int LONGEST_VALUE = 200;
+  private static final int MAX_ATTRIBUTES = 16;
 
   private final LeaderElection election;
 
@@ -128,15 +128,9 @@ private static final int LONGEST_VALUE = 200;
   /** The resulting candidacy. */
   synchronized Candidacy candidacy() {
     Map<String, String> attributes = new TreeMap<>(configured.attributes());
-    put(
-        attributes,
-        HEALTH_ATTRIBUTE,
-        joined(failures, (who, why) -> who + ": " + why));
-    put(
-        attributes,
-        BOOST_ATTRIBUTE,
-        joined(boosts, (who, by) -> who + (by < 0 ? "" : "+") + by));
-    if (attributes.size() < MOST_ATTRIBUTES) {
+    put(attributes, HEALTH_ATTRIBUTE, joined(failures, (who, why) -> who + ": " + why));
+    put(attributes, BOOST_ATTRIBUTE, joined(boosts, (who, by) -> who + (by < 0 ? "" : "+") + by));
+    if (attributes.size() < MAX_ATTRIBUTES) {
       put(attributes, WorkRules.ATTRIBUTE, work);
     }
     long sum = configured.priority();

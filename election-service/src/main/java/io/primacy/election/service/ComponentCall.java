@@ -1,126 +1,112 @@
 package io.primacy.election.service;
 
-import io.primacy.election.EndReason;
-import io.primacy.election.Timing;
-import io.primacy.election.service.LifecycleSettings.WhenStuck;
-import java.io.Serial;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
-  /** A call of application code on its own thread, so that it can be interrupted and abandoned. */
-  final class ComponentCall {
+/** A call of application code on its own thread, so that it can be interrupted and abandoned. */
+final class ComponentCall {
 
-    private static final int MOST_FRAMES = 5;
+  private static final int MAX_FRAMES = 5;
 
-    /** The application code. */
-    interface Body {
-      void run() throws Exception;
-    }
-
-    private final CompletableFuture<Optional<Throwable>> back = new CompletableFuture<>();
-    private final ThreadFactory threads;
-    private final String name;
-private final Thread thread;
-
-    private ComponentCall(String name, Body body, ThreadFactory threads) {
-      this.threads = threads;
-      this.name = name;
-this.thread = ServiceThreads.daemon(threads, name, () -> back.complete(run(body)));
-    }
-
-    static ComponentCall begin(String name, Body body, ThreadFactory threads) {
-      ComponentCall call = new ComponentCall(name, body, threads);
-      call.thread.start();
-      return call;
-    }
-
-    /**
-     * Waits until the call returns.
-     *
-     * @param unless ends the wait as well
-     * @return whether the call has returned
-     */
-    boolean await(Duration limit, CompletableFuture<?> unless) {
-      long until = System.nanoTime() + limit.toNanos();
-      boolean interrupted = false;
-      try {
-        while (true) {
-          try {
-            CompletableFuture.anyOf(back, unless)
-                .get(Math.max(0, until - System.nanoTime()), TimeUnit.NANOSECONDS);
-            return back.isDone();
-          } catch (InterruptedException e) {
-            interrupted = true; // Keeps waiting. The flag is restored below.
-          } catch (TimeoutException | ExecutionException e) {
-            return back.isDone();
-          }
-        }
-      } finally {
-        if (interrupted) {
-          Thread.currentThread().interrupt();
-        }
-      }
-    }
-
-    boolean await(Duration limit) {
-      return await(limit, new CompletableFuture<>());
-    }
-
-    void interrupt() {
-      thread.interrupt();
-    }
-
-    /** The exception of the call, if it has returned with one. */
-    Optional<Throwable> thrown() {
-      return back.getNow(Optional.empty());
-    }
-
-    /** Runs an action on another thread when the call returns, or at once if it has returned. */
-    void whenBack(Consumer<Optional<Throwable>> then) {
-      back.thenAcceptAsync(then, this::runLate);
-    }
-
-    private void runLate(Runnable task) {
-      try {
-        ServiceThreads.daemon(threads, name + "-late", task).start();
-      } catch (OutOfMemoryError e) { // This thread can be used instead.
-        task.run();
-      }
-    }
-
-    /** The stack of the thread without the methods of the JDK, for the log. */
-    String where() {
-      return Arrays.stream(thread.getStackTrace())
-          .filter(frame -> !"java.base".equals(frame.getModuleName()))
-          .limit(MOST_FRAMES)
-          .map(StackTraceElement::toString)
-          .collect(Collectors.joining(" < "));
-    }
-
-    private static Optional<Throwable> run(Body body) {
-      try {
-        body.run();
-        return Optional.empty();
-      } catch (Throwable e) { // Any failure of application code ends only this call.
-        return Optional.of(e);
-      }
-    }
-
-
+  /** The application code. */
+  interface Body {
+    void run() throws Exception;
   }
+
+  private final CompletableFuture<Optional<Throwable>> result = new CompletableFuture<>();
+  private final ThreadFactory threads;
+  private final String name;
+  private final Thread thread;
+
+  private ComponentCall(String name, Body body, ThreadFactory threads) {
+    this.threads = threads;
+    this.name = name;
+    this.thread = ServiceThreads.daemon(threads, name, () -> result.complete(run(body)));
+  }
+
+  static ComponentCall begin(String name, Body body, ThreadFactory threads) {
+    ComponentCall call = new ComponentCall(name, body, threads);
+    call.thread.start();
+    return call;
+  }
+
+  /**
+   * Waits until the call returns.
+   *
+   * @param unless ends the wait as well
+   * @return whether the call has returned
+   */
+  boolean await(Duration limit, CompletableFuture<?> unless) {
+    long until = System.nanoTime() + limit.toNanos();
+    boolean interrupted = false;
+    try {
+      while (true) {
+        try {
+          CompletableFuture.anyOf(result, unless)
+              .get(Math.max(0, until - System.nanoTime()), TimeUnit.NANOSECONDS);
+          return result.isDone();
+        } catch (InterruptedException e) {
+          interrupted = true; // Keeps waiting. The flag is restored below.
+        } catch (TimeoutException | ExecutionException e) {
+          return result.isDone();
+        }
+      }
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  boolean await(Duration limit) {
+    return await(limit, new CompletableFuture<>());
+  }
+
+  void interrupt() {
+    thread.interrupt();
+  }
+
+  /** The exception of the call, if it has returned with one. */
+  Optional<Throwable> thrown() {
+    return result.getNow(Optional.empty());
+  }
+
+  /** Runs an action on another thread when the call returns, or at once if it has returned. */
+  void whenReturned(Consumer<Optional<Throwable>> then) {
+    result.thenAcceptAsync(then, this::runLate);
+  }
+
+  private void runLate(Runnable task) {
+    try {
+      ServiceThreads.daemon(threads, name + "-late", task).start();
+    } catch (OutOfMemoryError e) { // This thread can be used instead.
+      task.run();
+    }
+  }
+
+  /** The stack of the thread without the methods of the JDK, for the log. */
+  String where() {
+    return Arrays.stream(thread.getStackTrace())
+        .filter(frame -> !"java.base".equals(frame.getModuleName()))
+        .limit(MAX_FRAMES)
+        .map(StackTraceElement::toString)
+        .collect(Collectors.joining(" < "));
+  }
+
+  private static Optional<Throwable> run(Body body) {
+    try {
+      body.run();
+      return Optional.empty();
+    } catch (Throwable e) { // Any failure of application code ends only this call.
+      return Optional.of(e);
+    }
+  }
+}

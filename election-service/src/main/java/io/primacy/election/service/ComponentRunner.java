@@ -3,24 +3,16 @@ package io.primacy.election.service;
 import io.primacy.election.EndReason;
 import io.primacy.election.Timing;
 import io.primacy.election.service.LifecycleSettings.WhenStuck;
-import java.io.Serial;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +27,6 @@ final class ComponentRunner implements LeaderWork {
 
   private static final Logger LOG = System.getLogger(ComponentRunner.class.getName());
   private static final Duration LEASE_CHECK = Duration.ofMillis(10);
-  
 
   private final List<Component> components;
   private final Supplier<LifecycleSettings> settings;
@@ -211,15 +202,16 @@ final class ComponentRunner implements LeaderWork {
       Reports reports,
       String what,
       boolean starting) {
-    String told = component.name() + " " + what;
+    String message = component.name() + " " + what;
     Callbacks.runSafely(
-        () -> LOG.log(Level.WARNING, "{0} in {1}; it is at {2}", told, activation, call.where()));
+        () ->
+            LOG.log(Level.WARNING, "{0} in {1}; it is at {2}", message, activation, call.where()));
     stuck.put(component.name(), activation.token().value());
     reports.stuck(component.name(), what);
     if (mustHalt()) {
-      halt.now(told + " in " + activation);
+      halt.now(message + " in " + activation);
     }
-    call.whenBack(
+    call.whenReturned(
         thrown -> {
           // The component started after its call was abandoned, so only this code can stop it.
           if (starting && thrown.isEmpty()) {
@@ -240,18 +232,13 @@ final class ComponentRunner implements LeaderWork {
   }
 
   private static void warn(Component component, Activation activation, Throwable thrown) {
-    String told = component.name() + " threw when it was stopped in " + activation;
-    Callbacks.runSafely(() -> LOG.log(Level.WARNING, told, thrown));
+    String message = component.name() + " threw when it was stopped in " + activation;
+    Callbacks.runSafely(() -> LOG.log(Level.WARNING, message, thrown));
   }
 
-  private ComponentCall begin(String what, Component component, Activation activation, ComponentCall.Body body) {
+  private ComponentCall begin(
+      String what, Component component, Activation activation, ComponentCall.Body body) {
     String name = activation.election() + "-" + activation.token();
     return ComponentCall.begin(what + "-" + component.name() + "-" + name, body, threads);
   }
-
-
-
-
-
-
 }

@@ -193,14 +193,14 @@ public final class ElectionService implements AutoCloseable {
   @Override
   public void close() {
     elections.close();
-    tellExtensions(NodeExtension::close);
+    notifyExtensions(NodeExtension::close);
     health.close();
     database.ifPresent(DatabaseAffinity::close);
     loop.execute(loop::close);
   }
 
   /* An exception of one extension must concern neither the others nor this node. */
-  private void tellExtensions(Consumer<NodeExtension> call) {
+  private void notifyExtensions(Consumer<NodeExtension> call) {
     extensions.forEach(extension -> Callbacks.runSafely(() -> call.accept(extension)));
   }
 
@@ -212,12 +212,12 @@ public final class ElectionService implements AutoCloseable {
 
   private void reject(String check, Predicate<String> elections, String reason) {
     affected(elections).forEach(candidacy -> candidacy.reject(check, reason));
-    tellExtensions(extension -> extension.healthChanged(check, false, reason));
+    notifyExtensions(extension -> extension.healthChanged(check, false, reason));
   }
 
   private void accept(String check, Predicate<String> elections) {
     affected(elections).forEach(candidacy -> candidacy.accept(check));
-    tellExtensions(extension -> extension.healthChanged(check, true, ""));
+    notifyExtensions(extension -> extension.healthChanged(check, true, ""));
   }
 
   /** A failed health check keeps this node from leading. */
@@ -258,7 +258,7 @@ public final class ElectionService implements AutoCloseable {
       int boost = local ? config.boost() : 0;
       affected(config::concerns)
           .forEach(candidacy -> candidacy.boost(DatabaseAffinity.NAME, boost));
-      tellExtensions(extension -> extension.databaseMoved(local, boost));
+      notifyExtensions(extension -> extension.databaseMoved(local, boost));
     }
   }
 
@@ -367,7 +367,7 @@ public final class ElectionService implements AutoCloseable {
       try {
         extensions.forEach(extension -> extension.open(service.status));
       } catch (RuntimeException e) {
-        service.tellExtensions(NodeExtension::close);
+        service.notifyExtensions(NodeExtension::close);
         service.health.close();
         service.database.ifPresent(DatabaseAffinity::close);
         service.loop.close();

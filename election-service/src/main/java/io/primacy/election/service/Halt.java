@@ -1,60 +1,41 @@
 package io.primacy.election.service;
 
-import io.primacy.election.EndReason;
-import io.primacy.election.Timing;
-import io.primacy.election.service.LifecycleSettings.WhenStuck;
-import java.io.Serial;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
-  /** Ends the process at once. */
-  @FunctionalInterface
-  interface Halt {
+/** Ends the process at once. */
+@FunctionalInterface
+interface Halt {
 
-    /** The exit code if a component does not stop. */
-    int EXIT_CODE = 76;
+  /** The exit code if a component does not stop. */
+  int EXIT_CODE = 76;
 
-/** How long the halt waits for its log message. */
-int REPORT_MILLIS = 100;
+  /** How long the halt waits for its log message. */
+  int REPORT_MILLIS = 100;
 
-    void now(String why);
+  void now(String why);
 
-    /**
-     * Ends the process without shutdown hooks, because a hook could wait for the component that
-     * hangs. The supervisor closes the session; without one it ends with its lease.
-     */
-    static void process(String why) {
-      Thread report = ServiceThreads.daemon("halt",
-              () -> {
-                Logger log = System.getLogger("io.primacy.election.service.ComponentRunner$Halt");
-                log.log(
-                    Level.ERROR, "This process ends now (lifecycle.when-stuck = halt): {0}", why);
-                System.out.flush();
-                System.err.flush();
-              });
-      try {
-        report.start();
-        report.join(REPORT_MILLIS); // Writing blocks if nobody reads the output.
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      } finally {
-        Runtime.getRuntime().halt(EXIT_CODE);
-      }
+  /**
+   * Ends the process without shutdown hooks, because a hook could wait for the component that
+   * hangs. The supervisor closes the session; without one it ends with its lease.
+   */
+  static void process(String why) {
+    Thread report =
+        ServiceThreads.daemon(
+            "halt",
+            () -> {
+              Logger log = System.getLogger("io.primacy.election.service.ComponentRunner$Halt");
+              log.log(Level.ERROR, "This process ends now (lifecycle.when-stuck = halt): {0}", why);
+              System.out.flush();
+              System.err.flush();
+            });
+    try {
+      report.start();
+      report.join(REPORT_MILLIS); // Writing blocks if nobody reads the output.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      Runtime.getRuntime().halt(EXIT_CODE);
     }
   }
+}

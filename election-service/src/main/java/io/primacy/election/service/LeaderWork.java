@@ -1,48 +1,31 @@
 package io.primacy.election.service;
 
-import static java.util.Objects.requireNonNull;
-import io.primacy.election.Contender;
-import io.primacy.election.ElectionObserver;
-import io.primacy.election.ElectionView;
-import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
-import io.primacy.election.Leadership;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
-import java.time.InstantSource;
-import java.util.ArrayDeque;
-import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
-  /** The work of a leader. Called by one thread at a time. */
-  interface LeaderWork {
+/** The work of a leader. Called by one thread at a time. */
+interface LeaderWork {
 
-    /** Receives the progress of the work, on any thread. */
-    interface Reports {
+  /** Receives the progress of the work, on any thread. */
+  interface Reports {
 
-      /** The current step changed. */
-      void doing(String what);
+    /** The current step changed. */
+    void doing(String what);
 
-      /** A component did not return in time. */
-      void stuck(String component, String what);
+    /** A component did not return in time. */
+    void stuck(String component, String what);
 
-      /** A component that was stuck has returned. */
-      void freed(String component);
-    }
-
-    /**
-     * Starts everything, unless the activation is cancelled before.
-     *
-     * @return a description of what was started
-     * @throws Exception if something cannot be started; {@link #stop} still stops the rest
-     */
-    String start(Activation activation, Reports reports) throws Exception;
-
-    /** Stops what was started. */
-    void stop(Activation activation, EndReason reason, Reports reports) throws Exception;
+    /** A component that was stuck has returned. */
+    void freed(String component);
   }
+
+  /**
+   * Starts everything, unless the activation is cancelled before.
+   *
+   * @return a description of what was started
+   * @throws Exception if something cannot be started; {@link #stop} still stops the rest
+   */
+  String start(Activation activation, Reports reports) throws Exception;
+
+  /** Stops what was started. */
+  void stop(Activation activation, EndReason reason, Reports reports) throws Exception;
+}

@@ -8,15 +8,10 @@ import io.primacy.election.ElectionView;
 import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.time.InstantSource;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,15 +25,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class Lifecycle implements Contender, ElectionObserver {
 
-  
-
   private final Elections elections;
   private final String election;
   private final LeaderWork work;
   private final StateBoard board;
   private @Nullable Activation activation; // Confined to the calls of granted and revoked.
-
-
 
   Lifecycle(Elections elections, String election, LeaderWork work, InstantSource clock) {
     this.elections = requireNonNull(elections, "elections");
@@ -152,8 +143,6 @@ final class Lifecycle implements Contender, ElectionObserver {
     }
   }
 
-
-
   private void end(Activation ends, EndReason reason) {
     long token = ends.token().value();
     if (reason.isOrderly()) {
@@ -173,10 +162,6 @@ final class Lifecycle implements Contender, ElectionObserver {
     String late = reason.isOrderly() ? ", before its work had stopped" : "";
     board.post(new LifecycleStateMachine.Input.Over(token, words(reason) + late));
   }
-
-
-
-
 
   /** The contender of the application, called without limits of its own. */
   record ContenderWork(Contender contender) implements LeaderWork {

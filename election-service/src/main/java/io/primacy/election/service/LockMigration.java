@@ -138,7 +138,7 @@ public final class LockMigration implements AutoCloseable {
    * @return completes when the work has stopped; never fails
    */
   public CompletionStage<Void> closeAsync() {
-    loop.execute(this::leaveForGood);
+    loop.execute(this::leavePermanently);
     return closed.minimalCompletionStage();
   }
 
@@ -160,7 +160,7 @@ public final class LockMigration implements AutoCloseable {
     }
   }
 
-  private void leaveForGood() {
+  private void leavePermanently() {
     if (isClosing) {
       return;
     }

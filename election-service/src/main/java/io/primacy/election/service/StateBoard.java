@@ -1,156 +1,144 @@
 package io.primacy.election.service;
 
-import static java.util.Objects.requireNonNull;
-import io.primacy.election.Contender;
-import io.primacy.election.ElectionObserver;
-import io.primacy.election.ElectionView;
-import io.primacy.election.Elections;
-import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-  /**
-   * Holds the state for all readers. Any thread may change it. Listeners are called outside the
-   * lock, one change at a time and in order.
-   */
-  final class StateBoard {
+/**
+ * Holds the state for all readers. Any thread may change it. Listeners are called outside the lock,
+ * one change at a time and in order.
+ */
+final class StateBoard {
 
-    private record Change(LifecycleState before, LifecycleState now) {}
+  private record Change(LifecycleState before, LifecycleState now) {}
 
-    private record Shown(LifecycleState state, @Nullable Leadership leadership) {}
+  private record Shown(LifecycleState state, @Nullable Leadership leadership) {}
 
-    private final String election;
-    private final InstantSource clock;
-    private final List<LifecycleListener> listeners = new CopyOnWriteArrayList<>();
+  private final String election;
+  private final InstantSource clock;
+  private final List<LifecycleListener> listeners = new CopyOnWriteArrayList<>();
 
-    private final Object lock = new Object();
-    private LifecycleStateMachine machine = LifecycleStateMachine.FIRST; // Guarded by lock.
-    private @Nullable Leadership leadership; // Guarded by lock.
-    private final ArrayDeque<Change> untold = new ArrayDeque<>(); // Guarded by lock.
-    private boolean telling; // Guarded by lock.
-    private volatile Shown shown; // Written with the lock, read by anyone.
+  private final Object lock = new Object();
+  private LifecycleStateMachine machine = LifecycleStateMachine.FIRST; // Guarded by lock.
+  private @Nullable Leadership leadership; // Guarded by lock.
+  private final ArrayDeque<Change> pending = new ArrayDeque<>(); // Guarded by lock.
+  private boolean notifying; // Guarded by lock.
+  private volatile Shown shown; // Written with the lock, read by anyone.
 
-    StateBoard(String election, InstantSource clock) {
-      this.election = election;
-      this.clock = clock;
-      this.shown = new Shown(of(LifecycleStateMachine.FIRST, "not a candidate"), null);
+  StateBoard(String election, InstantSource clock) {
+    this.election = election;
+    this.clock = clock;
+    this.shown = new Shown(of(LifecycleStateMachine.FIRST, "not a candidate"), null);
+  }
+
+  void onChange(LifecycleListener listener) {
+    listeners.add(listener);
+  }
+
+  /* A process that was suspended may ask for the state before any thread noticed the end. */
+  LifecycleState state() {
+    Shown now = shown;
+    boolean leads =
+        switch (now.state().phase()) {
+          case ACTIVATING, ACTIVE, DRAINING -> true;
+          case PASSIVE, STANDBY, FAILED -> false;
+        };
+    if (!leads || (now.leadership() != null && now.leadership().isHeld())) {
+      return now.state();
     }
+    return new LifecycleState(
+        LifecycleState.Phase.PASSIVE,
+        OptionalLong.empty(),
+        clock.instant(),
+        "the leadership is over");
+  }
 
-    void onChange(LifecycleListener listener) {
-      listeners.add(listener);
-    }
-
-    /* A process that was suspended may ask for the state before any thread noticed the end. */
-    LifecycleState state() {
-      Shown now = shown;
-      boolean leads =
-          switch (now.state().phase()) {
-            case ACTIVATING, ACTIVE, DRAINING -> true;
-            case PASSIVE, STANDBY, FAILED -> false;
-          };
-      if (!leads || (now.leadership() != null && now.leadership().isHeld())) {
-        return now.state();
-      }
-      return new LifecycleState(
-          LifecycleState.Phase.PASSIVE,
-          OptionalLong.empty(),
-          clock.instant(),
-          "the leadership is over");
-    }
-
-    /** Sets the leadership to which the following inputs belong. */
-    void leads(Leadership now) {
-      synchronized (lock) {
-        leadership = now;
-      }
-    }
-
-    void post(LifecycleStateMachine.Input input) {
-      synchronized (lock) {
-        LifecycleStateMachine next = machine.on(input);
-        boolean changed = next.phase() != machine.phase();
-        boolean resting =
-            input instanceof LifecycleStateMachine.Input.Seen && !next.held() && !next.ending();
-        machine = next;
-        LifecycleState before = shown.state();
-        if (changed) {
-          show(of(next, input.reason()));
-          untold.add(new Change(before, shown.state()));
-        } else if (resting && next.phase() != LifecycleState.Phase.FAILED) {
-          show(withDetail(before, input.reason()));
-        }
-        if (telling) {
-          return;
-        }
-        telling = true;
-      }
-      tell();
-    }
-
-    /** Receives the reports of the work of one leadership. */
-    LeaderWork.Reports reports(long token) {
-      return new LeaderWork.Reports() {
-        @Override
-        public void doing(String what) {
-          synchronized (lock) {
-            if (machine.token() == token && machine.phase() != LifecycleState.Phase.FAILED) {
-              show(withDetail(shown.state(), what));
-            }
-          }
-        }
-
-        @Override
-        public void stuck(String component, String what) {
-          post(new LifecycleStateMachine.Input.Stuck(component + " " + what));
-          listeners.forEach(listener -> Callbacks.runSafely(() -> listener.stuck(component, what)));
-        }
-
-        @Override
-        public void freed(String component) {
-          post(new LifecycleStateMachine.Input.Freed(component + " returned after all"));
-          listeners.forEach(listener -> Callbacks.runSafely(() -> listener.freed(component)));
-        }
-      };
-    }
-
-    private void tell() {
-      while (true) {
-        Change change;
-        synchronized (lock) {
-          change = untold.poll();
-          if (change == null) {
-            telling = false;
-            return;
-          }
-        }
-        for (LifecycleListener listener : listeners) {
-          Callbacks.runSafely(() -> listener.changed(election, change.before(), change.now()));
-        }
-      }
-    }
-
-    private void show(LifecycleState state) {
-      shown = new Shown(state, leadership);
-    }
-
-    private LifecycleState of(LifecycleStateMachine now, String reason) {
-      boolean ofToken =
-          now.held() || (now.phase() == LifecycleState.Phase.FAILED && now.token() > 0);
-      OptionalLong token = ofToken ? OptionalLong.of(now.token()) : OptionalLong.empty();
-      return new LifecycleState(now.phase(), token, clock.instant(), reason);
-    }
-
-    private static LifecycleState withDetail(LifecycleState state, String detail) {
-      return new LifecycleState(state.phase(), state.token(), state.since(), detail);
+  /** Sets the leadership to which the following inputs belong. */
+  void leads(Leadership now) {
+    synchronized (lock) {
+      leadership = now;
     }
   }
+
+  void post(LifecycleStateMachine.Input input) {
+    synchronized (lock) {
+      LifecycleStateMachine next = machine.on(input);
+      boolean changed = next.phase() != machine.phase();
+      boolean resting =
+          input instanceof LifecycleStateMachine.Input.Seen && !next.held() && !next.ending();
+      machine = next;
+      LifecycleState before = shown.state();
+      if (changed) {
+        show(of(next, input.reason()));
+        pending.add(new Change(before, shown.state()));
+      } else if (resting && next.phase() != LifecycleState.Phase.FAILED) {
+        show(withDetail(before, input.reason()));
+      }
+      if (notifying) {
+        return;
+      }
+      notifying = true;
+    }
+    notifyListeners();
+  }
+
+  /** Receives the reports of the work of one leadership. */
+  LeaderWork.Reports reports(long token) {
+    return new LeaderWork.Reports() {
+      @Override
+      public void doing(String what) {
+        synchronized (lock) {
+          if (machine.token() == token && machine.phase() != LifecycleState.Phase.FAILED) {
+            show(withDetail(shown.state(), what));
+          }
+        }
+      }
+
+      @Override
+      public void stuck(String component, String what) {
+        post(new LifecycleStateMachine.Input.Stuck(component + " " + what));
+        listeners.forEach(listener -> Callbacks.runSafely(() -> listener.stuck(component, what)));
+      }
+
+      @Override
+      public void freed(String component) {
+        post(new LifecycleStateMachine.Input.Freed(component + " returned after all"));
+        listeners.forEach(listener -> Callbacks.runSafely(() -> listener.freed(component)));
+      }
+    };
+  }
+
+  private void notifyListeners() {
+    while (true) {
+      Change change;
+      synchronized (lock) {
+        change = pending.poll();
+        if (change == null) {
+          notifying = false;
+          return;
+        }
+      }
+      for (LifecycleListener listener : listeners) {
+        Callbacks.runSafely(() -> listener.changed(election, change.before(), change.now()));
+      }
+    }
+  }
+
+  private void show(LifecycleState state) {
+    shown = new Shown(state, leadership);
+  }
+
+  private LifecycleState of(LifecycleStateMachine now, String reason) {
+    boolean ofToken = now.held() || (now.phase() == LifecycleState.Phase.FAILED && now.token() > 0);
+    OptionalLong token = ofToken ? OptionalLong.of(now.token()) : OptionalLong.empty();
+    return new LifecycleState(now.phase(), token, clock.instant(), reason);
+  }
+
+  private static LifecycleState withDetail(LifecycleState state, String detail) {
+    return new LifecycleState(state.phase(), state.token(), state.since(), detail);
+  }
+}

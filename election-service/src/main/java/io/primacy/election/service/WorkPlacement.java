@@ -27,7 +27,7 @@ final class WorkPlacement {
   static final Duration LONGEST_DEPLOYMENT = Duration.ofMinutes(30);
 
   private static final Duration WARN_EVERY = Duration.ofHours(1);
-  private static final int MOST_NAMES = 20; // In one message.
+  private static final int MAX_NAMES = 20; // In one message.
 
   private final Elections elections;
   private final LeaderElection election;
@@ -118,9 +118,9 @@ final class WorkPlacement {
   }
 
   private static String listed(List<String> names) {
-    int more = names.size() - MOST_NAMES;
+    int more = names.size() - MAX_NAMES;
     return more <= 0
         ? String.join(", ", names)
-        : String.join(", ", names.subList(0, MOST_NAMES)) + " and " + more + " more";
+        : String.join(", ", names.subList(0, MAX_NAMES)) + " and " + more + " more";
   }
 }

@@ -28,7 +28,7 @@ public final class FenceEntry {
   private final DataSource source;
   private final String election;
   private final FenceTable.Row row;
-  private final Committer committer = new Committer();
+  private final CommitTracker tracker = new CommitTracker();
   private volatile Runnable refused = () -> {}; // Called for each transaction that is refused.
   private volatile boolean endsIdleTransactions; // Checked once.
   private volatile boolean noLeaderWaits; // As the last commit found it.
@@ -73,7 +73,7 @@ public final class FenceEntry {
   public void guard(Connection connection) throws SQLException, StaleTokenException {
     requireTransaction(connection);
     try {
-      FenceTables.of(connection).guardUntilCommit(connection, election, row, committer);
+      FenceTables.of(connection).guardUntilCommit(connection, election, row, tracker);
     } catch (StaleTokenException e) {
       refused.run();
       throw e;
@@ -152,7 +152,7 @@ public final class FenceEntry {
               + " Call setAutoCommit(false) before the first statement.");
     }
     FenceTable table = FenceTables.of(connection);
-    committer.sawCommit();
+    tracker.sawCommit();
     try {
       if (!endsIdleTransactions) {
         table.requireIdleTimeout(connection);
@@ -271,20 +271,20 @@ public final class FenceEntry {
     }
   }
 
-  private interface Question<T> {
+  private interface Query<T> {
     T ask(Connection connection) throws SQLException;
   }
 
   /* Takes another connection only if the failed one was lost and is closed: an exhausted pool would
   wait for it until its timeout. */
-  private <T> T ask(Connection failed, Question<T> question) throws SQLException {
+  private <T> T ask(Connection failed, Query<T> query) throws SQLException {
     if (failed.isClosed()) {
       try (Connection another = source.getConnection()) {
-        return question.ask(another);
+        return query.ask(another);
       }
     }
     try {
-      return question.ask(failed);
+      return query.ask(failed);
     } finally {
       failed.rollback(); // The question began a transaction.
     }

@@ -1,10 +1,8 @@
 package io.primacy.fence.jdbc;
 
 import io.primacy.election.FencingToken;
-import io.primacy.election.spi.jdbc.MysqlDurability;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.SQLFeatureNotSupportedException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -62,10 +60,6 @@ interface FenceTable {
     UNKNOWN
   }
 
-
-
-
-
   /** Creates or updates the table, and returns the version of the schema. */
   int migrate(Connection connection) throws SQLException;
 
@@ -84,7 +78,7 @@ interface FenceTable {
 
   /** Like {@link #guard}, for a transaction whose end the fence may never see. */
   default void guardUntilCommit(
-      Connection connection, String election, Row mine, Committer committer)
+      Connection connection, String election, Row mine, CommitTracker tracker)
       throws SQLException, StaleTokenException {
     guard(connection, election, mine);
   }

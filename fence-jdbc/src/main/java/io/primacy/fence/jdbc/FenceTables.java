@@ -1,19 +1,14 @@
 package io.primacy.fence.jdbc;
 
-import io.primacy.election.FencingToken;
 import io.primacy.election.spi.jdbc.MysqlDurability;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
-import java.time.Duration;
-import java.util.Optional;
-import java.util.Set;
-import java.util.UUID;
 
 /** Chooses the {@link FenceTable} for a connection's database. */
 final class FenceTables {
 
-private FenceTables() {}
+  private FenceTables() {}
 
   /** The table of the database that a connection leads to. */
   static FenceTable of(Connection connection) throws SQLException {

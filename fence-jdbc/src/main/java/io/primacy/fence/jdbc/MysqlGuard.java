@@ -1,6 +1,5 @@
 package io.primacy.fence.jdbc;
 
-import java.util.UUID;
 import static io.primacy.fence.jdbc.MysqlMark.EVER_GUARDED;
 import static io.primacy.fence.jdbc.MysqlMark.ROW;
 import static io.primacy.fence.jdbc.MysqlMark.UNTIL_COMMIT;
@@ -12,6 +11,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
+import java.util.UUID;
 
 /**
  * The statements that check a transaction in MySQL and MariaDB, and mark its connection.
@@ -67,17 +67,17 @@ final class MysqlGuard {
     requireMarked(lock(connection, GUARD_UNTIL_RELEASE, election, mine), election);
   }
 
-  static void untilCommit(Connection connection, String election, Row mine, Committer committer)
+  static void untilCommit(Connection connection, String election, Row mine, CommitTracker tracker)
       throws SQLException, StaleTokenException {
-    if (committer.isApplication()) {
+    if (tracker.isApplication()) {
       lock(connection, GUARD_WITHOUT_MARK, election, mine);
       return;
     }
     Marks marks = lock(connection, GUARD_UNTIL_COMMIT, election, mine);
     requireMarked(marks, election);
     if (marks.work == HELD_ALREADY) {
-      committer.sawSecondGuard(election);
-      if (committer.isApplication()) {
+      tracker.sawSecondGuard(election);
+      if (tracker.isApplication()) {
         lock(connection, GUARD_WITHOUT_MARK, election, mine);
       }
     }

@@ -25,10 +25,10 @@ final class MysqlProxy {
     if (isProxySql(session.connection())) {
       return true;
     }
-    OptionalLong greeted = idOfGreeting(session.connection());
+    OptionalLong clientId = handshakeId(session.connection());
     // An expression, which a proxy does not answer itself. The greeting has only 32 bits.
     long onServer = session.numbers("select 0 + connection_id()").get(0);
-    return greeted.isPresent() && (int) greeted.getAsLong() != (int) onServer;
+    return clientId.isPresent() && (int) clientId.getAsLong() != (int) onServer;
   }
 
   /* ProxySQL answers exactly this text itself. Its ids can equal those of the server by chance. */
@@ -40,7 +40,7 @@ final class MysqlProxy {
   }
 
   /* Empty for another driver, and for a pool that hides the driver. */
-  private static OptionalLong idOfGreeting(Connection connection) throws SQLException {
+  private static OptionalLong handshakeId(Connection connection) throws SQLException {
     ClassLoader[] loaders = {
       connection.unwrap(Connection.class).getClass().getClassLoader(),
       Thread.currentThread().getContextClassLoader(),

@@ -19,7 +19,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.UUID;
 
 /**
  * The statements for MySQL and MariaDB.
@@ -36,7 +35,7 @@ final class MysqlTable implements FenceTable {
 
   private static final int DUPLICATE = 1062;
   private static final int NO_SUCH_TABLE = 1146;
-  private static final int NO_RIGHT = 1142;
+  private static final int PERMISSION_DENIED = 1142;
   private static final int LOCK_TIMEOUT = 1205;
   private static final int DEADLOCK = 1213;
 
@@ -71,11 +70,11 @@ final class MysqlTable implements FenceTable {
       }
       return 1;
     } catch (SQLException e) {
-      throw e.getErrorCode() == NO_RIGHT ? withoutRight(e) : e;
+      throw e.getErrorCode() == PERMISSION_DENIED ? permissionDenied(e) : e;
     }
   }
 
-  private static SQLException withoutRight(SQLException e) {
+  private static SQLException permissionDenied(SQLException e) {
     return new SQLException(
         "The database user cannot create or read the table of the fence: "
             + e.getMessage()
@@ -146,9 +145,9 @@ final class MysqlTable implements FenceTable {
 
   @Override
   public void guardUntilCommit(
-      Connection connection, String election, Row mine, Committer committer)
+      Connection connection, String election, Row mine, CommitTracker tracker)
       throws SQLException, StaleTokenException {
-    MysqlGuard.untilCommit(connection, election, mine, committer);
+    MysqlGuard.untilCommit(connection, election, mine, tracker);
   }
 
   @Override
@@ -320,6 +319,4 @@ final class MysqlTable implements FenceTable {
   public Outcome outcomeOf(Connection connection, Transaction transaction, SQLException failure) {
     return isOutcomeUnknown(failure) ? Outcome.UNKNOWN : Outcome.ABORTED;
   }
-
-
 }

@@ -15,11 +15,11 @@ final class Postgres {
 
   interface Task<X extends Exception> {
     void run() throws SQLException, X;
-}
+  }
 
-interface Query<T, X extends Exception> {
-T run() throws SQLException, X;
-}
+  interface Query<T, X extends Exception> {
+    T run() throws SQLException, X;
+  }
 
   static final String LOCK_NOT_AVAILABLE = "55P03";
 
@@ -42,14 +42,18 @@ T run() throws SQLException, X;
    */
   static <X extends Exception> void inTransaction(
       Connection connection, Duration lockWait, Task<X> task) throws SQLException, X {
-Postgres.<Boolean, X>queryInTransaction(connection, lockWait, () -> {
-task.run();
-return true;
-});
-}
+    Postgres.<Boolean, X>queryInTransaction(
+        connection,
+        lockWait,
+        () -> {
+          task.run();
+          return true;
+        });
+  }
 
-/** Like {@link #inTransaction}, but returns the task's result once it has been committed. */
-static <T, X extends Exception> T queryInTransaction(Connection connection, Duration lockWait, Query<T, X> task) throws SQLException, X {
+  /** Like {@link #inTransaction}, but returns the task's result once it has been committed. */
+  static <T, X extends Exception> T queryInTransaction(
+      Connection connection, Duration lockWait, Query<T, X> task) throws SQLException, X {
     boolean autoCommit = connection.getAutoCommit();
     if (!autoCommit) {
       connection.rollback(); // The isolation level must be set before the first query.
@@ -60,10 +64,10 @@ static <T, X extends Exception> T queryInTransaction(Connection connection, Dura
         statement.execute(SETTINGS.formatted(lockWait.toMillis()));
       }
       T result = task.run();
-connection.clearWarnings();
+      connection.clearWarnings();
       connection.commit();
       requireConfirmed(connection.getWarnings());
-return result;
+      return result;
     } finally {
       Jdbc.restore(connection, autoCommit);
     }

@@ -142,7 +142,6 @@ final class PostgresSchema {
             return version(statement) >= SCRIPTS.size();
           }
         });
-    
   }
 
   private static void update(Connection connection, String lock) throws SQLException {

@@ -26,7 +26,7 @@ final class PostgresSlots {
   private static final int STARTS = 32;
 
   /* Each change of the leader rewrites all slots of its election. */
-  private static final int MOST_TRANSACTIONS = 512;
+  private static final int MAX_TRANSACTIONS = 512;
 
   /**
    * SQL for a row {@code f} of {@code primacy_fence}: 1 if it has locked a slot, otherwise null. It
@@ -56,7 +56,7 @@ final class PostgresSlots {
 
   private static final String CREATE =
       "insert into primacy_fence_slot (election, slot) select ?, generate_series(0, %d + least(%d,"
-              .formatted(STARTS - 1, MOST_TRANSACTIONS)
+              .formatted(STARTS - 1, MAX_TRANSACTIONS)
           + " current_setting('max_connections')::int))";
 
   private PostgresSlots() {}

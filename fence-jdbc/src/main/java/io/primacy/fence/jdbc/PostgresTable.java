@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The statements for PostgreSQL.
@@ -237,15 +236,16 @@ final class PostgresTable implements FenceTable {
       Duration wait,
       Postgres.Task<StaleTokenException> beforeWriting)
       throws SQLException, StaleTokenException {
-    boolean hasSlots = Postgres.queryInTransaction(
-        connection,
-        wait,
-        () -> {
-          requireNotStale(connection, election, mine);
-          beforeWriting.run();
-          write(connection, election, mine, wait);
-          return PostgresSlots.create(connection, election);
-        });
+    boolean hasSlots =
+        Postgres.queryInTransaction(
+            connection,
+            wait,
+            () -> {
+              requireNotStale(connection, election, mine);
+              beforeWriting.run();
+              write(connection, election, mine, wait);
+              return PostgresSlots.create(connection, election);
+            });
     if (!hasSlots) {
       PostgresSlots.warnOfAbsence(election);
     }

@@ -162,7 +162,7 @@ public final class InstalledBackends {
   private record BackendFolder(Path place, List<Path> jars) {
 
     /** Only these jars of a release contain providers. Opening all of them takes time. */
-    private static final String OF_PRIMACY = "primacy-";
+    private static final String PRIMACY_JAR_PREFIX = "primacy-";
 
     /** The folders in a directory, in the order of their names; none if there is no directory. */
     static List<BackendFolder> in(Path directory) {
@@ -189,7 +189,7 @@ public final class InstalledBackends {
       String name = "backend-" + place.getFileName();
       ClassLoader program = BackendFolder.class.getClassLoader();
       return isOnClassPath()
-          ? new OnClassPath(name, urls(jar -> jar.startsWith(OF_PRIMACY)), program)
+          ? new OnClassPath(name, urls(jar -> jar.startsWith(PRIMACY_JAR_PREFIX)), program)
           : new URLClassLoader(name, urls(jar -> true), new SharedClasses(program));
     }
 

@@ -146,7 +146,7 @@ public record CandidacyConfig(String election, Candidacy candidacy) {
   /** The node writes these attributes: failed health checks, and the added priority. */
   private static final Set<String> OWN_ATTRIBUTES = new TreeSet<>(Set.of("boost", "health"));
 
-  private static final int MOST_ATTRIBUTES = 14;
+  private static final int MAX_ATTRIBUTES = 14;
 
   public CandidacyConfig {
     for (String own : OWN_ATTRIBUTES) {
@@ -155,11 +155,11 @@ public record CandidacyConfig(String election, Candidacy candidacy) {
             "Attribute '" + own + "' is written by the node itself: choose another name.");
       }
     }
-    if (candidacy.attributes().size() > MOST_ATTRIBUTES) {
+    if (candidacy.attributes().size() > MAX_ATTRIBUTES) {
       throw new IllegalArgumentException(
           candidacy.attributes().size()
               + " attributes: give at most "
-              + MOST_ATTRIBUTES
+              + MAX_ATTRIBUTES
               + ", the node adds up to "
               + OWN_ATTRIBUTES.size()
               + ".");

@@ -5,21 +5,13 @@ import io.primacy.election.Candidacy.Failback;
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.service.LifecycleSettings;
 import io.primacy.election.service.LifecycleSettings.WhenStuck;
-import io.primacy.election.spi.ElectionProvider;
-import io.primacy.election.spi.Setting;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -123,6 +115,4 @@ public record ConfigChange(
   private static String refusal(String key, String phrase) {
     return key + " " + phrase + ": it cannot change while the node runs. Restart it, or undo that.";
   }
-
-
 }

@@ -25,7 +25,7 @@ record ConfigFile(SourceFiles files) {
       Pattern.compile(" \\((?:if you|perhaps|Reserved).*", Pattern.DOTALL);
   private static final Pattern SUBSTITUTION = Pattern.compile("\\$\\{[^}]*}");
 
-  private static final int DEEPEST = ExpandedSize.DEEPEST;
+  private static final int MAX_DEPTH = ExpandedSize.MAX_DEPTH;
 
   ConfigObject parse() {
     try {
@@ -37,7 +37,7 @@ record ConfigFile(SourceFiles files) {
                 + " Write short values directly.");
       }
       Config config = parsed.resolve();
-      if (isDeeperThan(DEEPEST, config.root())) {
+      if (isDeeperThan(MAX_DEPTH, config.root())) {
         throw tooDeep();
       }
       return config.root();
@@ -48,7 +48,7 @@ record ConfigFile(SourceFiles files) {
     } catch (ConfigException e) {
       throw refused(
           files
-              .slipBefore(files.place(e.origin()))
+              .syntaxErrorBefore(files.place(e.origin()))
               .orElse(place(e) + "is not HOCON: " + sentence(e) + "."));
     }
   }
@@ -67,7 +67,7 @@ record ConfigFile(SourceFiles files) {
     return refused(
         files.name()
             + ": objects and lists are nested more than "
-            + DEEPEST
+            + MAX_DEPTH
             + " levels deep. Close each bracket where its part ends.");
   }
 

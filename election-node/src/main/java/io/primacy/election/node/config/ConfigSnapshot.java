@@ -1,127 +1,114 @@
 package io.primacy.election.node.config;
 
-import io.primacy.election.Candidacy;
-import io.primacy.election.Candidacy.Failback;
-import io.primacy.election.ConfigurationException;
-import io.primacy.election.service.LifecycleSettings;
-import io.primacy.election.service.LifecycleSettings.WhenStuck;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Setting;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 
-  /**
-   * The values of a file, except those that can change while the node runs. Never prints a value
-   * that may be a secret.
-   */
-  public final class ConfigSnapshot {
+/**
+ * The values of a file, except those that can change while the node runs. Never prints a value that
+ * may be a secret.
+ */
+public final class ConfigSnapshot {
 
-    /** Sections without secrets. */
-    private static final Set<String> PLAIN = Set.of("http", "statistics", "watchdog");
+  /** Sections without secrets. */
+  private static final Set<String> PLAIN = Set.of("http", "statistics", "watchdog");
 
-    private static final String HIDDEN = "a value that is not shown";
-    private static final String ABSENT = "not there";
+  private static final String HIDDEN = "a value that is not shown";
+  private static final String ABSENT = "not there";
 
-    private final Path file;
-    private final Map<String, String> values;
-    private final Set<String> shown;
-    private final Optional<String> nodeAsWritten;
+  private final Path file;
+  private final Map<String, String> values;
+  private final Set<String> shown;
+  private final Optional<String> nodeAsWritten;
 
-    /** For a node without a file. Its configuration cannot change while it runs. */
-    public static ConfigSnapshot nothing() {
-      return new ConfigSnapshot(Path.of(""), Map.of(), Set.of(), Optional.empty());
-    }
-
-    private ConfigSnapshot(
-        Path file, Map<String, String> values, Set<String> shown, Optional<String> nodeAsWritten) {
-      this.nodeAsWritten = nodeAsWritten;
-      this.file = file;
-      this.values = Map.copyOf(values);
-      this.shown = Set.copyOf(shown);
-    }
-
-    static ConfigSnapshot of(
-        Path file,
-        Section primacy,
-        Set<String> changeable,
-        ElectionProvider provider,
-        Optional<String> nodeAsWritten) {
-      Map<String, String> values = new TreeMap<>();
-      Set<String> shown = new HashSet<>();
-      primacy
-          .values()
-          .forEach(
-              (name, value) -> {
-                String section = name.replaceFirst("[.\\[].*", "");
-                if (changeable.contains(section)) {
-                  return;
-                }
-                String key = section.equals("election") ? name : primacy.key() + "." + name;
-                values.put(key, value);
-                if (PLAIN.contains(section) || isPlain(key, provider)) {
-                  shown.add(key);
-                }
-              });
-      return new ConfigSnapshot(file, values, shown, nodeAsWritten);
-    }
-
-    Path file() {
-      return file;
-    }
-
-    /** The name of the node as the file contains it, if it was read as another number. */
-    public Optional<String> nodeAsWritten() {
-      return nodeAsWritten;
-    }
-
-    /** A description for each key that has another value in a later version of the file. */
-    Map<String, String> changedIn(ConfigSnapshot later) {
-      Map<String, String> changed = new TreeMap<>();
-      Set<String> keys = new TreeSet<>(values.keySet());
-      keys.addAll(later.values.keySet());
-      for (String key : keys) {
-        String before = values.getOrDefault(key, ABSENT);
-        String now = later.values.getOrDefault(key, ABSENT);
-        if (!before.equals(now)) {
-          String old = show(key, before);
-          String next = later.show(key, now);
-          changed.put(key, "was " + old + " and is " + (next.equals(old) ? "another one" : next));
-        }
-      }
-      return changed;
-    }
-
-    private String show(String key, String value) {
-      return value.equals(ABSENT) || shown.contains(key) ? value : HIDDEN;
-    }
-
-    /* General settings, and settings of the provider that are declared and not secret. */
-    private static boolean isPlain(String key, ElectionProvider provider) {
-      if (!key.startsWith("election.")) {
-        return false;
-      }
-      String below = Section.withoutIndex(key.substring("election.".length()));
-      if (below.startsWith("timing.") || !below.contains(".")) {
-        return true;
-      }
-      String prefix = provider.name() + ".";
-      return below.startsWith(prefix)
-          && provider.settings().stream()
-              .filter(setting -> !setting.isSecret() && !setting.isPassThrough())
-              .map(Setting::name)
-              .anyMatch(below.substring(prefix.length())::equals);
-    }
+  /** For a node without a file. Its configuration cannot change while it runs. */
+  public static ConfigSnapshot nothing() {
+    return new ConfigSnapshot(Path.of(""), Map.of(), Set.of(), Optional.empty());
   }
+
+  private ConfigSnapshot(
+      Path file, Map<String, String> values, Set<String> shown, Optional<String> nodeAsWritten) {
+    this.nodeAsWritten = nodeAsWritten;
+    this.file = file;
+    this.values = Map.copyOf(values);
+    this.shown = Set.copyOf(shown);
+  }
+
+  static ConfigSnapshot of(
+      Path file,
+      Section primacy,
+      Set<String> changeable,
+      ElectionProvider provider,
+      Optional<String> nodeAsWritten) {
+    Map<String, String> values = new TreeMap<>();
+    Set<String> shown = new HashSet<>();
+    primacy
+        .values()
+        .forEach(
+            (name, value) -> {
+              String section = name.replaceFirst("[.\\[].*", "");
+              if (changeable.contains(section)) {
+                return;
+              }
+              String key = section.equals("election") ? name : primacy.key() + "." + name;
+              values.put(key, value);
+              if (PLAIN.contains(section) || isPlain(key, provider)) {
+                shown.add(key);
+              }
+            });
+    return new ConfigSnapshot(file, values, shown, nodeAsWritten);
+  }
+
+  Path file() {
+    return file;
+  }
+
+  /** The name of the node as the file contains it, if it was read as another number. */
+  public Optional<String> nodeAsWritten() {
+    return nodeAsWritten;
+  }
+
+  /** A description for each key that has another value in a later version of the file. */
+  Map<String, String> changedIn(ConfigSnapshot later) {
+    Map<String, String> changed = new TreeMap<>();
+    Set<String> keys = new TreeSet<>(values.keySet());
+    keys.addAll(later.values.keySet());
+    for (String key : keys) {
+      String before = values.getOrDefault(key, ABSENT);
+      String now = later.values.getOrDefault(key, ABSENT);
+      if (!before.equals(now)) {
+        String old = show(key, before);
+        String next = later.show(key, now);
+        changed.put(key, "was " + old + " and is " + (next.equals(old) ? "another one" : next));
+      }
+    }
+    return changed;
+  }
+
+  private String show(String key, String value) {
+    return value.equals(ABSENT) || shown.contains(key) ? value : HIDDEN;
+  }
+
+  /* General settings, and settings of the provider that are declared and not secret. */
+  private static boolean isPlain(String key, ElectionProvider provider) {
+    if (!key.startsWith("election.")) {
+      return false;
+    }
+    String below = Section.withoutIndex(key.substring("election.".length()));
+    if (below.startsWith("timing.") || !below.contains(".")) {
+      return true;
+    }
+    String prefix = provider.name() + ".";
+    return below.startsWith(prefix)
+        && provider.settings().stream()
+            .filter(setting -> !setting.isSecret() && !setting.isPassThrough())
+            .map(Setting::name)
+            .anyMatch(below.substring(prefix.length())::equals);
+  }
+}

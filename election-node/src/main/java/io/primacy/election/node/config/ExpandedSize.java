@@ -23,10 +23,11 @@ final class ExpandedSize {
 
   /* What a value costs in addition to its text. */
   private static final int EACH = 50;
-  /** The limit for the nesting of objects and lists. */
-static final int DEEPEST = 32;
 
-private static final Pattern REFERENCE = Pattern.compile("\\$\\{\\??([^}]*)}");
+  /** The limit for the nesting of objects and lists. */
+  static final int MAX_DEPTH = 32;
+
+  private static final Pattern REFERENCE = Pattern.compile("\\$\\{\\??([^}]*)}");
 
   /** A part of a value: its own characters, and the keys that it refers to. */
   private record Part(long length, List<List<String>> references, boolean replaces) {}
@@ -72,7 +73,7 @@ private static final Pattern REFERENCE = Pattern.compile("\\$\\{\\??([^}]*)}");
 
   private boolean isInList(String key) {
     int dot = key.indexOf('.');
-    for (int level = 0; dot > 0 && level < DEEPEST; level++) {
+    for (int level = 0; dot > 0 && level < MAX_DEPTH; level++) {
       if (lists.contains(key.substring(0, dot))) {
         return true;
       }

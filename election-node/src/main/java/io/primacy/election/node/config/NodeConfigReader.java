@@ -38,7 +38,7 @@ final class NodeConfigReader {
   private static final String EXEC = "exec";
 
   /** Sections that a witness cannot have. */
-  private static final List<String> OF_A_NODE =
+  private static final List<String> NODE_SECTIONS =
       List.of(ELECTIONS, HEALTH, DATABASE, LIFECYCLE, WATCHDOG, STATISTICS, EXEC);
 
   /** Sections that can change while the node runs, see {@link ConfigChange}. */
@@ -47,7 +47,7 @@ final class NodeConfigReader {
   private final Path file;
   private final SourceFiles files;
   private final Supplier<Providers> installed;
-  private final Problems problems;
+  private final ConfigProblems problems;
   private Optional<String> nodeAsWritten = Optional.empty();
   private boolean forCommands;
   private final Map<String, String> keys = new TreeMap<>();
@@ -68,7 +68,7 @@ final class NodeConfigReader {
     this.file = file;
     this.files = files;
     this.installed = installed;
-    this.problems = new Problems(files);
+    this.problems = new ConfigProblems(files);
   }
 
   /** What is valid, but is probably not what somebody meant. */
@@ -143,7 +143,7 @@ final class NodeConfigReader {
 
   /* Only a store whose voters run inside the nodes has witnesses. */
   private static boolean isOfWitness(Section primacy, Optional<ElectionsConfig> elections) {
-    return OF_A_NODE.stream().noneMatch(primacy::has)
+    return NODE_SECTIONS.stream().noneMatch(primacy::has)
         && elections.stream()
             .flatMap(read -> read.provider().settings().stream())
             .anyMatch(setting -> setting.name().equals(VoterSettings.MEMBERS.name()));
@@ -152,7 +152,7 @@ final class NodeConfigReader {
   WitnessConfig readAsWitness() {
     Section primacy = primacy();
     Optional<ElectionsConfig> elections = election(primacy);
-    for (String section : OF_A_NODE) {
+    for (String section : NODE_SECTIONS) {
       if (primacy.has(section)) {
         primacy.problem(
             section,
@@ -171,7 +171,7 @@ final class NodeConfigReader {
 
   private Section primacy() {
     Section root = Section.root(new ConfigFile(files).parse(), problems);
-    files.reportDoubts(problems::doubt);
+    files.reportWarnings(problems::warn);
     root.refuseUnknownKeys(List.of(ROOT));
     if (!root.has(ROOT)) {
       root.report(
@@ -179,7 +179,7 @@ final class NodeConfigReader {
     }
     Section primacy = root.section(ROOT, "primacy { ... }");
     List<String> known = new ArrayList<>(List.of(ELECTION, HTTP));
-    known.addAll(OF_A_NODE);
+    known.addAll(NODE_SECTIONS);
     primacy.refuseUnknownKeys(known);
     return primacy;
   }
@@ -211,7 +211,7 @@ final class NodeConfigReader {
   /* If a bracket closes too late, the next section is inside of this one. */
   private static String sentence(ConfigurationException.Problem problem) {
     String name = problem.key().replaceFirst("^election\\.", "").replaceFirst("[.\\[].*", "");
-    return OF_A_NODE.contains(name) || name.equals(HTTP)
+    return NODE_SECTIONS.contains(name) || name.equals(HTTP)
         ? "primacy."
             + name
             + " is inside of primacy.election { ... }. Close that section before this line."

@@ -52,7 +52,7 @@ final class Section {
   private final String key;
   private final ConfigObject object;
   private final boolean entry;
-  private final Problems problems;
+  private final ConfigProblems problems;
   private final NameRule names;
   private final Map<String, String> values = new TreeMap<>();
   private final Map<String, ConfigOrigin> origins = new TreeMap<>();
@@ -60,12 +60,12 @@ final class Section {
   private final Map<String, String> retyped = new TreeMap<>();
   private final Set<String> nested = new TreeSet<>(); // Lists that contain a list or an object.
 
-  private Section(String key, ConfigObject object, boolean entry, Problems problems) {
+  private Section(String key, ConfigObject object, boolean entry, ConfigProblems problems) {
     this(key, object, entry, problems, (setting, written, number) -> false);
   }
 
   private Section(
-      String key, ConfigObject object, boolean entry, Problems problems, NameRule names) {
+      String key, ConfigObject object, boolean entry, ConfigProblems problems, NameRule names) {
     this.key = key;
     this.object = object;
     this.entry = entry;
@@ -74,7 +74,7 @@ final class Section {
   }
 
   /** The whole file. */
-  static Section root(ConfigObject file, Problems problems) {
+  static Section root(ConfigObject file, ConfigProblems problems) {
     return new Section("", file, false, problems);
   }
 
@@ -217,7 +217,7 @@ final class Section {
     boolean isIgnored = only == null ? areEqual(setting, written, stripped) : !setting.isVerbatim();
     if (isIgnored && !written.equals(stripped)) {
       String sentence = ": spaces and line ends around this value are ignored. Remove them.";
-      problems.doubt(full(name), origins.get(name), full(name) + sentence);
+      problems.warn(full(name), origins.get(name), full(name) + sentence);
       values.replaceAll((key, value) -> withoutIndex(key).equals(name) ? value.strip() : value);
     }
     if (nested.contains(name)) {
@@ -381,7 +381,7 @@ final class Section {
       return written;
     }
     retyped.put(name, written);
-    problems.doubt(full(name), value.origin(), retyping(full(name), written, number));
+    problems.warn(full(name), value.origin(), retyping(full(name), written, number));
     return number;
   }
 

@@ -61,7 +61,7 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
   private static final long LARGEST =
       Math.min(4 << 20, Math.max(64 << 10, Runtime.getRuntime().maxMemory() / 256));
 
-  private static final int DEEPEST_INCLUDE = 20;
+  private static final int MAX_INCLUDE_DEPTH = 20;
   private static final Pattern DESCRIPTION =
       Pattern.compile("(?:merge of )?(.*?)(?:: (\\d+)(?:-\\d+)?)?(?:,.*)?", Pattern.DOTALL);
   private static final List<String> ENDINGS = List.of(".conf", ".json", ".properties");
@@ -168,31 +168,31 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
   }
 
   /** The first mistake in the syntax of the file with this place, unless it comes later. */
-  Optional<String> slipBefore(Place place) {
+  Optional<String> syntaxErrorBefore(Place place) {
     return Optional.ofNullable(texts.get(place.name()))
-        .flatMap(WrittenText::slip)
-        .filter(slip -> place.line() < 0 || slip.line() <= place.line())
+        .flatMap(WrittenText::syntaxError)
+        .filter(syntaxError -> place.line() < 0 || syntaxError.line() <= place.line())
         .map(
-            slip ->
-                new Place(place.file(), place.name(), slip.line())
+            syntaxError ->
+                new Place(place.file(), place.name(), syntaxError.line())
                     + ": is not HOCON: "
-                    + slip.sentence());
+                    + syntaxError.sentence());
   }
 
   /** Receives a warning about a key. */
-interface Warnings {
-void add(String key, Place place, String sentence);
-}
+  interface Warnings {
+    void add(String key, Place place, String sentence);
+  }
 
-/** Reports values that are probably not what somebody meant. */
-  void reportDoubts(Warnings warnings) {
+  /** Reports values that are probably not what somebody meant. */
+  void reportWarnings(Warnings warnings) {
     missing.forEach(file -> warnings.add("", file.place(), file.sentence()));
     for (String name : names) {
       WrittenText written = texts.get(name);
       if (written != null) {
-        for (Doubts.Doubt doubt : Doubts.in(written)) {
-          Place place = new Place(names.indexOf(name), name, doubt.line());
-          warnings.add(doubt.key(), place, doubt.sentence());
+        for (SuspiciousValues.Warning warning : SuspiciousValues.in(written)) {
+          Place place = new Place(names.indexOf(name), name, warning.line());
+          warnings.add(warning.key(), place, warning.sentence());
         }
       }
     }
@@ -297,7 +297,7 @@ void add(String key, Place place, String sentence);
   private ConfigObject included(ConfigIncludeContext context, Include include, Path file) {
     String name = nameOf(file);
     String what = place(include) + ": " + theFile(name);
-    if (open.size() > DEEPEST_INCLUDE) {
+    if (open.size() > MAX_INCLUDE_DEPTH) {
       throw refused(what + "includes itself, or too many files include each other. Remove that.");
     }
     if (!names.contains(name)) {

@@ -2,7 +2,7 @@ package io.primacy.election.node.config;
 
 import io.primacy.election.node.config.WrittenText.Include;
 import io.primacy.election.node.config.WrittenText.Shape;
-import io.primacy.election.node.config.WrittenText.Slip;
+import io.primacy.election.node.config.WrittenText.SyntaxError;
 import io.primacy.election.node.config.WrittenText.Value;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ final class TextScanner {
           "include\\s*(?:required\\(\\s*)?(?:(\"|file\\()|url\\(|classpath\\().*", Pattern.DOTALL);
 
   /** Lines without a key and a value that are right elsewhere, and what to write here. */
-  private static final Map<Pattern, String> LINES_OF_OTHERS =
+  private static final Map<Pattern, String> FOREIGN_SYNTAX =
       Map.of(
           Pattern.compile("include\\s"),
           "the name of an included file needs double quotes. Write: include \"name.conf\".",
@@ -58,7 +58,7 @@ final class TextScanner {
   private int line = 1;
   private int lineStart;
   private int nextIndentation; // Of the line that nextLine has found.
-  private @Nullable Slip slip;
+  private @Nullable SyntaxError syntaxError;
   private @Nullable Frame unclosed; // The first whose bracket is missing, judged by indentation.
 
   private TextScanner(String text) {
@@ -68,7 +68,8 @@ final class TextScanner {
   static WrittenText scan(String text) {
     TextScanner scanner = new TextScanner(text);
     scanner.members();
-    return new WrittenText(scanner.values, scanner.includes, Optional.ofNullable(scanner.slip));
+    return new WrittenText(
+        scanner.values, scanner.includes, Optional.ofNullable(scanner.syntaxError));
   }
 
   private void members() {
@@ -87,7 +88,7 @@ final class TextScanner {
     }
     Frame open = unclosed != null ? unclosed : frames.peek();
     if (!frames.isEmpty() && open != null) {
-      slip(open.line(), "a bracket that opens in this line is never closed. Close it.");
+      syntaxError(open.line(), "a bracket that opens in this line is never closed. Close it.");
     }
   }
 
@@ -118,7 +119,7 @@ final class TextScanner {
       at++;
       value(key, false, isAdded);
     } else {
-      slip(startLine, withoutValue(name, start, startLine));
+      syntaxError(startLine, withoutValue(name, start, startLine));
       if (at == start) {
         at++;
       }
@@ -136,7 +137,7 @@ final class TextScanner {
               + " (\"...\").";
     }
     String rest = text.substring(start, Math.min(text.length(), start + LOOK_AHEAD));
-    return LINES_OF_OTHERS.entrySet().stream()
+    return FOREIGN_SYNTAX.entrySet().stream()
         .filter(other -> other.getKey().matcher(rest).lookingAt())
         .map(Map.Entry::getValue)
         .findFirst()
@@ -161,21 +162,21 @@ final class TextScanner {
               || "}],".indexOf(next.charAt(0)) >= 0
               || ASSIGNMENT.matcher(next).matches();
       if (isEmpty) {
-        if (slip == null) {
+        if (syntaxError == null) {
           boolean isYaml = text.charAt(at - 1) == ':' && nextIndentation > indentation();
           String remedy = isYaml ? BLOCK : isComment() ? COMMENT : EMPTY;
-          slip(startLine, "this line has no value. " + remedy);
+          syntaxError(startLine, "this line has no value. " + remedy);
         }
         return;
       }
       if (next.startsWith("- ")) {
-        slip(startLine, "this line has no value. " + BLOCK);
+        syntaxError(startLine, "this line has no value. " + BLOCK);
       }
       skip(true);
     }
     char next = text.charAt(at);
     if (text.startsWith("{{", at)) {
-      slip(
+      syntaxError(
           startLine,
           "a placeholder {{...}} is left from a template. Write the value, or let the program for"
               + " templates replace it.");
@@ -186,7 +187,7 @@ final class TextScanner {
               key, line, next == '{' ? Shape.OBJECT : Shape.LIST, "", isElement, isAdded, false));
       open(key, next == '[');
     } else if (next == ',' || next == '}' || next == ']') {
-      slip(startLine, "a key in this line has no value. " + EMPTY);
+      syntaxError(startLine, "a key in this line has no value. " + EMPTY);
     } else {
       text(key, isElement, isAdded);
     }
@@ -215,7 +216,7 @@ final class TextScanner {
         quoted();
       } else if (text.startsWith("${", at)) {
         if (upTo("}\n").indexOf(':') >= 0) {
-          slip(
+          syntaxError(
               startLine,
               "a substitution cannot contain a default. Write key = default, and in the next line"
                   + " key = ${?NAME}.");
@@ -230,11 +231,11 @@ final class TextScanner {
         if (SUBSTITUTIONS.matcher(text.substring(start, at)).matches()) {
           break;
         }
-        slip(startLine, special(next, text.substring(start, at)));
+        syntaxError(startLine, special(next, text.substring(start, at)));
         upTo("\n");
       } else if (SPECIAL.indexOf(next) >= 0) {
         boolean isKey = isElement && next == '=';
-        slip(startLine, isKey ? KEY_IN_LIST : special(next, text.substring(start, at)));
+        syntaxError(startLine, isKey ? KEY_IN_LIST : special(next, text.substring(start, at)));
         upTo("\n");
       } else {
         at++;
@@ -256,7 +257,7 @@ final class TextScanner {
 
   private static String special(char found, String before) {
     String quotes = "Write the value in double quotes (\"...\").";
-    if (!before.isEmpty() && Doubts.isTypographic(before.charAt(0))) {
+    if (!before.isEmpty() && SuspiciousValues.isTypographic(before.charAt(0))) {
       return "typographic quotes do not enclose a value. Write straight double quotes (\"...\").";
     }
     if (found == '=' && before.isBlank()) {
@@ -287,7 +288,8 @@ final class TextScanner {
       }
       int next = end < 0 ? text.length() : end + 3;
       if (end < 0) {
-        slip(line, "three double quotes that open in this line are never closed. Close them.");
+        syntaxError(
+            line, "three double quotes that open in this line are never closed. Close them.");
       }
       for (; at < next; at++) {
         if (text.charAt(at) == '\n') {
@@ -300,12 +302,12 @@ final class TextScanner {
     at++;
     while (at < text.length() && text.charAt(at) != '"') {
       if (text.charAt(at) == '\n') {
-        slip(line, "the double quote in this line is never closed. Close it.");
+        syntaxError(line, "the double quote in this line is never closed. Close it.");
         return;
       }
       if (text.charAt(at) == '\\') {
         if (at + 1 < text.length() && "\"\\/bfnrtu".indexOf(text.charAt(at + 1)) < 0) {
-          slip(line, "a backslash between double quotes must be written twice (\\\\).");
+          syntaxError(line, "a backslash between double quotes must be written twice (\\\\).");
         }
         at++;
       }
@@ -323,7 +325,8 @@ final class TextScanner {
     Frame frame = frames.peek();
     if (frame == null || frame.isList() != (bracket == ']')) {
       String inner = frame == null ? "" : frame.isList() ? " A [ is open." : " A { is open.";
-      slip(line, "this " + bracket + " closes nothing." + inner + " Close or open the right one.");
+      syntaxError(
+          line, "this " + bracket + " closes nothing." + inner + " Close or open the right one.");
     }
     if (frame != null) {
       boolean isFirst = at == lineStart + indentation();
@@ -361,7 +364,7 @@ final class TextScanner {
         lineStart = at;
       } else if (next == ',' && lines) {
         if (hasComma) {
-          slip(line, "two commas follow each other. Remove one.");
+          syntaxError(line, "two commas follow each other. Remove one.");
         }
         hasComma = true;
         at++;
@@ -416,9 +419,9 @@ final class TextScanner {
     return outer.isEmpty() || bare.isEmpty() ? outer + bare : outer + "." + bare;
   }
 
-  private void slip(int where, String sentence) {
-    if (slip == null) {
-      slip = new Slip(where, sentence);
+  private void syntaxError(int where, String sentence) {
+    if (syntaxError == null) {
+      syntaxError = new SyntaxError(where, sentence);
     }
   }
 }

@@ -20,12 +20,12 @@ public record WatchdogConfig(
 
   private static final Duration SHORTEST_LIMIT = Duration.ofMillis(100);
   private static final Duration LONGEST_PAUSE = Duration.ofHours(1);
-  private static final int MOST_RESTARTS = 1_000;
+  private static final int MAX_RESTARTS = 1_000;
 
   private static final Setting<Duration> STALL_LIMIT =
       Setting.duration("stall-limit", "how long without a sign of life before it is killed")
           .optional();
-  private static final Setting<Duration> FIRST_SIGN =
+  private static final Setting<Duration> START_LIMIT =
       Setting.duration("start-limit", "how long the first sign of life may take")
           .withDefault(Duration.ofMinutes(1));
   private static final Setting<Duration> FIRST_PAUSE =
@@ -51,22 +51,22 @@ public record WatchdogConfig(
     // Values that are wrong have been reported. The others are checked nevertheless.
     Settings settings =
         section.readAll(
-            List.of(STALL_LIMIT, FIRST_SIGN, FIRST_PAUSE, LAST_PAUSE, MOST, WITHIN, DEVICE));
+            List.of(STALL_LIMIT, START_LIMIT, FIRST_PAUSE, LAST_PAUSE, MOST, WITHIN, DEVICE));
     Optional<Duration> stall = settings.find(STALL_LIMIT);
     Duration first = settings.get(FIRST_PAUSE);
     int most = settings.get(MOST);
     // After a lease without a renewal, another node leads anyway.
     stall.ifPresent(
         limit -> section.requireWithin(STALL_LIMIT, limit, SHORTEST_LIMIT, lease.minusMillis(1)));
-    Duration start = settings.get(FIRST_SIGN);
-    section.requireWithin(FIRST_SIGN, start, SHORTEST_LIMIT, Duration.ofMinutes(10));
+    Duration start = settings.get(START_LIMIT);
+    section.requireWithin(START_LIMIT, start, SHORTEST_LIMIT, Duration.ofMinutes(10));
     section.requireWithin(FIRST_PAUSE, first, Duration.ofMillis(10), LONGEST_PAUSE);
     section.requireWithin(LAST_PAUSE, settings.get(LAST_PAUSE), first, LONGEST_PAUSE);
     section.requireWithin(WITHIN, settings.get(WITHIN), Duration.ofSeconds(1), Duration.ofDays(1));
-    if (most < 0 || most > MOST_RESTARTS) {
+    if (most < 0 || most > MAX_RESTARTS) {
       section.problem(
           MOST.name(),
-          section.key() + ".restart.most = " + most + ": write 0 to " + MOST_RESTARTS + ".");
+          section.key() + ".restart.most = " + most + ": write 0 to " + MAX_RESTARTS + ".");
     }
     return new WatchdogConfig(
         stall.orElse(lease.dividedBy(2)),

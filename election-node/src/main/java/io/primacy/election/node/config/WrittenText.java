@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
  *
  * @param values all values, in the order of the file
  * @param includes the included files that are not addresses or on the classpath
- * @param slip the first mistake in the syntax
+ * @param syntaxError the first mistake in the syntax
  */
-record WrittenText(List<Value> values, List<Include> includes, Optional<Slip> slip) {
+record WrittenText(List<Value> values, List<Include> includes, Optional<SyntaxError> syntaxError) {
 
   private static final Pattern PROPERTY = Pattern.compile("\\s*([^\\s#!=:][^\\s=:]*)");
 
@@ -78,5 +78,5 @@ record WrittenText(List<Value> values, List<Include> includes, Optional<Slip> sl
    *
    * @param sentence what is wrong and what to write, without values, which may be secret
    */
-  record Slip(int line, String sentence) {}
+  record SyntaxError(int line, String sentence) {}
 }

@@ -51,7 +51,8 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
     setLevel(context, "primacy.audit", "primacy.log.audit", "INFO");
     // One line for each considerable change of a lease that adapts: docs/operate/tuning.md.
     setLevel(context, "primacy.lease", "primacy.log.lease", "INFO");
-    // Doubts about the configuration, also of commands, which print only errors otherwise.
+    // SuspiciousValues about the configuration, also of commands, which print only errors
+    // otherwise.
     setLevel(context, "primacy.config", "primacy.log.config", "WARN");
     // While a store is away, the node itself reports what its libraries complain about.
     setLevel(context, Logger.ROOT_LOGGER_NAME, "primacy.log.libraries", "OFF");

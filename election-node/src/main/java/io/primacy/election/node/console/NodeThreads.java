@@ -4,50 +4,54 @@ import java.lang.System.Logger.Level;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Creates and names the threads of nodes and commands, and logs their uncaught exceptions. Only the HTTP server has a pool of its own. */
+/**
+ * Creates and names the threads of nodes and commands, and logs their uncaught exceptions. Only the
+ * HTTP server has a pool of its own.
+ */
 public final class NodeThreads {
 
-private static final String PREFIX = "primacy-";
+  private static final String PREFIX = "primacy-";
 
-private NodeThreads() {}
+  private NodeThreads() {}
 
-/** Creates a daemon thread without starting it. */
-public static Thread daemon(String name, Runnable task) {
-return configure(new Thread(task), name, true);
-}
+  /** Creates a daemon thread without starting it. */
+  public static Thread daemon(String name, Runnable task) {
+    return configure(new Thread(task), name, true);
+  }
 
-/** Starts a daemon thread. */
-public static Thread start(String name, Runnable task) {
-Thread thread = daemon(name, task);
-thread.start();
-return thread;
-}
+  /** Starts a daemon thread. */
+  public static Thread start(String name, Runnable task) {
+    Thread thread = daemon(name, task);
+    thread.start();
+    return thread;
+  }
 
-/** Registers a shutdown hook, and returns it so that it can be removed. */
-public static Thread onShutdown(Runnable task) {
-Thread hook = configure(new Thread(task), "stop", false);
-Runtime.getRuntime().addShutdownHook(hook);
-return hook;
-}
+  /** Registers a shutdown hook, and returns it so that it can be removed. */
+  public static Thread onShutdown(Runnable task) {
+    Thread hook = configure(new Thread(task), "stop", false);
+    Runtime.getRuntime().addShutdownHook(hook);
+    return hook;
+  }
 
-/** Exits the JVM from a new thread, for a caller that a shutdown hook waits for. */
-public static void exitAsync(int code) {
-configure(new Thread(() -> System.exit(code)), "exit", false).start();
-}
+  /** Exits the JVM from a new thread, for a caller that a shutdown hook waits for. */
+  public static void exitAsync(int code) {
+    configure(new Thread(() -> System.exit(code)), "exit", false).start();
+  }
 
-/** Creates a pool of daemon threads, which the caller must shut down. */
-public static ExecutorService pool(String name, int size) {
-return Executors.newFixedThreadPool(size, task -> daemon(name, task));
-}
+  /** Creates a pool of daemon threads, which the caller must shut down. */
+  public static ExecutorService pool(String name, int size) {
+    return Executors.newFixedThreadPool(size, task -> daemon(name, task));
+  }
 
-private static Thread configure(Thread thread, String name, boolean daemon) {
-thread.setName(PREFIX + name);
-thread.setDaemon(daemon);
-thread.setUncaughtExceptionHandler(NodeThreads::report);
-return thread;
-}
+  private static Thread configure(Thread thread, String name, boolean daemon) {
+    thread.setName(PREFIX + name);
+    thread.setDaemon(daemon);
+    thread.setUncaughtExceptionHandler(NodeThreads::report);
+    return thread;
+  }
 
-private static void report(Thread thread, Throwable failure) {
-System.getLogger(NodeThreads.class.getName()).log(Level.ERROR, "Thread " + thread.getName() + " failed", failure);
-}
+  private static void report(Thread thread, Throwable failure) {
+    System.getLogger(NodeThreads.class.getName())
+        .log(Level.ERROR, "Thread " + thread.getName() + " failed", failure);
+  }
 }

@@ -13,7 +13,7 @@ import java.util.function.IntFunction;
  */
 final class OutputQueue<T> {
 
-  private static final int MOST_WAITING = 1_000;
+  private static final int MAX_WAITING = 1_000;
 
   private final Consumer<T> output;
   private final IntFunction<T> report;
@@ -37,7 +37,7 @@ final class OutputQueue<T> {
   }
 
   synchronized void add(T part) {
-    if (dropped > 0 || waiting.size() == MOST_WAITING) {
+    if (dropped > 0 || waiting.size() == MAX_WAITING) {
       dropped++;
     } else {
       waiting.add(part);

@@ -50,7 +50,7 @@ final class MarkedProcesses {
   private static final int AT_SECURE = 23; // The name and number in Linux.
 
   /* Linux allows about 6 MiB for the environment and the arguments of a process. */
-  private static final int MOST_BYTES = 8 << 20;
+  private static final int MAX_BYTES = 8 << 20;
 
   private final Path proc;
   private final String mark;
@@ -176,7 +176,7 @@ final class MarkedProcesses {
 
   private static String read(Path file) {
     try (InputStream in = Files.newInputStream(file)) {
-      return new String(in.readNBytes(MOST_BYTES), ISO_8859_1);
+      return new String(in.readNBytes(MAX_BYTES), ISO_8859_1);
     } catch (IOException e) {
       return ""; // It has ended, belongs to another user, or this system is not Linux.
     }

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
@@ -35,7 +34,7 @@ public final class ProcessGroup {
   private static final Path PROC = Path.of("/proc");
   private static final long POLL_MILLIS = 5;
   private static final Duration KILL_AGAIN = Duration.ofMillis(100);
-  private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long SCAN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long REPORT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final String id;
@@ -208,8 +207,8 @@ public final class ProcessGroup {
   private synchronized void searchRegularly() {
     try {
       while (!known.isEmpty()) {
-        TimeUnit.NANOSECONDS.timedWait(this, LOOK_NANOS);
-        look();
+        TimeUnit.NANOSECONDS.timedWait(this, SCAN_INTERVAL_NANOS);
+        scan();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -222,7 +221,7 @@ public final class ProcessGroup {
    * Finds new processes. Has no effect with a control group. Reads all processes of the machine,
    * which takes long on a busy one.
    */
-  public synchronized void look() {
+  public synchronized void scan() {
     if (!known.isEmpty()) {
       Set<ProcessHandle> found = search();
       // A process is missing if it was started by one that ended while all were listed.
@@ -250,7 +249,7 @@ public final class ProcessGroup {
   public void kill() {
     if (cgroup.isEmpty()) {
       known.forEach(ProcessHandle::destroyForcibly); // A search could take longer than the lease.
-      look();
+      scan();
       known.forEach(ProcessHandle::destroyForcibly);
       return;
     }
@@ -281,7 +280,7 @@ public final class ProcessGroup {
     if (cgroup.isEmpty()) {
       synchronized (this) {
         if (!known.isEmpty() && known.stream().noneMatch(ProcessGroup::isRunning)) {
-          look();
+          scan();
         }
         return known.isEmpty();
       }
@@ -307,10 +306,10 @@ public final class ProcessGroup {
         return false;
       }
       try {
-Thread.sleep(POLL_MILLIS);
-} catch (InterruptedException e) {
-Thread.currentThread().interrupt(); // The next round checks once more, then returns.
-}
+        Thread.sleep(POLL_MILLIS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt(); // The next round checks once more, then returns.
+      }
     }
     return true;
   }

@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
@@ -65,22 +64,22 @@ final class ProgramNamespaces {
     Path name = Path.of("/proc", Long.toString(process.pid()), "comm");
     long begun = System.nanoTime();
     boolean interrupted = false;
-try {
-while (read(name).equals(UNSHARE.get(0))) {
-if (System.nanoTime() - begun > LONGEST_START.toNanos()) {
-throw new IOException("'unshare' did not start the program within " + LONGEST_START);
-}
-try {
-Thread.sleep(POLL_MILLIS);
-} catch (InterruptedException e) {
-interrupted = true; // Keep waiting, or the program's namespace would stay unknown.
-}
-}
-} finally {
-if (interrupted) {
-Thread.currentThread().interrupt();
-}
-}
+    try {
+      while (read(name).equals(UNSHARE.get(0))) {
+        if (System.nanoTime() - begun > LONGEST_START.toNanos()) {
+          throw new IOException("'unshare' did not start the program within " + LONGEST_START);
+        }
+        try {
+          Thread.sleep(POLL_MILLIS);
+        } catch (InterruptedException e) {
+          interrupted = true; // Keep waiting, or the program's namespace would stay unknown.
+        }
+      }
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
   }
 
   /** Takes note of the namespace of a process of the program, unless it is that of this node. */

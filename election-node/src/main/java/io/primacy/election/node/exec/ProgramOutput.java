@@ -1,7 +1,7 @@
 package io.primacy.election.node.exec;
 
 import io.primacy.election.node.console.NodeThreads;
-import io.primacy.election.node.console.PatientOutput;
+import io.primacy.election.node.console.RetryingOutput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 /**
  * Passes on the output of a program and looks for a text in it.
  *
- * <p>The program never learns that its output {@linkplain PatientOutput cannot be written}.
+ * <p>The program never learns that its output {@linkplain RetryingOutput cannot be written}.
  */
 final class ProgramOutput {
 
@@ -41,8 +41,8 @@ final class ProgramOutput {
 
   /** Reads a stream on a thread of its own until it ends. */
   void follow(InputStream from, OutputStream to) {
-    PatientOutput patient = new PatientOutput(to, this::report);
-    readers.add(NodeThreads.start("program-output", () -> copy(from, patient)));
+    RetryingOutput output = new RetryingOutput(to, this::report);
+    readers.add(NodeThreads.start("program-output", () -> copy(from, output)));
   }
 
   /** Whether the program has printed the text. */
@@ -67,7 +67,7 @@ final class ProgramOutput {
     }
   }
 
-  private void copy(InputStream from, PatientOutput to) {
+  private void copy(InputStream from, RetryingOutput to) {
     byte[] buffer = new byte[BUFFER];
     Line line = new Line();
     try (from) {

@@ -1,6 +1,5 @@
 package io.primacy.election.node.exec;
 
-import io.primacy.election.node.console.NodeThreads;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.Candidacy;
@@ -10,6 +9,7 @@ import io.primacy.election.Leadership;
 import io.primacy.election.node.config.ExecConfig;
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.console.EventSink;
+import io.primacy.election.node.console.NodeThreads;
 import io.primacy.election.node.run.NodeCommand;
 import io.primacy.election.node.run.NodeProcess;
 import io.primacy.election.node.run.SupervisorConnection;
@@ -422,7 +422,7 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
       }
       boolean ranUntilNow = running.isAlive();
       if (orderly && ranUntilNow && !killed) {
-        group.look();
+        group.scan();
         events.accept(ProgramEvents.stopping(election, token, drainLimit.toMillis()));
         askToStop(running);
         if (!group.awaitEmpty(drainLimit)) {

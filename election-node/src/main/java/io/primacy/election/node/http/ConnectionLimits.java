@@ -30,8 +30,8 @@ import org.eclipse.jetty.util.thread.Scheduler;
  */
 final class ConnectionLimits implements SelectorManager.AcceptListener, Connection.Listener {
 
-  static final int MOST_OPEN = 128;
-  static final int MOST_OPEN_PER_ADDRESS = 64;
+  static final int MAX_OPEN = 128;
+  static final int MAX_OPEN_PER_ADDRESS = 64;
 
   /**
    * For the request, the answer, and the client to close its end: as long as Prometheus waits for a
@@ -43,11 +43,11 @@ final class ConnectionLimits implements SelectorManager.AcceptListener, Connecti
    * Connections that wait for a thread. Only here the new one is refused: a closed connection keeps
    * its place in the queue of the thread pool.
    */
-  private static final int MOST_WAITING = 512;
+  private static final int MAX_WAITING = 512;
 
-  static final int MOST_WAITING_PER_ADDRESS = 256;
+  static final int MAX_WAITING_PER_ADDRESS = 256;
 
-  private static final int MOST_ADDRESSES_LOGGED = 10;
+  private static final int MAX_ADDRESSES_LOGGED = 10;
   private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final Logger LOG = System.getLogger(ConnectionLimits.class.getName());
 
@@ -74,8 +74,8 @@ final class ConnectionLimits implements SelectorManager.AcceptListener, Connecti
   }
 
   private synchronized boolean mayWait(SelectableChannel channel, InetAddress address) {
-    if (waiting.size() >= MOST_WAITING
-        || Collections.frequency(waiting.values(), address) >= MOST_WAITING_PER_ADDRESS) {
+    if (waiting.size() >= MAX_WAITING
+        || Collections.frequency(waiting.values(), address) >= MAX_WAITING_PER_ADDRESS) {
       return false;
     }
     waiting.put(channel, address);
@@ -109,7 +109,7 @@ final class ConnectionLimits implements SelectorManager.AcceptListener, Connecti
     Map<InetAddress, Long> counts =
         open.values().stream().collect(groupingBy(Client::address, LinkedHashMap::new, counting()));
     var most = Collections.max(counts.entrySet(), Map.Entry.comparingByValue());
-    if (open.size() <= MOST_OPEN && most.getValue() <= MOST_OPEN_PER_ADDRESS) {
+    if (open.size() <= MAX_OPEN && most.getValue() <= MAX_OPEN_PER_ADDRESS) {
       return Optional.empty();
     }
     return open.entrySet().stream()
@@ -169,6 +169,6 @@ final class ConnectionLimits implements SelectorManager.AcceptListener, Connecti
   private synchronized boolean mayLog(InetAddress address) {
     long now = System.nanoTime();
     logged.values().removeIf(at -> now - at >= LOG_INTERVAL_NANOS);
-    return logged.size() < MOST_ADDRESSES_LOGGED && logged.putIfAbsent(address, now) == null;
+    return logged.size() < MAX_ADDRESSES_LOGGED && logged.putIfAbsent(address, now) == null;
   }
 }

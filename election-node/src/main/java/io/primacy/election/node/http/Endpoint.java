@@ -9,7 +9,7 @@ import java.util.Optional;
 @FunctionalInterface
 interface Endpoint {
 
-  Response answer(Request ask);
+  Response answer(Request request);
 
   /**
    * A request to an endpoint.

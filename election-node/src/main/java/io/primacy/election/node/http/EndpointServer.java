@@ -37,10 +37,10 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
  */
 final class EndpointServer implements AutoCloseable {
 
-  private static final int MOST_THREADS = 8;
+  private static final int MAX_THREADS = 8;
   private static final int THREAD_IDLE_MILLIS = 10_000;
-  private static final int MOST_TASKS = 1024; // More than the connections that the limits allow.
-  private static final int MOST_NOT_ACCEPTED = 1024;
+  private static final int MAX_TASKS = 1024; // More than the connections that the limits allow.
+  private static final int MAX_NOT_ACCEPTED = 1024;
   private static final int LARGEST_HEADER = 4096;
   private static final Logger LOG = System.getLogger(EndpointServer.class.getName());
 
@@ -58,7 +58,7 @@ final class EndpointServer implements AutoCloseable {
   static EndpointServer open(HttpConfig config, String node, Map<String, Endpoint> endpoints) {
     QueuedThreadPool threads =
         new QueuedThreadPool(
-            MOST_THREADS, 2, THREAD_IDLE_MILLIS, new LinkedBlockingQueue<>(MOST_TASKS));
+            MAX_THREADS, 2, THREAD_IDLE_MILLIS, new LinkedBlockingQueue<>(MAX_TASKS));
     threads.setName("primacy-" + node + "-http");
     threads.setDaemon(true);
     Server server = new Server(threads);
@@ -89,7 +89,7 @@ final class EndpointServer implements AutoCloseable {
     ServerConnector connector = new ServerConnector(server, 1, 1, new HttpConnectionFactory(http));
     connector.setHost(config.bind());
     connector.setPort(config.port());
-    connector.setAcceptQueueSize(MOST_NOT_ACCEPTED);
+    connector.setAcceptQueueSize(MAX_NOT_ACCEPTED);
     connector.addBean(new ConnectionLimits(connector.getScheduler()));
     return connector;
   }

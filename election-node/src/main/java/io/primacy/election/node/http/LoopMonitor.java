@@ -1,46 +1,41 @@
 package io.primacy.election.node.http;
 
 import io.primacy.election.SessionView;
-import io.primacy.election.service.ElectionStatus;
-import io.primacy.election.service.LifecycleState;
 import java.time.Duration;
-import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
 import java.util.function.LongSupplier;
 
-  /**
-   * Detects that the event loop of the elections hangs. The loop marks a session as closed when its
-   * lease ends; a session that stays open afterwards shows that the loop does not run. A suspended
-   * process looks the same for a moment when it continues, so the result needs two observations,
-   * one lease apart.
-   */
-  final class LoopMonitor {
+/**
+ * Detects that the event loop of the elections hangs. The loop marks a session as closed when its
+ * lease ends; a session that stays open afterwards shows that the loop does not run. A suspended
+ * process looks the same for a moment when it continues, so the result needs two observations, one
+ * lease apart.
+ */
+final class LoopMonitor {
 
-    private final LongSupplier nanos;
-    private final long lease;
+  private final LongSupplier nanos;
+  private final long lease;
 
-    // All guarded by this.
-    private boolean suspected;
-    private long incarnation;
-    private long since;
+  // All guarded by this.
+  private boolean suspected;
+  private long incarnation;
+  private long since;
 
-    LoopMonitor(LongSupplier nanos, Duration lease) {
-      this.nanos = nanos;
-      this.lease = lease.toNanos();
-    }
-
-    /** Observes the session once more. Returns false if the event loop hangs. */
-    synchronized boolean beats(SessionView session) {
-      boolean overdue = session.state() == SessionView.State.OPEN && session.remaining().isZero();
-      long now = nanos.getAsLong();
-      if (!overdue) {
-        suspected = false;
-      } else if (!suspected || session.incarnation() != incarnation) {
-        suspected = true;
-        incarnation = session.incarnation();
-        since = now;
-      }
-      return !suspected || now - since < lease;
-    }
+  LoopMonitor(LongSupplier nanos, Duration lease) {
+    this.nanos = nanos;
+    this.lease = lease.toNanos();
   }
+
+  /** Observes the session once more. Returns false if the event loop hangs. */
+  synchronized boolean beats(SessionView session) {
+    boolean overdue = session.state() == SessionView.State.OPEN && session.remaining().isZero();
+    long now = nanos.getAsLong();
+    if (!overdue) {
+      suspected = false;
+    } else if (!suspected || session.incarnation() != incarnation) {
+      suspected = true;
+      incarnation = session.incarnation();
+      since = now;
+    }
+    return !suspected || now - since < lease;
+  }
+}

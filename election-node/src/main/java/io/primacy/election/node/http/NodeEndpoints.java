@@ -48,13 +48,13 @@ public final class NodeEndpoints implements NodeExtension {
 
     private final NodeStatus node;
     private final NodeMetrics metrics;
-    private final LoopMonitor pulse;
+    private final LoopMonitor loopMonitor;
     private final RecordSnapshot snapshot;
 
     Endpoints(NodeStatus node, NodeMetrics metrics) {
       this.node = node;
       this.metrics = metrics;
-      this.pulse =
+      this.loopMonitor =
           new LoopMonitor(System::nanoTime, node.elections().config().timing().lease());
       this.snapshot = new RecordSnapshot(node, node.clock(), System::nanoTime);
     }
@@ -63,41 +63,43 @@ public final class NodeEndpoints implements NodeExtension {
       Map<String, Endpoint> all = new TreeMap<>();
       all.put("leader", ofOne(Probe::active));
       all.put("active", ofOne(Probe::active));
-      all.put("standby", ofOne(sight -> Probe.standby(sight, node.session())));
+      all.put("standby", ofOne(electionStatus -> Probe.standby(electionStatus, node.session())));
       all.put("ready", this::ready);
       all.put("live", this::live);
       all.put("status", this::status);
       all.put("metrics", this::metrics);
       all.put("cluster", this::cluster);
       Endpoint.Response page = StatusPage.load();
-      all.put("", ask -> page);
+      all.put("", request -> page);
       return all;
     }
 
-    private Endpoint.Response live(Endpoint.Request ask) {
-      if (ask.election().isPresent()) {
+    private Endpoint.Response live(Endpoint.Request request) {
+      if (request.election().isPresent()) {
         return Endpoint.Response.problem(
             Endpoint.Response.BAD_REQUEST, "/live checks the process. Omit the election.");
       }
-      Probe verdict = Probe.live(node.failure(), pulse.beats(node.session()));
+      Probe verdict = Probe.live(node.failure(), loopMonitor.beats(node.session()));
       return Endpoint.Response.yesOrNo(verdict.yes(), about(verdict));
     }
 
-    private Endpoint.Response ready(Endpoint.Request ask) {
+    private Endpoint.Response ready(Endpoint.Request request) {
       return ofMany(
-          ask,
-          sights -> {
-            Probe verdict = Probe.ready(sights, node.session());
+          request,
+          statuses -> {
+            Probe verdict = Probe.ready(statuses, node.session());
             ObjectNode object = about(verdict);
             ObjectNode states = object.putObject("elections");
-            sights.forEach(sight -> states.put(sight.election(), sight.state().phase().word()));
+            statuses.forEach(
+                electionStatus ->
+                    states.put(electionStatus.election(), electionStatus.state().phase().word()));
             return Endpoint.Response.yesOrNo(verdict.yes(), object);
           });
     }
 
-    private Endpoint.Response status(Endpoint.Request ask) {
+    private Endpoint.Response status(Endpoint.Request request) {
       return ofMany(
-          ask,
+          request,
           elections -> {
             var sessions = elections.stream().map(node::watchedSessions).toList();
             StatusDocument document =
@@ -112,26 +114,26 @@ public final class NodeEndpoints implements NodeExtension {
           });
     }
 
-    private Endpoint.Response cluster(Endpoint.Request ask) {
-      return ask.election().isPresent()
+    private Endpoint.Response cluster(Endpoint.Request request) {
+      return request.election().isPresent()
           ? Endpoint.Response.problem(
               Endpoint.Response.BAD_REQUEST, "/cluster returns all elections. Omit the election.")
           : Endpoint.Response.json(Endpoint.Response.OK, snapshot.json());
     }
 
-    private Endpoint.Response metrics(Endpoint.Request ask) {
-      if (ask.election().isPresent()) {
+    private Endpoint.Response metrics(Endpoint.Request request) {
+      if (request.election().isPresent()) {
         return Endpoint.Response.problem(
             Endpoint.Response.BAD_REQUEST, "/metrics returns all elections. Omit the election.");
       }
-      NodeMetrics.Scrape scrape = metrics.scrape(ask.accept());
+      NodeMetrics.Scrape scrape = metrics.scrape(request.accept());
       return new Endpoint.Response(Endpoint.Response.OK, scrape.contentType(), scrape.text());
     }
 
-    private Endpoint ofOne(Function<ElectionStatus, Probe> question) {
-      return ask -> {
+    private Endpoint ofOne(Function<ElectionStatus, Probe> probe) {
+      return request -> {
         List<String> names = node.names();
-        if (ask.election().isEmpty() && names.size() > 1) {
+        if (request.election().isEmpty() && names.size() > 1) {
           return Endpoint.Response.problem(
               Endpoint.Response.BAD_REQUEST,
               "This node is a candidate in several elections: "
@@ -142,16 +144,16 @@ public final class NodeEndpoints implements NodeExtension {
                   + names.get(0)
                   + ".");
         }
-        return ofMany(ask, sights -> answer(question, sights.get(0)));
+        return ofMany(request, statuses -> answer(probe, statuses.get(0)));
       };
     }
 
     private Endpoint.Response answer(
-        Function<ElectionStatus, Probe> question, ElectionStatus sight) {
-      Probe verdict = question.apply(sight);
-      ObjectNode object = about(verdict).put("election", sight.election());
-      object.put("state", sight.state().phase().word());
-      sight
+        Function<ElectionStatus, Probe> probe, ElectionStatus electionStatus) {
+      Probe verdict = probe.apply(electionStatus);
+      ObjectNode object = about(verdict).put("election", electionStatus.election());
+      object.put("state", electionStatus.state().phase().word());
+      electionStatus
           .held()
           .ifPresentOrElse(token -> object.put("token", token), () -> object.putNull("token"));
       return Endpoint.Response.yesOrNo(verdict.yes(), object);
@@ -159,8 +161,8 @@ public final class NodeEndpoints implements NodeExtension {
 
     /* The requested election, or all elections. */
     private Endpoint.Response ofMany(
-        Endpoint.Request ask, Function<List<ElectionStatus>, Endpoint.Response> answer) {
-      Optional<String> named = ask.election();
+        Endpoint.Request request, Function<List<ElectionStatus>, Endpoint.Response> answer) {
+      Optional<String> named = request.election();
       if (named.isEmpty()) {
         return answer.apply(node.all());
       }

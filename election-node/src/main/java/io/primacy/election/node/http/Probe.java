@@ -3,11 +3,9 @@ package io.primacy.election.node.http;
 import io.primacy.election.SessionView;
 import io.primacy.election.service.ElectionStatus;
 import io.primacy.election.service.LifecycleState;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 
 /** The result of a probe: yes, or no with the reason. Computed from the state of the node only. */
 record Probe(Optional<String> no) {
@@ -23,34 +21,34 @@ record Probe(Optional<String> no) {
   }
 
   /** Whether this node accepts work: it leads, and its components have started. */
-  static Probe active(ElectionStatus sight) {
-    if (sight.isActive()) {
+  static Probe active(ElectionStatus status) {
+    if (status.isActive()) {
       return YES;
     }
-    return sight.state().phase() == LifecycleState.Phase.ACTIVE
-        ? no("its leadership of " + sight.election() + " is over")
-        : no(why(sight));
+    return status.state().phase() == LifecycleState.Phase.ACTIVE
+        ? no("its leadership of " + status.election() + " is over")
+        : no(why(status));
   }
 
   /**
    * Whether this node could take over: it is a candidate with a valid session and does not lead.
    */
-  static Probe standby(ElectionStatus sight, SessionView session) {
-    if (sight.state().phase() != LifecycleState.Phase.STANDBY) {
-      return no(why(sight));
+  static Probe standby(ElectionStatus status, SessionView session) {
+    if (status.state().phase() != LifecycleState.Phase.STANDBY) {
+      return no(why(status));
     }
-    return lasts(session) ? YES : no(why(session));
+    return isValid(session) ? YES : no(why(session));
   }
 
   /** Whether this node leads, starts to lead, or could take over, in all given elections. */
-  static Probe ready(List<ElectionStatus> sights, SessionView session) {
-    if (!lasts(session)) {
+  static Probe ready(List<ElectionStatus> statuses, SessionView session) {
+    if (!isValid(session)) {
       return no(why(session));
     }
-    return sights.stream()
-        .filter(sight -> !takesPart(sight.state().phase()))
+    return statuses.stream()
+        .filter(status -> !takesPart(status.state().phase()))
         .findFirst()
-        .map(sight -> no(why(sight)))
+        .map(status -> no(why(status)))
         .orElse(YES);
   }
 
@@ -69,7 +67,7 @@ record Probe(Optional<String> no) {
     };
   }
 
-  private static boolean lasts(SessionView session) {
+  private static boolean isValid(SessionView session) {
     return session.state() == SessionView.State.OPEN && !session.remaining().isZero();
   }
 
@@ -81,14 +79,12 @@ record Probe(Optional<String> no) {
     return "its session is " + state + with(session.detail());
   }
 
-  private static String why(ElectionStatus sight) {
-    LifecycleState state = sight.state();
-    return "it is " + state.phase().word() + " in " + sight.election() + with(state.detail());
+  private static String why(ElectionStatus status) {
+    LifecycleState state = status.state();
+    return "it is " + state.phase().word() + " in " + status.election() + with(state.detail());
   }
 
   private static String with(String detail) {
     return detail.isEmpty() ? "" : ": " + detail;
   }
-
-
 }

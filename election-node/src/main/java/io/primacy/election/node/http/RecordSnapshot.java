@@ -118,13 +118,13 @@ final class RecordSnapshot {
     Operations operations = elections.operations();
     List<DamagedRecordException> damaged = new ArrayList<>();
     names
-            .get()
-            .thenCompose(listed -> inTurn(listed, operations::election, damaged::add))
-            .thenCompose(
-                views ->
-                    inTurn(nodes(views.values()), operations::node, damaged::add)
-                        .thenApply(sessions -> encode(views, corrected(sessions), damaged)))
-            .whenComplete((text, failure) -> ended(begun, text, failure));
+        .get()
+        .thenCompose(listed -> readSequentially(listed, operations::election, damaged::add))
+        .thenCompose(
+            views ->
+                readSequentially(nodes(views.values()), operations::node, damaged::add)
+                    .thenApply(sessions -> encode(views, corrected(sessions), damaged)))
+        .whenComplete((text, failure) -> ended(begun, text, failure));
   }
 
   /* Its own elections first. Those of a new node are not listed yet. */
@@ -135,7 +135,7 @@ final class RecordSnapshot {
   }
 
   /* One record after the other, so that the renewals of this node never wait for many reads. */
-  private static <T> CompletableFuture<Map<String, T>> inTurn(
+  private static <T> CompletableFuture<Map<String, T>> readSequentially(
       Collection<String> names,
       Function<String, CompletionStage<T>> read,
       Consumer<DamagedRecordException> damaged) {

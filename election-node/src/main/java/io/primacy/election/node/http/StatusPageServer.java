@@ -27,10 +27,10 @@ public final class StatusPageServer {
         new RecordSnapshot(elections, names, Clock.systemUTC(), System::nanoTime);
     snapshot.json(); // Begins to read, so that the first visitor need not wait.
     Endpoint.Response page = StatusPage.load();
-    Endpoint cluster = ask -> Endpoint.Response.json(Endpoint.Response.OK, snapshot.json());
-    Endpoint live = ask -> Endpoint.Response.yesOrNo(true, Json.object().put("yes", true));
+    Endpoint cluster = request -> Endpoint.Response.json(Endpoint.Response.OK, snapshot.json());
+    Endpoint live = request -> Endpoint.Response.yesOrNo(true, Json.object().put("yes", true));
     return EndpointServer.open(
-            http, elections.node(), Map.of("", ask -> page, "cluster", cluster, "live", live))
+            http, elections.node(), Map.of("", request -> page, "cluster", cluster, "live", live))
         ::close;
   }
 }

@@ -23,24 +23,25 @@ public final class WitnessEndpoints {
   /**
    * Opens the port, if the configuration has one.
    *
-   * @param whySilent why the witness cannot vote now; empty if it can
+   * @param whyUnavailable why the witness cannot vote now; empty if it can
    */
-  public Registration open(Supplier<Optional<String>> whySilent) {
+  public Registration open(Supplier<Optional<String>> whyUnavailable) {
     String name = config.elections().node();
     return config
         .http()
-        .<Registration>map(http -> EndpointServer.open(http, name, all(name, whySilent))::close)
+        .<Registration>map(
+            http -> EndpointServer.open(http, name, all(name, whyUnavailable))::close)
         .orElse(() -> {});
   }
 
-  static Map<String, Endpoint> all(String name, Supplier<Optional<String>> whySilent) {
+  static Map<String, Endpoint> all(String name, Supplier<Optional<String>> whyUnavailable) {
     return Map.of(
-        "live", ofTheProcess(name, Optional::empty), "ready", ofTheProcess(name, whySilent));
+        "live", ofTheProcess(name, Optional::empty), "ready", ofTheProcess(name, whyUnavailable));
   }
 
   private static Endpoint ofTheProcess(String name, Supplier<Optional<String>> whyNot) {
-    return ask -> {
-      if (ask.election().isPresent()) {
+    return request -> {
+      if (request.election().isPresent()) {
         return Endpoint.Response.problem(
             Endpoint.Response.BAD_REQUEST, "A witness is never a candidate. Omit the election.");
       }

@@ -26,7 +26,7 @@ public final class ManagedBeans implements NodeExtension {
   private static final Logger LOG = System.getLogger(ManagedBeans.class.getName());
 
   private final MBeanServer server;
-  private final List<ObjectName> shown = new ArrayList<>(); // Only for open and close.
+  private final List<ObjectName> registered = new ArrayList<>(); // Only for open and close.
 
   public ManagedBeans() {
     this(ManagementFactory.getPlatformMBeanServer());
@@ -38,27 +38,27 @@ public final class ManagedBeans implements NodeExtension {
 
   @Override
   public void open(NodeStatus node) {
-    show(node, "Node", "", new NodeBean(node));
+    register(node, "Node", "", new NodeBean(node));
     for (String election : node.names()) {
-      show(node, "Election", ",election=" + election, new ElectionBean(node, election));
+      register(node, "Election", ",election=" + election, new ElectionBean(node, election));
     }
   }
 
   @Override
   public void close() {
-    for (ObjectName name : shown) {
+    for (ObjectName name : registered) {
       try {
         server.unregisterMBean(name);
       } catch (JMException e) {
         LOG.log(Level.DEBUG, "no longer shown: " + name, e);
       }
     }
-    shown.clear();
+    registered.clear();
   }
 
   /* The names contain no character that JMX requires to be quoted. A second
    * node with the same name in this JVM runs without MBeans. */
-  private void show(NodeStatus node, String type, String more, Object bean) {
+  private void register(NodeStatus node, String type, String more, Object bean) {
     var config = node.elections().config();
     try {
       ObjectName name =
@@ -71,31 +71,31 @@ public final class ManagedBeans implements NodeExtension {
                   + config.node()
                   + more);
       server.registerMBean(bean, name);
-      shown.add(name);
+      registered.add(name);
     } catch (JMException e) {
       LOG.log(Level.WARNING, "not shown by JMX: " + type + " " + config.node() + more, e);
     }
   }
 
-  private record NodeBean(NodeStatus sight) implements NodeMXBean {
+  private record NodeBean(NodeStatus status) implements NodeMXBean {
 
     private SessionView session() {
-      return sight.session();
+      return status.session();
     }
 
     @Override
     public String getNode() {
-      return sight.elections().node();
+      return status.elections().node();
     }
 
     @Override
     public String getNamespace() {
-      return sight.elections().config().namespace();
+      return status.elections().config().namespace();
     }
 
     @Override
     public String getProvider() {
-      return sight.elections().config().provider().name();
+      return status.elections().config().provider().name();
     }
 
     @Override
@@ -131,7 +131,7 @@ public final class ManagedBeans implements NodeExtension {
 
   private record ElectionBean(NodeStatus node, String name) implements ElectionMXBean {
 
-    private ElectionStatus sight() {
+    private ElectionStatus status() {
       return node.election(name);
     }
 
@@ -142,37 +142,37 @@ public final class ManagedBeans implements NodeExtension {
 
     @Override
     public String getState() {
-      return sight().state().phase().name();
+      return status().state().phase().name();
     }
 
     @Override
     public String getSince() {
-      return sight().state().since().toString();
+      return status().state().since().toString();
     }
 
     @Override
     public String getDetail() {
-      return sight().state().detail();
+      return status().state().detail();
     }
 
     @Override
     public boolean isLeading() {
-      return sight().held().isPresent();
+      return status().held().isPresent();
     }
 
     @Override
     public boolean isActive() {
-      return sight().isActive();
+      return status().isActive();
     }
 
     @Override
     public String getRecordedLeader() {
-      return sight().view().flatMap(ElectionView::leader).map(Holder::node).orElse("");
+      return status().view().flatMap(ElectionView::leader).map(Holder::node).orElse("");
     }
 
     @Override
     public long getToken() {
-      return sight().view().flatMap(ElectionView::token).map(FencingToken::value).orElse(0L);
+      return status().view().flatMap(ElectionView::token).map(FencingToken::value).orElse(0L);
     }
   }
 

@@ -38,7 +38,7 @@ public final class AcceptCommand implements Callable<Integer> {
       Optional<String> state =
           operator.await(
               "show whether it needs a recovery",
-              operator.patiently(() -> operator.operations().pendingRecovery()));
+              operator.withRetries(() -> operator.operations().pendingRecovery()));
       if (state.isEmpty() && !force) {
         options.print(
             "The store shows no sign of lost writes, so nothing was changed. If you have restored"

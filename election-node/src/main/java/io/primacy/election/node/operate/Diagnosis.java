@@ -10,9 +10,6 @@ import io.primacy.election.Interruptions;
 import io.primacy.election.NodeView;
 import io.primacy.election.Timing;
 import io.primacy.election.node.console.CommandException;
-import io.primacy.election.node.console.ExitCode;
-import io.primacy.election.node.console.Json;
-import io.primacy.election.node.console.Table;
 import io.primacy.election.node.run.LeaseStatistics;
 import io.primacy.election.node.run.StoreProbe;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
@@ -22,238 +19,230 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Help.Ansi;
-import picocli.CommandLine.Mixin;
 
-  /** The checks. */
-  record Diagnosis(OperatorSession operator) {
+/** The checks. */
+record Diagnosis(OperatorSession operator) {
 
-/** An IPv4 or IPv6 address with a port. */
+  /** An IPv4 or IPv6 address with a port. */
   private static final Pattern IP_ADDRESS = Pattern.compile("[0-9.]+:\\d+|.*:.*:\\d+");
 
-
-    List<Finding> findings() {
-      List<Finding> findings = new ArrayList<>();
-      findings.add(configuration());
-      if (!operator.target().guessesTimes()) {
-        findings.add(timings(operator.config().timing()));
-      }
-      if (!operator.isWitness() && !operator.target().isAnonymous()) {
-        findings.add(shortestLease());
-      }
-      OperatorSession.Snapshot snapshot;
-      long begun = System.nanoTime();
-      try {
-        snapshot = operator.snapshot();
-      } catch (CommandException e) {
-        findings.add(Finding.bad("store", String.valueOf(e.getMessage())));
-        return findings;
-      }
-      long took = (System.nanoTime() - begun) / 1_000_000;
-      findings.add(
-          Finding.good(
-              "store", operator.config().provider().name() + " answered in " + took + " ms"));
-      if (!operator.isWitness() && operator.names().isEmpty()) {
-        findings.add(Finding.bad("elections", operator.noElections()));
-      }
-      if (operator.target().guessesTimes()) {
-        snapshot.leases().values().stream()
-            .max(Duration::compareTo)
-            .ifPresent(lease -> findings.add(timingsOfLeaders(lease)));
-      }
-      for (DamagedRecordException damaged : snapshot.damaged()) {
-        findings.add(Finding.bad("record " + damaged.key(), String.valueOf(damaged.getMessage())));
-      }
-      if (!operator.isWitness()) {
-        findings.add(permission());
-      }
-      findings.addAll(storeSettings());
-      findings.add(clocks(snapshot.sessions()));
-      if (!operator.isWitness()) {
-        findings.add(interruptions(snapshot));
-      }
-      for (ElectionView view : snapshot.views()) {
-        findings.add(redundancy(snapshot.preview(view)));
-        idleLeader(snapshot.preview(view)).ifPresent(findings::add);
-        MixedApplications.in(view, snapshot.sessions())
-            .ifPresent(found -> findings.add(Finding.bad("election " + view.election(), found)));
-      }
-      findings.addAll(RecordSizes.check(operator, snapshot.views()));
-      voters().ifPresent(findings::add);
+  List<Finding> findings() {
+    List<Finding> findings = new ArrayList<>();
+    findings.add(configuration());
+    if (!operator.target().guessesTimes()) {
+      findings.add(timings(operator.config().timing()));
+    }
+    if (!operator.isWitness() && !operator.target().isAnonymous()) {
+      findings.add(shortestLease());
+    }
+    OperatorSession.Snapshot snapshot;
+    long begun = System.nanoTime();
+    try {
+      snapshot = operator.snapshot();
+    } catch (CommandException e) {
+      findings.add(Finding.bad("store", String.valueOf(e.getMessage())));
       return findings;
     }
-
-    private Finding configuration() {
-      List<String> listed = operator.target().elections();
-      return Finding.good(
-          "configuration",
-          operator.target().node().map(node -> "node " + node + ", ").orElse("")
-              + "namespace "
-              + operator.config().namespace()
-              + (operator.isWitness()
-                  ? ", no elections, as for a witness"
-                  : listed.isEmpty()
-                      ? ", all its elections"
-                      : ", elections " + String.join(", ", listed)));
+    long took = (System.nanoTime() - begun) / 1_000_000;
+    findings.add(
+        Finding.good(
+            "store", operator.config().provider().name() + " answered in " + took + " ms"));
+    if (!operator.isWitness() && operator.names().isEmpty()) {
+      findings.add(Finding.bad("elections", operator.noElections()));
     }
-
-    private static Finding timingsOfLeaders(Duration lease) {
-      return Finding.good(
-          "timings", "the longest lease of a leader is " + lease.toMillis() + " ms");
+    if (operator.target().guessesTimes()) {
+      snapshot.leases().values().stream()
+          .max(Duration::compareTo)
+          .ifPresent(lease -> findings.add(timingsOfLeaders(lease)));
     }
-
-    private Finding timings(Timing timing) {
-      return Finding.good(
-          "timings",
-          operator
-                  .config()
-                  .shortestLease()
-                  .map(shortest -> "lease " + shortest.toMillis() + " to ")
-                  .orElse("lease ")
-              + timing.lease().toMillis()
-              + " ms; after a leader is lost, the next one leads within "
-              + timing.worstCaseFailover(0).toMillis()
-              + " ms");
+    for (DamagedRecordException damaged : snapshot.damaged()) {
+      findings.add(Finding.bad("record " + damaged.key(), String.valueOf(damaged.getMessage())));
     }
-
-    /* A longer lease than necessary is no problem, so this is never more than a note. */
-    private Finding shortestLease() {
-      String what = "shortest stable lease";
-      Optional<Path> file = operator.target().statistics();
-      if (file.isEmpty()) {
-        return Finding.note(what, "not enough data, because primacy.statistics.file is not set");
-      }
-      LeaseStatistics.Summary summary;
-      try {
-        summary = LeaseStatistics.summary(file.get());
-      } catch (IOException e) {
-        return Finding.note(what, "the statistics cannot be read: " + e);
-      }
-      String observed =
-          Texts.length(summary.observed())
-              + " observed, longest time between renewals "
-              + summary.gap().toMillis()
-              + " ms, slowest renewal "
-              + summary.renewal().toMillis()
-              + " ms, longest pause "
-              + summary.pause().toMillis()
-              + " ms";
-      return summary
-          .recommendedLease()
-          .map(
-              lease -> Finding.good(what, lease.toMillis() + " ms on this node (" + observed + ")"))
-          .orElse(
-              Finding.note(
-                  what,
-                  "not enough data: "
-                      + observed
-                      + "; "
-                      + LeaseStatistics.REQUIRED.toDays()
-                      + " days are necessary"));
+    if (!operator.isWitness()) {
+      findings.add(permission());
     }
-
-    private Finding interruptions(OperatorSession.Snapshot snapshot) {
-      String what = "interruptions";
-      Interruptions found = snapshot.interruptions();
-      if (found.equals(Interruptions.NONE)) {
-        return Finding.note(what, "not measured yet: no node has renewed its session");
-      }
-      String text = Texts.interruptions(found, snapshot.leases(), operator.config());
-      return Texts.isLearning(found, operator.config())
-          ? Finding.note(what, text)
-          : Finding.good(what, text);
+    findings.addAll(storeSettings());
+    findings.add(clocks(snapshot.sessions()));
+    if (!operator.isWitness()) {
+      findings.add(interruptions(snapshot));
     }
-
-    private Finding permission() {
-      String what = "right to write";
-      List<RecordKey> records = new ArrayList<>();
-      operator.names().forEach(election -> records.add(new RecordKey("elections", election)));
-      operator.target().node().ifPresent(node -> records.add(new RecordKey("sessions", node)));
-      Optional<WriteOutcome> outcome;
-      try {
-        outcome = StoreProbe.tryToWrite(operator.config(), records);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        return Finding.note(what, "not checked, because the command was stopped");
-      }
-      if (outcome.isEmpty()) {
-        return Finding.note(
-            what, "not checked, because the store contains no record of these elections yet");
-      }
-      return outcome.get() instanceof WriteOutcome.Unknown refused
-          ? Finding.bad(
-              what,
-              refused.cause().getMessage()
-                  + " Give the node's user the right to write in this namespace.")
-          : Finding.good(what, "election records can be written");
+    for (ElectionView view : snapshot.views()) {
+      findings.add(redundancy(snapshot.preview(view)));
+      idleLeader(snapshot.preview(view)).ifPresent(findings::add);
+      MixedApplications.in(view, snapshot.sessions())
+          .ifPresent(found -> findings.add(Finding.bad("election " + view.election(), found)));
     }
+    findings.addAll(RecordSizes.check(operator, snapshot.views()));
+    voters().ifPresent(findings::add);
+    return findings;
+  }
 
-    /* Notes, because a local trial works without access control. */
-    private List<Finding> storeSettings() {
-      try {
-        List<String> warnings =
-            operator.await(
-                "report problems with its configuration", operator.operations().storeWarnings());
-        return warnings.isEmpty()
-            ? List.of(
-                Finding.good(
-                    "store settings",
-                    operator.config().provider().name()
-                        + " reports no problem with its configuration"))
-            : warnings.stream().map(warning -> Finding.note("store settings", warning)).toList();
-      } catch (CommandException e) {
-        return List.of(Finding.bad("store settings", String.valueOf(e.getMessage())));
-      }
-    }
+  private Finding configuration() {
+    List<String> listed = operator.target().elections();
+    return Finding.good(
+        "configuration",
+        operator.target().node().map(node -> "node " + node + ", ").orElse("")
+            + "namespace "
+            + operator.config().namespace()
+            + (operator.isWitness()
+                ? ", no elections, as for a witness"
+                : listed.isEmpty()
+                    ? ", all its elections"
+                    : ", elections " + String.join(", ", listed)));
+  }
 
-    private Finding clocks(Map<String, NodeView> sessions) {
-      Map<String, Duration> behind = operator.clocksBehind(sessions.keySet());
-      if (behind.isEmpty()) {
-        return Finding.note("clocks", "not compared, because no node renews its session");
-      }
-      List<String> wrong = new ArrayList<>();
-      behind.forEach(
-          (node, time) -> {
-            if (!time.isZero()) {
-              wrong.add(
-                  node
-                      + " is "
-                      + time.abs().toMillis()
-                      + (time.isNegative() ? " ms ahead" : " ms behind"));
-            }
-          });
-      return wrong.isEmpty()
-          ? Finding.good(
-              "clocks",
-              (behind.size() == 1 ? "1 node" : behind.size() + " nodes")
-                  + " compared, none differs from this machine by a second")
-          : Finding.note(
-              "clocks",
-              String.join(", ", wrong)
-                  + ". The end of a pause and the times in the history depend on these clocks;"
-                  + " elections do not");
-    }
+  private static Finding timingsOfLeaders(Duration lease) {
+    return Finding.good("timings", "the longest lease of a leader is " + lease.toMillis() + " ms");
+  }
 
-    private Optional<Finding> voters() {
-      ElectionsConfig config = operator.config();
-      Optional<Finding> found = voters(config.provider().servers(config.settings()));
-      // One server in a URL is enough for a command, whatever the nodes use.
-      return found.map(
-          voters ->
-              voters.verdict() == Verdict.BAD && !operator.target().hasFile()
-                  ? Finding.note(
-                      "voters",
-                      "the URL names fewer than three. If there are no others, this is not highly available")
-                  : voters);
+  private Finding timings(Timing timing) {
+    return Finding.good(
+        "timings",
+        operator
+                .config()
+                .shortestLease()
+                .map(shortest -> "lease " + shortest.toMillis() + " to ")
+                .orElse("lease ")
+            + timing.lease().toMillis()
+            + " ms; after a leader is lost, the next one leads within "
+            + timing.worstCaseFailover(0).toMillis()
+            + " ms");
+  }
+
+  /* A longer lease than necessary is no problem, so this is never more than a note. */
+  private Finding shortestLease() {
+    String what = "shortest stable lease";
+    Optional<Path> file = operator.target().statistics();
+    if (file.isEmpty()) {
+      return Finding.note(what, "not enough data, because primacy.statistics.file is not set");
     }
-  
+    LeaseStatistics.Summary summary;
+    try {
+      summary = LeaseStatistics.summary(file.get());
+    } catch (IOException e) {
+      return Finding.note(what, "the statistics cannot be read: " + e);
+    }
+    String observed =
+        Texts.length(summary.observed())
+            + " observed, longest time between renewals "
+            + summary.gap().toMillis()
+            + " ms, slowest renewal "
+            + summary.renewal().toMillis()
+            + " ms, longest pause "
+            + summary.pause().toMillis()
+            + " ms";
+    return summary
+        .recommendedLease()
+        .map(lease -> Finding.good(what, lease.toMillis() + " ms on this node (" + observed + ")"))
+        .orElse(
+            Finding.note(
+                what,
+                "not enough data: "
+                    + observed
+                    + "; "
+                    + LeaseStatistics.REQUIRED.toDays()
+                    + " days are necessary"));
+  }
+
+  private Finding interruptions(OperatorSession.Snapshot snapshot) {
+    String what = "interruptions";
+    Interruptions found = snapshot.interruptions();
+    if (found.equals(Interruptions.NONE)) {
+      return Finding.note(what, "not measured yet: no node has renewed its session");
+    }
+    String text = Texts.interruptions(found, snapshot.leases(), operator.config());
+    return Texts.isLearning(found, operator.config())
+        ? Finding.note(what, text)
+        : Finding.good(what, text);
+  }
+
+  private Finding permission() {
+    String what = "right to write";
+    List<RecordKey> records = new ArrayList<>();
+    operator.names().forEach(election -> records.add(new RecordKey("elections", election)));
+    operator.target().node().ifPresent(node -> records.add(new RecordKey("sessions", node)));
+    Optional<WriteOutcome> outcome;
+    try {
+      outcome = StoreProbe.tryToWrite(operator.config(), records);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return Finding.note(what, "not checked, because the command was stopped");
+    }
+    if (outcome.isEmpty()) {
+      return Finding.note(
+          what, "not checked, because the store contains no record of these elections yet");
+    }
+    return outcome.get() instanceof WriteOutcome.Unknown refused
+        ? Finding.bad(
+            what,
+            refused.cause().getMessage()
+                + " Give the node's user the right to write in this namespace.")
+        : Finding.good(what, "election records can be written");
+  }
+
+  /* Notes, because a local trial works without access control. */
+  private List<Finding> storeSettings() {
+    try {
+      List<String> warnings =
+          operator.await(
+              "report problems with its configuration", operator.operations().storeWarnings());
+      return warnings.isEmpty()
+          ? List.of(
+              Finding.good(
+                  "store settings",
+                  operator.config().provider().name()
+                      + " reports no problem with its configuration"))
+          : warnings.stream().map(warning -> Finding.note("store settings", warning)).toList();
+    } catch (CommandException e) {
+      return List.of(Finding.bad("store settings", String.valueOf(e.getMessage())));
+    }
+  }
+
+  private Finding clocks(Map<String, NodeView> sessions) {
+    Map<String, Duration> behind = operator.clocksBehind(sessions.keySet());
+    if (behind.isEmpty()) {
+      return Finding.note("clocks", "not compared, because no node renews its session");
+    }
+    List<String> wrong = new ArrayList<>();
+    behind.forEach(
+        (node, time) -> {
+          if (!time.isZero()) {
+            wrong.add(
+                node
+                    + " is "
+                    + time.abs().toMillis()
+                    + (time.isNegative() ? " ms ahead" : " ms behind"));
+          }
+        });
+    return wrong.isEmpty()
+        ? Finding.good(
+            "clocks",
+            (behind.size() == 1 ? "1 node" : behind.size() + " nodes")
+                + " compared, none differs from this machine by a second")
+        : Finding.note(
+            "clocks",
+            String.join(", ", wrong)
+                + ". The end of a pause and the times in the history depend on these clocks;"
+                + " elections do not");
+  }
+
+  private Optional<Finding> voters() {
+    ElectionsConfig config = operator.config();
+    Optional<Finding> found = voters(config.provider().servers(config.settings()));
+    // One server in a URL is enough for a command, whatever the nodes use.
+    return found.map(
+        voters ->
+            voters.verdict() == Verdict.BAD && !operator.target().hasFile()
+                ? Finding.note(
+                    "voters",
+                    "the URL names fewer than three. If there are no others, this is not highly available")
+                : voters);
+  }
+
   /** Whether a node without work takes the place of an application. */
   static Optional<Finding> idleLeader(SuccessionPreview preview) {
     String what = "election " + preview.view().election();

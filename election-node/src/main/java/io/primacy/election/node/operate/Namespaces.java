@@ -25,7 +25,7 @@ record Namespaces(CommandConfig config, Duration limit, Optional<StoreContents> 
     }
   }
 
-    /**
+  /**
    * Retries until the store answers or refuses, or the time is over.
    *
    * @throws CommandException with the last failure
@@ -46,7 +46,7 @@ record Namespaces(CommandConfig config, Duration limit, Optional<StoreContents> 
     }
   }
 
-/** Opens the only namespace, or any if the whole store is refused until it is recovered. */
+  /** Opens the only namespace, or any if the whole store is refused until it is recovered. */
   static OperatorSession openForRecovery(CommandConfig config, Duration wait) {
     Optional<StoreContents> contents = Optional.empty();
     if (!config.hasNamespace()) {

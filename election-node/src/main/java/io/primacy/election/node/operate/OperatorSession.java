@@ -146,7 +146,7 @@ final class OperatorSession implements AutoCloseable {
   List<String> stored() {
     return contents()
         .map(found -> found.elections(config().namespace()))
-        .orElseGet(() -> await("list the elections", patiently(operations()::elections)));
+        .orElseGet(() -> await("list the elections", withRetries(operations()::elections)));
   }
 
   /**
@@ -310,7 +310,7 @@ final class OperatorSession implements AutoCloseable {
   List<ShardGroupView> shardGroups(
       Collection<String> wanted, Consumer<DamagedRecordException> unreadable) {
     Map<String, CompletionStage<ShardGroupView>> asked = new LinkedHashMap<>();
-    wanted.forEach(name -> asked.put(name, patiently(() -> operations().shards(name))));
+    wanted.forEach(name -> asked.put(name, withRetries(() -> operations().shards(name))));
     return readable("read the shards of ", asked, unreadable).values().stream()
         .filter(group -> group.shards() > 0)
         .toList();
@@ -348,14 +348,14 @@ final class OperatorSession implements AutoCloseable {
       CompletableFuture<ElectionView> answer = new CompletableFuture<>();
       observing.add(elections.election(election).observe(answer::complete));
       // An observer does not learn of a record that cannot be read.
-      patiently(() -> operations().election(election))
-              .whenComplete(
-                  (view, why) -> {
-                    Throwable cause = why instanceof CompletionException ? why.getCause() : why;
-                    if (cause instanceof ElectionException) { // Also if the store refuses it.
-                      answer.completeExceptionally(cause);
-                    }
-                  });
+      withRetries(() -> operations().election(election))
+          .whenComplete(
+              (view, why) -> {
+                Throwable cause = why instanceof CompletionException ? why.getCause() : why;
+                if (cause instanceof ElectionException) { // Also if the store refuses it.
+                  answer.completeExceptionally(cause);
+                }
+              });
       asked.put(election, answer);
     }
     try {
@@ -371,13 +371,13 @@ final class OperatorSession implements AutoCloseable {
 
   /** Reads an election now. Its {@link #view} can be older than the answer to a request. */
   ElectionView current(String election) {
-    return await("read " + election, patiently(() -> operations().election(election)));
+    return await("read " + election, withRetries(() -> operations().election(election)));
   }
 
   /** Reads elections from the store, and not from the memory of their observers. */
   void reread(Collection<String> wanted, Consumer<DamagedRecordException> unreadable) {
     Map<String, CompletionStage<ElectionView>> asked = new LinkedHashMap<>();
-    wanted.forEach(name -> asked.put(name, patiently(() -> operations().election(name))));
+    wanted.forEach(name -> asked.put(name, withRetries(() -> operations().election(name))));
     readable("read ", asked, unreadable);
   }
 
@@ -385,11 +385,11 @@ final class OperatorSession implements AutoCloseable {
    * Repeats a read while this command waits. An operation gives up after a number of call timeouts,
    * which can be long before that. An earlier failure is a refusal, and is final.
    */
-  <T> CompletableFuture<T> patiently(Supplier<CompletionStage<T>> read) {
-    return patiently(read, System.nanoTime() + wait.toNanos());
+  <T> CompletableFuture<T> withRetries(Supplier<CompletionStage<T>> read) {
+    return withRetries(read, System.nanoTime() + wait.toNanos());
   }
 
-  private <T> CompletableFuture<T> patiently(Supplier<CompletionStage<T>> read, long end) {
+  private <T> CompletableFuture<T> withRetries(Supplier<CompletionStage<T>> read, long end) {
     Duration limit =
         config().timing().callTimeout().multipliedBy(Operations.CALL_TIMEOUTS_PER_CHANGE);
     long givesUp = System.nanoTime() + limit.toNanos();
@@ -399,7 +399,7 @@ final class OperatorSession implements AutoCloseable {
             failure -> {
               long now = System.nanoTime();
               return now - givesUp >= 0 && now - end < 0
-                  ? patiently(read, end)
+                  ? withRetries(read, end)
                   : CompletableFuture.failedFuture(failure);
             });
   }
@@ -488,9 +488,9 @@ final class OperatorSession implements AutoCloseable {
       asked.put(
           name,
           delay.isZero()
-              ? patiently(() -> operations().node(name))
+              ? withRetries(() -> operations().node(name))
               : CompletableFuture.runAsync(() -> {}, later)
-                  .thenCompose(now -> patiently(() -> operations().node(name))));
+                  .thenCompose(now -> withRetries(() -> operations().node(name))));
     }
     return readable("read the session of ", asked, unreadable);
   }
@@ -524,7 +524,7 @@ final class OperatorSession implements AutoCloseable {
 
   /** Explains that a node has never been seen or, without a node, one of these elections. */
   Optional<String> neverSeen(Optional<String> node, List<ElectionView> views) {
-    NeverSeen names = new NeverSeen(config().namespace(), views, this::contents);
+    UnknownNames names = new UnknownNames(config().namespace(), views, this::contents);
     return node.isEmpty()
         ? names.election()
         : node.filter(name -> !names.shows(name) && !hasSession(name)).map(names::node);
@@ -540,7 +540,7 @@ final class OperatorSession implements AutoCloseable {
 
   /** Reads the session of a node. */
   NodeView session(String name) {
-    return await("read the session of " + name, patiently(() -> operations().node(name)));
+    return await("read the session of " + name, withRetries(() -> operations().node(name)));
   }
 
   /**
@@ -627,7 +627,8 @@ final class OperatorSession implements AutoCloseable {
     Optional<String> reason;
     try {
       reason =
-          StoreProbe.whySilent(config(), Objects.requireNonNullElse(names, target.elections()));
+          StoreProbe.whyUnavailable(
+              config(), Objects.requireNonNullElse(names, target.elections()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       reason = Optional.of("the command was interrupted.");

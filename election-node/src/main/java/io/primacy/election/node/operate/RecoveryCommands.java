@@ -222,7 +222,8 @@ public final class RecoveryCommands {
           text.startsWith("primacy/") && !text.startsWith("primacy/1\n")
               ? " A newer version of Primacy wrote it: use the commands of that version if you can."
               : "";
-      return Objects.requireNonNull(damaged.getMessage()).replace(" " + DamagedRecordException.remedy(damaged.key()), "")
+      return Objects.requireNonNull(damaged.getMessage())
+              .replace(" " + DamagedRecordException.remedy(damaged.key()), "")
           + newer
           + " It will be replaced after "
           + seconds(patience)

@@ -1,47 +1,22 @@
 package io.primacy.election.node.operate;
 
-import java.util.concurrent.ExecutorService;
-import io.primacy.election.node.console.NodeThreads;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.primacy.election.Actor;
-import io.primacy.election.DamagedRecordException;
-import io.primacy.election.Directives.Directive;
-import io.primacy.election.ElectionView;
-import io.primacy.election.ElectionView.Candidate;
-import io.primacy.election.ElectionView.Holder;
-import io.primacy.election.ElectionsConfig;
-import io.primacy.election.NodeView;
-import io.primacy.election.ShardGroupView;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
-import io.primacy.election.node.console.StatusDocument;
-import io.primacy.election.node.console.Table;
-import io.primacy.election.node.operate.HistoryCommand.TransitionHistory;
-import io.primacy.election.service.ElectionService;
-import io.primacy.election.service.LeaderState;
+import io.primacy.election.node.console.NodeThreads;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.time.Clock;
-import java.time.Duration;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
-import java.util.stream.Collectors;
+import java.util.concurrent.ExecutorService;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Help.Ansi;
-import picocli.CommandLine.Help.Ansi.Style;
-import picocli.CommandLine.Help.ColorScheme;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
@@ -83,14 +58,14 @@ public final class StatusCommand implements Callable<Integer> {
     Namespaces namespaces = options.namespaces();
     Map<String, List<String>> wanted = wanted(namespaces);
     ExecutorService pool = NodeThreads.pool("status", READERS);
-Executor readers = wanted.size() == 1 ? Runnable::run : pool;
+    Executor readers = wanted.size() == 1 ? Runnable::run : pool;
     List<CompletableFuture<StatusReport>> reports = new ArrayList<>();
     wanted.forEach(
         (namespace, names) ->
             reports.add(
                 CompletableFuture.supplyAsync(() -> read(namespaces, namespace, names), readers)));
     pool.shutdown(); // The submitted reads still run.
-int code = ExitCode.OK;
+    int code = ExitCode.OK;
     for (int i = 0; i < reports.size(); i++) {
       StatusReport report = await(reports.get(i));
       String gap = i == 0 ? "" : System.lineSeparator();
@@ -150,6 +125,4 @@ int code = ExitCode.OK;
       throw e.getCause() instanceof RuntimeException cause ? cause : e;
     }
   }
-
-
 }

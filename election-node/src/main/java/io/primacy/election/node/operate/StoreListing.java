@@ -12,13 +12,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /** Asks a store what it contains, on a connection of its own. */
 final class StoreListing implements AutoCloseable {
 
-  private static final int MOST_RECORDS = 200_000;
+  private static final int MAX_RECORDS = 200_000;
   private static final long RETRY_MILLIS = 250;
 
   private final CommandConfig config;
@@ -35,14 +34,12 @@ final class StoreListing implements AutoCloseable {
     // A backend ends each call within the call timeout. This limit is for one that does not.
     Duration limit = config.store().timing().callTimeout().multipliedBy(2);
     return backend
-        .listRecords(MOST_RECORDS)
+        .listRecords(MAX_RECORDS)
         .thenApplyAsync(
-            paths -> paths.filter(all -> all.size() < MOST_RECORDS).map(StoreContents::new))
+            paths -> paths.filter(all -> all.size() < MAX_RECORDS).map(StoreContents::new))
         .toCompletableFuture()
         .orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS);
   }
-
-
 
   boolean isSuspect() {
     return backend.recovery().filter(StoreRecovery::isNeeded).isPresent();
@@ -51,7 +48,7 @@ final class StoreListing implements AutoCloseable {
   /** The same, but empty if the store refuses because it must be recovered. */
   Optional<StoreContents> readUnlessSuspect(Duration wait) {
     long end = System.nanoTime() + wait.toNanos();
-    
+
     while (true) {
       try {
         return ask().join();
@@ -67,11 +64,12 @@ final class StoreListing implements AutoCloseable {
         }
       }
       try {
-Thread.sleep(RETRY_MILLIS);
-} catch (InterruptedException e) {
-Thread.currentThread().interrupt();
-throw new CommandException(ExitCode.UNAVAILABLE, "Interrupted while waiting for the store.");
-}
+        Thread.sleep(RETRY_MILLIS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new CommandException(
+            ExitCode.UNAVAILABLE, "Interrupted while waiting for the store.");
+      }
     }
   }
 

@@ -27,7 +27,7 @@ public final class Texts {
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss");
   private static final Duration WEEK = Duration.ofDays(7);
 
-  private static final int MOST_NAMES = 30;
+  private static final int MAX_NAMES = 30;
 
   private Texts() {}
 
@@ -65,8 +65,8 @@ public final class Texts {
 
   /** The first names of a list that can be long. */
   static String some(Collection<String> names) {
-    return names.stream().limit(MOST_NAMES).collect(Collectors.joining(", "))
-        + (names.size() > MOST_NAMES ? " and " + (names.size() - MOST_NAMES) + " more" : "");
+    return names.stream().limit(MAX_NAMES).collect(Collectors.joining(", "))
+        + (names.size() > MAX_NAMES ? " and " + (names.size() - MAX_NAMES) + " more" : "");
   }
 
   /** The effect of a directive. */

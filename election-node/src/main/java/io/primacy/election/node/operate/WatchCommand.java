@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 public final class WatchCommand implements Callable<Integer> {
 
-  private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration LIST_EVERY = Duration.ofSeconds(5);
 
   /** The pause after reading, in relation to its duration: many elections take long to read. */
@@ -83,16 +83,16 @@ public final class WatchCommand implements Callable<Integer> {
   private void follow(OperatorSession operator) throws InterruptedException {
     long begun = System.nanoTime();
     long end = begun + TimeUnit.SECONDS.toNanos(seconds == 0 ? Integer.MAX_VALUE : seconds);
-    long nextLook = begun + LOOK_EVERY.toNanos();
+    long nextLook = begun + CHECK_INTERVAL.toNanos();
     long nextListing = begun + LIST_EVERY.toNanos();
     for (long now = begun; now - end < 0; now = System.nanoTime()) {
       if (now - nextLook >= 0) {
-        lookAtAll(operator);
+        checkAll(operator);
         long pause =
             Math.min(
                 (System.nanoTime() - now) * PAUSE_FACTOR,
                 operator.config().timing().lease().toNanos() / 4);
-        nextLook = System.nanoTime() + Math.max(LOOK_EVERY.toNanos(), pause);
+        nextLook = System.nanoTime() + Math.max(CHECK_INTERVAL.toNanos(), pause);
         continue;
       }
       if (elections.isEmpty() && now - nextListing >= 0) {
@@ -114,7 +114,7 @@ public final class WatchCommand implements Callable<Integer> {
   }
 
   /* The elections are read only to find problems. Their observers deliver the views in order. */
-  private void lookAtAll(OperatorSession operator) {
+  private void checkAll(OperatorSession operator) {
     List<ElectionView> views = shown.values().stream().map(WatchedElection::view).toList();
     Map<String, String> problems = new HashMap<>();
     try {

@@ -8,9 +8,6 @@ import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.console.EventSink;
 import io.primacy.election.node.console.NodeEvents;
 import io.primacy.election.service.ElectionService;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
-import java.lang.reflect.Proxy;
 import java.util.function.UnaryOperator;
 
 /**
@@ -68,6 +65,4 @@ public final class ConfigReload implements Runnable {
   private void publish(CandidacyConfig configured) {
     service.configure(configured.election(), adjust.apply(configured.candidacy()));
   }
-
-
 }

@@ -1,59 +1,50 @@
 package io.primacy.election.node.run;
 
-import io.primacy.election.Candidacy;
-import io.primacy.election.ConfigurationException;
-import io.primacy.election.node.config.CandidacyConfig;
-import io.primacy.election.node.config.ConfigChange;
-import io.primacy.election.node.config.NodeConfig;
-import io.primacy.election.node.console.EventSink;
-import io.primacy.election.node.console.NodeEvents;
-import io.primacy.election.service.ElectionService;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Proxy;
-import java.util.function.UnaryOperator;
 
-  /**
-   * The signal SIGHUP, which requests a reload of the configuration.
-   *
-   * <p>Java offers only {@code sun.misc.Signal} for this. The compiler warns about that class, so
-   * it is called by reflection. On systems without the signal (Windows, {@code -Xrs}) the
-   * configuration cannot be reloaded.
-   */
-  public final class HangupSignal {
+/**
+ * The signal SIGHUP, which requests a reload of the configuration.
+ *
+ * <p>Java offers only {@code sun.misc.Signal} for this. The compiler warns about that class, so it
+ * is called by reflection. On systems without the signal (Windows, {@code -Xrs}) the configuration
+ * cannot be reloaded.
+ */
+public final class HangupSignal {
 
-    private static final Logger LOG = System.getLogger(HangupSignal.class.getName());
+  private static final Logger LOG = System.getLogger(HangupSignal.class.getName());
 
-    private HangupSignal() {}
+  private HangupSignal() {}
 
-    /** Runs the action at each SIGHUP, on a thread of the JVM. */
-    public static void onSignal(Runnable action) {
-      try {
-        Class<?> signal = Class.forName("sun.misc.Signal");
-        Class<?> handler = Class.forName("sun.misc.SignalHandler");
-        Object handles =
-            Proxy.newProxyInstance(
-                handler.getClassLoader(),
-                new Class<?>[] {handler},
-                (proxy, method, arguments) -> {
-                  if (method.getName().equals("handle")) {
-                    run(action);
-                    return null;
-                  }
-                  return method.invoke(action, arguments);
-                });
-        Object hangup = signal.getConstructor(String.class).newInstance("HUP");
-        signal.getMethod("handle", signal, handler).invoke(null, hangup, handles);
-      } catch (ReflectiveOperationException | IllegalArgumentException e) {
-        LOG.log(Level.INFO, "SIGHUP is not available: the configuration cannot be reloaded", e);
-      }
-    }
-
-    private static void run(Runnable action) {
-      try {
-        action.run();
-      } catch (RuntimeException e) {
-        LOG.log(Level.WARNING, "Could not reload the configuration", e);
-      }
+  /** Runs the action at each SIGHUP, on a thread of the JVM. */
+  public static void onSignal(Runnable action) {
+    try {
+      Class<?> signal = Class.forName("sun.misc.Signal");
+      Class<?> handler = Class.forName("sun.misc.SignalHandler");
+      Object handles =
+          Proxy.newProxyInstance(
+              handler.getClassLoader(),
+              new Class<?>[] {handler},
+              (proxy, method, arguments) -> {
+                if (method.getName().equals("handle")) {
+                  run(action);
+                  return null;
+                }
+                return method.invoke(action, arguments);
+              });
+      Object hangup = signal.getConstructor(String.class).newInstance("HUP");
+      signal.getMethod("handle", signal, handler).invoke(null, hangup, handles);
+    } catch (ReflectiveOperationException | IllegalArgumentException e) {
+      LOG.log(Level.INFO, "SIGHUP is not available: the configuration cannot be reloaded", e);
     }
   }
+
+  private static void run(Runnable action) {
+    try {
+      action.run();
+    } catch (RuntimeException e) {
+      LOG.log(Level.WARNING, "Could not reload the configuration", e);
+    }
+  }
+}

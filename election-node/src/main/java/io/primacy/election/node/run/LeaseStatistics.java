@@ -23,15 +23,15 @@ import java.util.Optional;
 /**
  * Records how regularly this node renews its session and for how long its process pauses, so that
  * {@code doctor} can recommend the shortest stable lease. The file has a line for each hour, at
- * most {@value #MOST_HOURS}, and survives restarts. A restart loses at most the last minute.
+ * most {@value #MAX_HOURS}, and survives restarts. A restart loses at most the last minute.
  */
 public final class LeaseStatistics implements NodeExtension {
 
   /** A recommendation needs this much observed time. */
   public static final Duration REQUIRED = Duration.ofDays(7);
 
-  static final int MOST_HOURS = 14 * 24;
-  private static final int MOST_BYTES = MOST_HOURS * 128; // Five numbers for each hour.
+  static final int MAX_HOURS = 14 * 24;
+  private static final int MAX_BYTES = MAX_HOURS * 128; // Five numbers for each hour.
   static final Duration SAMPLE_EVERY = Duration.ofMillis(100);
   private static final Duration WRITE_EVERY = Duration.ofMinutes(1);
   private static final Duration SHORTEST_LEASE = Duration.ofMillis(500);
@@ -192,7 +192,7 @@ public final class LeaseStatistics implements NodeExtension {
       last = hours.size() - 1;
     }
     hours.set(last, hours.get(last).with(observed, renewal, gap, pause));
-    if (hours.size() > MOST_HOURS) {
+    if (hours.size() > MAX_HOURS) {
       hours.remove(0);
     }
   }
@@ -214,7 +214,7 @@ public final class LeaseStatistics implements NodeExtension {
 
   private static List<Hour> read(Path file) throws IOException {
     try {
-      String text = new String(ShortFile.read(file, MOST_BYTES), StandardCharsets.UTF_8);
+      String text = new String(ShortFile.read(file, MAX_BYTES), StandardCharsets.UTF_8);
       return text.lines().map(Hour::parse).toList();
     } catch (NoSuchFileException e) {
       return List.of(); // The first start.

@@ -24,13 +24,13 @@ public enum NodeCommand {
   private static final String WORK = "primacy.work";
 
   /** A candidacy has 16 attributes at most, and the node can add two others later. */
-  private static final int MOST_ATTRIBUTES = 14;
+  private static final int MAX_ATTRIBUTES = 14;
 
   /** Adds this command to a candidacy, if there is room for it. */
   public Candidacy mark(Candidacy candidacy) {
     Map<String, String> attributes = new TreeMap<>(candidacy.attributes());
     attributes.put(ATTRIBUTE, word());
-    return attributes.size() > MOST_ATTRIBUTES ? candidacy : candidacy.withAttributes(attributes);
+    return attributes.size() > MAX_ATTRIBUTES ? candidacy : candidacy.withAttributes(attributes);
   }
 
   /** Whether this command started a candidate. Nodes of earlier releases do not say. */

@@ -1,6 +1,5 @@
 package io.primacy.election.node.run;
 
-import io.primacy.election.node.console.NodeThreads;
 import io.primacy.election.Candidacy;
 import io.primacy.election.ElectionException;
 import io.primacy.election.Elections;
@@ -9,6 +8,7 @@ import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.console.EventSink;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.NodeEvents;
+import io.primacy.election.node.console.NodeThreads;
 import io.primacy.election.node.http.NodeEndpoints;
 import io.primacy.election.node.metrics.ManagedBeans;
 import io.primacy.election.node.metrics.NodeMetrics;
@@ -102,7 +102,7 @@ public final class NodeProcess {
     NodeMetrics metrics = new NodeMetrics();
     events.namedBy(elections::node);
     ElectionService.Builder node = ElectionService.builder(elections);
-    config.candidacies().forEach(stand -> node.candidate(stand.election(), stand.candidacy()));
+    config.candidacies().forEach(each -> node.candidate(each.election(), each.candidacy()));
     node.lifecycle(config.lifecycle());
     config.checks().forEach(check -> node.healthCheck(check.open()));
     config.database().ifPresent(node::database);

@@ -24,19 +24,19 @@ final class StartupMonitor {
 
   private static final Logger LOG = System.getLogger(StartupMonitor.class.getName());
 
-  private static final long LOOK_EVERY_MILLIS = 250;
-  private static final int MOST_REASONS = 20;
+  private static final long CHECK_INTERVAL_MILLIS = 250;
+  private static final int MAX_REASONS = 20;
 
   private final NodeStatus node;
   private final NodeConfig config;
   private final EventSink events;
-  private final long patience;
+  private final long reportAfterNanos;
   private final ApplicationWarning applications;
 
   // All confined to the thread that waits.
   private boolean failing;
   private long waitsSince = System.nanoTime();
-  private SessionView.State told = SessionView.State.NONE;
+  private SessionView.State reportedState = SessionView.State.NONE;
   private final Set<String> reasons = new HashSet<>(); // Without their numbers, which change.
 
   StartupMonitor(NodeStatus node, NodeConfig config, EventSink events) {
@@ -45,7 +45,7 @@ final class StartupMonitor {
     this.events = events;
     this.applications = new ApplicationWarning(node, events);
     Duration twoCalls = config.elections().timing().callTimeout().multipliedBy(2);
-    this.patience = twoCalls.toNanos();
+    this.reportAfterNanos = twoCalls.toNanos();
   }
 
   /** Waits until the node can never lead again. */
@@ -53,9 +53,9 @@ final class StartupMonitor {
     CompletableFuture<ElectionException> failed = node.elections().failed().toCompletableFuture();
     while (true) {
       try {
-        return failed.get(LOOK_EVERY_MILLIS, TimeUnit.MILLISECONDS);
+        return failed.get(CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
       } catch (TimeoutException e) {
-        lookOrGoOn();
+        checkSafely();
       } catch (ExecutionException e) {
         throw new IllegalStateException("a reason that failed", e);
       }
@@ -63,10 +63,10 @@ final class StartupMonitor {
   }
 
   /* This thread keeps the process alive. A temporary lack of threads or memory must not end it. */
-  private void lookOrGoOn() throws InterruptedException {
+  private void checkSafely() throws InterruptedException {
     try {
       applications.check();
-      look();
+      checkSession();
       failing = false;
     } catch (RuntimeException | Error e) {
       if (!failing) {
@@ -93,23 +93,23 @@ final class StartupMonitor {
         .orElse("");
   }
 
-  private void look() throws InterruptedException {
+  private void checkSession() throws InterruptedException {
     SessionView session = node.session();
     long now = System.nanoTime();
     if (session.state() == SessionView.State.REFUSED) {
-      if (told != session.state()) {
-        told = session.state();
+      if (reportedState != session.state()) {
+        reportedState = session.state();
         events.accept(NodeEvents.waiting("It waits: " + session.detail() + "." + sameNumber()));
       }
     } else if (session.state() != SessionView.State.OPENING) {
       waitsSince = now;
-      told = SessionView.State.NONE;
+      reportedState = SessionView.State.NONE;
       reasons.clear();
-    } else if (now - waitsSince > patience
-        && reasons.size() < MOST_REASONS
+    } else if (now - waitsSince > reportAfterNanos
+        && reasons.size() < MAX_REASONS
         && reasons.add(withoutNumbers(session.detail()))) {
       waitsSince = now;
-      told = session.state();
+      reportedState = session.state();
       String detail = session.detail().replaceFirst("\\.$", "");
       String why = StoreProbe.whyNoSession(config.asVisitor()).orElse("It is " + detail + ".");
       // The session may have opened while the store was asked.

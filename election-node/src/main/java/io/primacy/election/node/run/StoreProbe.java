@@ -17,7 +17,8 @@ import java.util.concurrent.TimeoutException;
 /** Finds out whether a store answers and whether this configuration may write to it. */
 public final class StoreProbe {
 
-  private static final String NO_END = "The store's client did not end a call within its limit.";
+  private static final String CLIENT_TIMEOUT =
+      "The store's client did not end a call within its limit.";
 
   private StoreProbe() {}
 
@@ -26,14 +27,15 @@ public final class StoreProbe {
    *
    * @return why one of them cannot be read; empty if all can
    */
-  public static Optional<String> whySilent(ElectionsConfig config, List<String> elections)
+  public static Optional<String> whyUnavailable(ElectionsConfig config, List<String> elections)
       throws InterruptedException {
     try (ElectionBackend backend = open(config)) {
-      Optional<String> silent = whySilent(backend, config);
-      for (int i = 0; i < elections.size() && silent.isEmpty(); i++) {
-        silent = whySilent(backend, new RecordKey("elections", elections.get(i)), limit(config));
+      Optional<String> problem = whyUnavailable(backend, config);
+      for (int i = 0; i < elections.size() && problem.isEmpty(); i++) {
+        problem =
+            whyUnavailable(backend, new RecordKey("elections", elections.get(i)), limit(config));
       }
-      return silent;
+      return problem;
     }
   }
 
@@ -54,7 +56,7 @@ public final class StoreProbe {
     } catch (ExecutionException e) {
       throw new IllegalStateException("A write has an outcome.", e);
     } catch (TimeoutException e) {
-      return Optional.of(NO_END);
+      return Optional.of(CLIENT_TIMEOUT);
     }
   }
 
@@ -95,7 +97,7 @@ public final class StoreProbe {
     } catch (ExecutionException e) {
       return Optional.of(new WriteOutcome.Unknown(e.getCause() == null ? e : e.getCause()));
     } catch (TimeoutException e) {
-      return Optional.of(new WriteOutcome.Unknown(new TimeoutException(NO_END)));
+      return Optional.of(new WriteOutcome.Unknown(new TimeoutException(CLIENT_TIMEOUT)));
     }
   }
 
@@ -103,13 +105,13 @@ public final class StoreProbe {
     return config.provider().open(config.backendContext(Environment.system()));
   }
 
-  static Optional<String> whySilent(ElectionBackend backend, ElectionsConfig config)
+  static Optional<String> whyUnavailable(ElectionBackend backend, ElectionsConfig config)
       throws InterruptedException {
-    return whySilent(backend, new RecordKey("sessions", config.node()), limit(config));
+    return whyUnavailable(backend, new RecordKey("sessions", config.node()), limit(config));
   }
 
-  private static Optional<String> whySilent(ElectionBackend backend, RecordKey key, Duration limit)
-      throws InterruptedException {
+  private static Optional<String> whyUnavailable(
+      ElectionBackend backend, RecordKey key, Duration limit) throws InterruptedException {
     try {
       await(backend.read(key), limit);
       return Optional.empty();
@@ -117,7 +119,7 @@ public final class StoreProbe {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       return Optional.of(String.valueOf(cause.getMessage()));
     } catch (TimeoutException e) {
-      return Optional.of(NO_END);
+      return Optional.of(CLIENT_TIMEOUT);
     }
   }
 

@@ -1,7 +1,7 @@
 package io.primacy.election.node.run;
 
-import io.primacy.election.node.console.NodeThreads;
 import io.primacy.election.Elections;
+import io.primacy.election.node.console.NodeThreads;
 import io.primacy.election.node.console.ShortLines;
 import io.primacy.election.spi.Environment;
 import java.io.IOException;
@@ -64,15 +64,15 @@ public final class SupervisorConnection {
    */
   public static final String GUARDED = "guarded ";
 
-  private static final int MOST_ANSWERS = 16;
+  private static final int MAX_ANSWERS = 16;
   private static final Duration LAST_MESSAGE = Duration.ofSeconds(1);
 
   private final SocketChannel channel;
   private final Elections elections;
   private final Duration every;
-  private final CountDownLatch cut = new CountDownLatch(1);
+  private final CountDownLatch disconnected = new CountDownLatch(1);
   private volatile boolean runsPrograms; // Written by the thread that starts a program.
-  private final BlockingQueue<String> answers = new ArrayBlockingQueue<>(MOST_ANSWERS);
+  private final BlockingQueue<String> answers = new ArrayBlockingQueue<>(MAX_ANSWERS);
 
   private SupervisorConnection(SocketChannel channel, Elections elections, Duration every) {
     this.channel = channel;
@@ -96,7 +96,7 @@ public final class SupervisorConnection {
     try {
       SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(path.get()));
       SupervisorConnection line = new SupervisorConnection(channel, elections, every);
-      line.say(RUN + elections.runId());
+      line.send(RUN + elections.runId());
       NodeThreads.start("lifeline-beats", line::beat);
       NodeThreads.start("lifeline-end", () -> line.awaitEnd(orphaned));
       return Optional.of(line);
@@ -128,7 +128,7 @@ public final class SupervisorConnection {
 
   private void request(long pid) {
     try {
-      say(lease() + "\n" + PROGRAM + pid);
+      send(lease() + "\n" + PROGRAM + pid);
     } catch (IOException e) {
       // The thread that reads detects the end of the connection.
     }
@@ -138,7 +138,8 @@ public final class SupervisorConnection {
   void askedToEnd() {
     try {
       // A suspended supervisor does not read, and must not keep this process.
-      NodeThreads.start("lifeline-last", () -> sayLast(ASKED_TO_END)).join(LAST_MESSAGE.toMillis());
+      NodeThreads.start("lifeline-last", () -> sendLast(ASKED_TO_END))
+          .join(LAST_MESSAGE.toMillis());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -157,16 +158,14 @@ public final class SupervisorConnection {
     return byUptime + LEASE + (nanos + remaining.toNanos()) + " " + (wall + remaining.toMillis());
   }
 
-
-
   private void beat() {
     try {
       do {
         elections.pulse().toCompletableFuture().get();
-        say(runsPrograms ? lease() + "\n" + BEAT : BEAT);
-      } while (!cut.await(every.toNanos(), TimeUnit.NANOSECONDS));
+        send(runsPrograms ? lease() + "\n" + BEAT : BEAT);
+      } while (!disconnected.await(every.toNanos(), TimeUnit.NANOSECONDS));
     } catch (ExecutionException closed) {
-      sayLast(CLOSED);
+      sendLast(CLOSED);
     } catch (IOException e) {
       // The thread that reads detects the end of the connection.
     } catch (InterruptedException e) {
@@ -174,9 +173,9 @@ public final class SupervisorConnection {
     }
   }
 
-  private void sayLast(String message) {
+  private void sendLast(String message) {
     try {
-      say(message);
+      send(message);
     } catch (IOException e) {
       // The process ends anyway.
     }
@@ -199,11 +198,11 @@ public final class SupervisorConnection {
     } catch (IOException e) {
       // The connection is broken, which means the same.
     }
-    cut.countDown();
+    disconnected.countDown();
     orphaned.run();
   }
 
-  private synchronized void say(String line) throws IOException {
+  private synchronized void send(String line) throws IOException {
     ByteBuffer bytes = ByteBuffer.wrap((line + "\n").getBytes(StandardCharsets.US_ASCII));
     while (bytes.hasRemaining()) {
       channel.write(bytes);

@@ -1,10 +1,10 @@
 package io.primacy.election.node.run;
 
-import io.primacy.election.node.console.NodeThreads;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.node.console.EventSink;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.NodeEvents;
+import io.primacy.election.node.console.NodeThreads;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.EmbeddedBackend;
@@ -31,14 +31,14 @@ public final class WitnessProcess {
     /**
      * Opens the port.
      *
-     * @param whySilent why the witness cannot vote now; empty if it can
+     * @param whyUnavailable why the witness cannot vote now; empty if it can
      * @throws io.primacy.election.ConfigurationException if the port cannot be opened as configured
      */
-    Registration open(Supplier<Optional<String>> whySilent);
+    Registration open(Supplier<Optional<String>> whyUnavailable);
   }
 
   private static final Logger LOG = System.getLogger(WitnessProcess.class.getName());
-  private static final Duration LOOK_EVERY = Duration.ofMillis(500);
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
   private final ElectionsConfig config;
   private final ElectionBackend backend;
@@ -47,7 +47,8 @@ public final class WitnessProcess {
   private final CountDownLatch stopped = new CountDownLatch(1);
   private volatile List<String> loggedWarnings = List.of();
   private long warningsAskedAt; // Used by the main thread only.
-  private volatile Optional<String> silent = Optional.of("It is connecting to the other voters.");
+  private volatile Optional<String> unavailable =
+      Optional.of("It is connecting to the other voters.");
   private volatile int exitCode = ExitCode.OK;
 
   private WitnessProcess(
@@ -55,7 +56,7 @@ public final class WitnessProcess {
     this.config = config;
     this.backend = backend;
     this.events = events;
-    this.port = port.open(() -> silent);
+    this.port = port.open(() -> unavailable);
   }
 
   /**
@@ -102,33 +103,33 @@ public final class WitnessProcess {
   private void logStoreWarnings() {
     warningsAskedAt = System.nanoTime();
     backend
-            .warnings(config.node())
-            .whenComplete(
-                (warnings, error) -> {
-                  if (error == null) {
-                    warnings.stream()
-                        .filter(warning -> !loggedWarnings.contains(warning))
-                        .forEach(warning -> LOG.log(Level.WARNING, warning));
-                    loggedWarnings = warnings;
-                  } else {
-                    LOG.log(Level.WARNING, "The request to the store for warnings failed", error);
-                  }
-                });
+        .warnings(config.node())
+        .whenComplete(
+            (warnings, error) -> {
+              if (error == null) {
+                warnings.stream()
+                    .filter(warning -> !loggedWarnings.contains(warning))
+                    .forEach(warning -> LOG.log(Level.WARNING, warning));
+                loggedWarnings = warnings;
+              } else {
+                LOG.log(Level.WARNING, "The request to the store for warnings failed", error);
+              }
+            });
   }
 
   private void watch() throws InterruptedException {
     Optional<Boolean> last = Optional.empty();
     do {
-      silent = StoreProbe.whySilent(backend, config);
-      Optional<Boolean> now = Optional.of(silent.isEmpty());
+      unavailable = StoreProbe.whyUnavailable(backend, config);
+      Optional<Boolean> now = Optional.of(unavailable.isEmpty());
       if (!now.equals(last) && stopped.getCount() > 0) {
-        events.accept(silent.map(NodeEvents::waiting).orElseGet(NodeEvents::votes));
+        events.accept(unavailable.map(NodeEvents::waiting).orElseGet(NodeEvents::votes));
       }
       last = now;
       if (System.nanoTime() - warningsAskedAt > TimeUnit.DAYS.toNanos(1)) {
         logStoreWarnings();
       }
-    } while (!stopped.await(LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS));
+    } while (!stopped.await(CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
   }
 
   /* The JVM would report a signal as its exit code, but an orderly end is no failure. */

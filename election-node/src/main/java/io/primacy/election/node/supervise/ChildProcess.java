@@ -1,15 +1,10 @@
 package io.primacy.election.node.supervise;
 
 import io.primacy.election.node.config.WatchdogConfig;
-import io.primacy.election.node.console.CommandException;
-import io.primacy.election.node.console.ExitCode;
-import io.primacy.election.node.run.SupervisorConnection;
 import io.primacy.election.service.health.ProcessTree;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -27,35 +22,32 @@ final class ChildProcess implements AutoCloseable {
   }
 
   /* A search for child processes takes milliseconds, because it reads all processes of the machine. */
-  private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   private final Process process;
-  private final HeartbeatMonitor vigil;
-  private final HeartbeatServer listening;
+  private final HeartbeatMonitor monitor;
+  private final HeartbeatServer server;
 
   // Both confined to the thread that supervises.
   private List<ProcessHandle> children = List.of();
-  private long lookAgain;
+  private long nextScan;
 
   private ChildProcess(
-      Process process,
-      HeartbeatMonitor vigil,
-      HeartbeatServer listening,
-      long started) {
+      Process process, HeartbeatMonitor monitor, HeartbeatServer server, long started) {
     this.process = process;
-    this.vigil = vigil;
-    this.listening = listening;
-    this.lookAgain = started;
+    this.monitor = monitor;
+    this.server = server;
+    this.nextScan = started;
   }
 
   static ChildProcess start(Program program, WatchdogConfig config, Optional<ProgramGuard> guard) {
     long now = System.nanoTime();
-    HeartbeatMonitor vigil = new HeartbeatMonitor(config, now);
-    HeartbeatServer listening = HeartbeatServer.begin(vigil, guard);
+    HeartbeatMonitor monitor = new HeartbeatMonitor(config, now);
+    HeartbeatServer server = HeartbeatServer.begin(monitor, guard);
     try {
-      return new ChildProcess(program.start(listening.socket()), vigil, listening, now);
+      return new ChildProcess(program.start(server.socket()), monitor, server, now);
     } catch (RuntimeException | Error e) {
-      listening.close();
+      server.close();
       throw e;
     }
   }
@@ -66,7 +58,7 @@ final class ChildProcess implements AutoCloseable {
 
   /** The time since the last heartbeat if it exceeds the limit, otherwise zero. */
   Duration silentTooLong() {
-    return vigil.silentTooLong(System.nanoTime());
+    return monitor.silentTooLong(System.nanoTime());
   }
 
   /** Sends SIGTERM. */
@@ -84,15 +76,15 @@ final class ChildProcess implements AutoCloseable {
   /**
    * Remembers the child processes, once a second: they cannot be found after the process is dead.
    */
-  void lookAtChildren() {
+  void trackChildren() {
     long now = System.nanoTime();
-    if (now - lookAgain >= 0) {
-      lookAgain = now + LOOK_EVERY.toNanos();
-      look();
+    if (now - nextScan >= 0) {
+      nextScan = now + CHECK_INTERVAL.toNanos();
+      scanChildren();
     }
   }
 
-  private void look() {
+  private void scanChildren() {
     if (process.isAlive()) {
       // Keeps the known ones: a process that has just died no longer has children.
       Stream<ProcessHandle> before = children.stream().filter(ProcessHandle::isAlive);
@@ -102,7 +94,7 @@ final class ChildProcess implements AutoCloseable {
 
   /** Sends SIGKILL, which also ends a suspended process. */
   void kill() {
-    look();
+    scanChildren();
     process.toHandle().destroyForcibly();
   }
 
@@ -127,18 +119,16 @@ final class ChildProcess implements AutoCloseable {
 
   /** The run id whose session may still be open. Call this when the process is dead. */
   Optional<String> awaitRunId() throws InterruptedException {
-    return listening.awaitRunId();
+    return server.awaitRunId();
   }
 
   /** Whether somebody asked the process to end. Call this after {@link #awaitRunId}. */
   boolean wasAskedToEnd() {
-    return listening.wasAskedToEnd();
+    return server.wasAskedToEnd();
   }
 
   @Override
   public void close() {
-    listening.close();
+    server.close();
   }
-
-
 }

@@ -1,11 +1,10 @@
 package io.primacy.election.node.supervise;
 
-import io.primacy.election.node.console.NodeThreads;
 import static java.util.Objects.requireNonNull;
 
-import io.primacy.election.node.config.WatchdogConfig;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
+import io.primacy.election.node.console.NodeThreads;
 import io.primacy.election.node.console.ShortLines;
 import io.primacy.election.node.run.SupervisorConnection;
 import java.io.IOException;
@@ -32,11 +31,11 @@ final class HeartbeatServer implements AutoCloseable {
 
   private static final int LONGEST_LINE = 64;
   private static final Pattern RUN_NUMBER = Pattern.compile("[0-9a-f]{1,16}");
-  private static final Duration LAST_WORDS = Duration.ofSeconds(1);
+  private static final Duration FINAL_READ_TIMEOUT = Duration.ofSeconds(1);
 
   private final Path socket;
   private final ServerSocketChannel server;
-  private final HeartbeatMonitor vigil;
+  private final HeartbeatMonitor monitor;
   private final Optional<ProgramGuard> guard;
   private final Thread listener = NodeThreads.daemon("lifeline", this::listen);
   private volatile Optional<String> run = Optional.empty(); // Written by the listener.
@@ -45,11 +44,11 @@ final class HeartbeatServer implements AutoCloseable {
   private HeartbeatServer(
       Path socket,
       ServerSocketChannel server,
-      HeartbeatMonitor vigil,
+      HeartbeatMonitor monitor,
       Optional<ProgramGuard> guard) {
     this.socket = socket;
     this.server = server;
-    this.vigil = vigil;
+    this.monitor = monitor;
     this.guard = guard;
   }
 
@@ -57,14 +56,14 @@ final class HeartbeatServer implements AutoCloseable {
    * Waits for the connection of one process and passes its messages to the monitor, and those about
    * a program to the guard.
    */
-  static HeartbeatServer begin(HeartbeatMonitor vigil, Optional<ProgramGuard> guard) {
+  static HeartbeatServer begin(HeartbeatMonitor monitor, Optional<ProgramGuard> guard) {
     Path socket = Path.of("");
     try {
       socket = Files.createTempDirectory("primacy-").resolve("lifeline");
       ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
       server.bind(UnixDomainSocketAddress.of(socket));
-      HeartbeatServer listening = new HeartbeatServer(socket, server, vigil, guard);
-      
+      HeartbeatServer listening = new HeartbeatServer(socket, server, monitor, guard);
+
       listening.listener.start();
       return listening;
     } catch (IOException e) {
@@ -90,12 +89,12 @@ final class HeartbeatServer implements AutoCloseable {
    */
   Optional<String> awaitRunId() throws InterruptedException {
     // Ends the wait for a process that never connected. A process that did connect is served first.
-    try (SocketChannel nobody = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
-      nobody.shutdownOutput();
+    try (SocketChannel wakeUp = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+      wakeUp.shutdownOutput();
     } catch (IOException e) {
       // The process had connected, and its death closed the connection.
     }
-    listener.join(LAST_WORDS.toMillis());
+    listener.join(FINAL_READ_TIMEOUT.toMillis());
     close();
     return run;
   }
@@ -122,33 +121,31 @@ final class HeartbeatServer implements AutoCloseable {
       close();
       ShortLines lines = new ShortLines(in);
       for (String line = lines.next(); line != null; line = lines.next()) {
-        hear(line, channel);
+        handleMessage(line, channel);
       }
     } catch (IOException e) {
       // The process ended. The supervisor detects that by its exit status.
     }
   }
 
-  private void hear(String line, SocketChannel channel) throws IOException {
+  private void handleMessage(String line, SocketChannel channel) throws IOException {
     if (line.length() > LONGEST_LINE) {
       return;
     }
     if (line.equals(SupervisorConnection.BEAT)) {
-      vigil.beat(System.nanoTime());
+      monitor.beat(System.nanoTime());
     } else if (line.equals(SupervisorConnection.CLOSED)) {
-      vigil.closed(System.nanoTime());
+      monitor.closed(System.nanoTime());
     } else if (line.equals(SupervisorConnection.ASKED_TO_END)) {
       askedToEnd = true;
     } else if (line.startsWith(SupervisorConnection.RUN)) {
-      Optional<String> said = Optional.of(line.substring(SupervisorConnection.RUN.length()));
-      run = run.or(() -> said.filter(number -> RUN_NUMBER.matcher(number).matches()));
+      Optional<String> received = Optional.of(line.substring(SupervisorConnection.RUN.length()));
+      run = run.or(() -> received.filter(number -> RUN_NUMBER.matcher(number).matches()));
     } else {
-      Optional<String> answer = guard.flatMap(programs -> programs.hear(line));
+      Optional<String> answer = guard.flatMap(programs -> programs.handleMessage(line));
       if (answer.isPresent()) {
         channel.write(ByteBuffer.wrap((answer.get() + "\n").getBytes(StandardCharsets.US_ASCII)));
       }
     }
   }
-
-
 }

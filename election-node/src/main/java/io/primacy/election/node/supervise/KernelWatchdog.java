@@ -58,7 +58,7 @@ final class KernelWatchdog {
     try {
       channel.close();
     } catch (IOException e) {
-      return problem.or(() -> Optional.of(said(e)));
+      return problem.or(() -> Optional.of(describe(e)));
     }
     return problem;
   }
@@ -68,11 +68,11 @@ final class KernelWatchdog {
       channel.write(ByteBuffer.wrap(what));
       return Optional.empty();
     } catch (IOException e) {
-      return Optional.of(said(e));
+      return Optional.of(describe(e));
     }
   }
 
-  private String said(IOException e) {
+  private String describe(IOException e) {
     return "The kernel's watchdog " + device + " cannot be written: " + e.getMessage() + ".";
   }
 

@@ -1,65 +1,59 @@
 package io.primacy.election.node.supervise;
 
-import io.primacy.election.node.config.WatchdogConfig;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.run.SupervisorConnection;
-import io.primacy.election.service.health.ProcessTree;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
+
+/**
+ * Starts the node with the program of this process, and with the same standard input, output and
+ * error. The node gets the JVM options of this process without those in {@code
+ * PRIMACY_SUPERVISOR_OPTS}, which only keep the supervisor small, and in addition those in {@code
+ * PRIMACY_OPTS}.
+ */
+final class NodeProgram implements ChildProcess.Program {
+
+  private final List<String> arguments;
 
   /**
-   * Starts the node with the program of this process, and with the same standard input, output and
-   * error. The node gets the JVM options of this process without those in {@code
-   * PRIMACY_SUPERVISOR_OPTS}, which only keep the supervisor small, and in addition those in {@code
-   * PRIMACY_OPTS}.
+   * Starts nothing yet.
+   *
+   * @param arguments the main class and its command line
    */
-  final class NodeProgram implements ChildProcess.Program {
+  NodeProgram(List<String> arguments) {
+    this.arguments = List.copyOf(arguments);
+  }
 
-    private final List<String> arguments;
-
-    /**
-     * Starts nothing yet.
-     *
-     * @param arguments the main class and its command line
-     */
-    NodeProgram(List<String> arguments) {
-      this.arguments = List.copyOf(arguments);
-    }
-
-    @Override
-    public Process start(Path lifeline) {
-      try {
-        return new ProcessBuilder(command(lifeline)).inheritIO().start();
-      } catch (IOException e) {
-        throw new CommandException(
-            ExitCode.SOFTWARE, "The node's process cannot be started: " + e.getMessage() + ".");
-      }
-    }
-
-    private List<String> command(Path lifeline) {
-      List<String> command = new ArrayList<>();
-      command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-      List<String> supervisors = words("PRIMACY_SUPERVISOR_OPTS");
-      ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-          .filter(option -> !supervisors.contains(option))
-          .forEach(command::add);
-      command.addAll(words("PRIMACY_OPTS"));
-      command.add("-D" + SupervisorConnection.PROPERTY + "=" + lifeline);
-      command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-      command.addAll(arguments);
-      return command;
-    }
-
-    private static List<String> words(String variable) {
-      String value = System.getenv(variable);
-      return value == null || value.isBlank() ? List.of() : List.of(value.strip().split("\\s+"));
+  @Override
+  public Process start(Path lifeline) {
+    try {
+      return new ProcessBuilder(command(lifeline)).inheritIO().start();
+    } catch (IOException e) {
+      throw new CommandException(
+          ExitCode.SOFTWARE, "The node's process cannot be started: " + e.getMessage() + ".");
     }
   }
+
+  private List<String> command(Path lifeline) {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    List<String> supervisors = words("PRIMACY_SUPERVISOR_OPTS");
+    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+        .filter(option -> !supervisors.contains(option))
+        .forEach(command::add);
+    command.addAll(words("PRIMACY_OPTS"));
+    command.add("-D" + SupervisorConnection.PROPERTY + "=" + lifeline);
+    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+    command.addAll(arguments);
+    return command;
+  }
+
+  private static List<String> words(String variable) {
+    String value = System.getenv(variable);
+    return value == null || value.isBlank() ? List.of() : List.of(value.strip().split("\\s+"));
+  }
+}

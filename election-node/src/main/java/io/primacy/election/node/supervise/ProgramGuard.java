@@ -1,8 +1,8 @@
 package io.primacy.election.node.supervise;
 
-import io.primacy.election.node.console.NodeThreads;
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.console.EventSink;
+import io.primacy.election.node.console.NodeThreads;
 import io.primacy.election.node.exec.ProcessGroup;
 import io.primacy.election.node.exec.ProgramEvents;
 import io.primacy.election.node.run.SupervisorConnection;
@@ -38,7 +38,6 @@ final class ProgramGuard implements AutoCloseable {
   private final long killBefore;
   private final EventSink events;
   private final TimeSource time = Environment.system().time();
-  
 
   // All guarded by this.
   private boolean guards; // From the start of a program until the end of its node.
@@ -66,7 +65,7 @@ final class ProgramGuard implements AutoCloseable {
   }
 
   /** Reacts to a message of the node. Returns the answer, if there is one. */
-  synchronized Optional<String> hear(String message) {
+  synchronized Optional<String> handleMessage(String message) {
     Matcher uptime = LEASE_BY_UPTIME.matcher(message);
     if (uptime.matches()) {
       nextLeaseEndByUptime = OptionalLong.of(Long.parseLong(uptime.group(1)));

@@ -23,53 +23,55 @@ final class SessionCloser implements AutoCloseable {
 
   private static final Logger LOG = System.getLogger(SessionCloser.class.getName());
 
-  private final ElectionsConfig visitor;
+  private final ElectionsConfig clientConfig;
   private final EventSink events;
   private final Duration keepWarm;
   private final Function<ElectionsConfig, Elections> connect;
   private Elections elections;
-  private boolean sees = true; // Until the first failure.
-  private CompletableFuture<Boolean> asked = CompletableFuture.completedFuture(true);
-  private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
-  private long askAgain = System.nanoTime();
+  private boolean readable = true; // Until the first failure.
+  private CompletableFuture<Boolean> lastProbe = CompletableFuture.completedFuture(true);
+  private CompletableFuture<Void> lastClose = CompletableFuture.completedFuture(null);
+  private long nextProbe = System.nanoTime();
 
   /**
    * Opens the connection without waiting for the store.
    *
-   * @param visitor the configuration of a client that is not a member of the store
+   * @param clientConfig the configuration of a client that is not a member of the store
    * @param connect opens each connection
    */
   SessionCloser(
-      ElectionsConfig visitor, EventSink events, Function<ElectionsConfig, Elections> connect) {
-    this.visitor = visitor;
+      ElectionsConfig clientConfig,
+      EventSink events,
+      Function<ElectionsConfig, Elections> connect) {
+    this.clientConfig = clientConfig;
     this.connect = connect;
-    this.elections = connect.apply(visitor);
+    this.elections = connect.apply(clientConfig);
     this.events = events;
-    this.keepWarm = visitor.timing().lease();
+    this.keepWarm = clientConfig.timing().lease();
   }
 
   /** Tests the connection once per lease, so that a broken one is replaced in time. */
   void keepWarm() {
     long now = System.nanoTime();
-    if (asked.isDone() && now - askAgain >= 0) {
-      askAgain = now + keepWarm.toNanos();
-      judge(asked.join());
-      asked =
+    if (lastProbe.isDone() && now - nextProbe >= 0) {
+      nextProbe = now + keepWarm.toNanos();
+      onProbeResult(lastProbe.join());
+      lastProbe =
           elections
               .operations()
-              .node(visitor.node())
+              .node(clientConfig.node())
               .handle((session, failure) -> failure == null)
               .toCompletableFuture();
     }
   }
 
-  private void judge(boolean answered) {
-    if (answered != sees) {
-      sees = answered;
+  private void onProbeResult(boolean answered) {
+    if (answered != readable) {
+      readable = answered;
       events.accept(
           answered ? SupervisorEvents.sessionReadable() : SupervisorEvents.sessionUnreadable());
     }
-    if (!answered && last.isDone()) {
+    if (!answered && lastClose.isDone()) {
       replaceConnection();
     }
   }
@@ -77,7 +79,7 @@ final class SessionCloser implements AutoCloseable {
   private void replaceConnection() {
     Elections next;
     try {
-      next = connect.apply(visitor);
+      next = connect.apply(clientConfig);
     } catch (RuntimeException e) {
       // For example, a file with a key cannot be read now. That must not end the node.
       LOG.log(Level.WARNING, "No new connection to the store; keeping the old one for a lease", e);
@@ -90,13 +92,13 @@ final class SessionCloser implements AutoCloseable {
   /** Starts to close the session of a dead process, and reports the result as an event. */
   void reap(String run, long pid) {
     long dead = System.nanoTime();
-    last =
+    lastClose =
         elections
             .operations()
-            .reap(visitor.node(), run)
+            .reap(clientConfig.node(), run)
             .handle(
                 (outcome, failure) -> {
-                  tell(pid, dead, outcome, failure);
+                  report(pid, dead, outcome, failure);
                   return (Void) null;
                 })
             .toCompletableFuture();
@@ -105,7 +107,7 @@ final class SessionCloser implements AutoCloseable {
   /** Waits until the last session is closed, at most for the given limit. */
   void await(Duration limit) throws InterruptedException {
     try {
-      last.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+      lastClose.get(limit.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
       // The other nodes wait for the lease instead.
     } catch (ExecutionException e) {
@@ -118,7 +120,7 @@ final class SessionCloser implements AutoCloseable {
     elections.close();
   }
 
-  private void tell(long pid, long dead, ReapOutcome outcome, Throwable failure) {
+  private void report(long pid, long dead, ReapOutcome outcome, Throwable failure) {
     events.accept(
         failure == null
             ? SupervisorEvents.sessionClosed(pid, outcome, (System.nanoTime() - dead) / 1_000_000)

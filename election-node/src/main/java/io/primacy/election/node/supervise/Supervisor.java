@@ -1,15 +1,14 @@
 package io.primacy.election.node.supervise;
 
-import io.primacy.election.node.run.HangupSignal;
-import io.primacy.election.node.console.NodeThreads;
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.Elections;
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.config.WatchdogConfig;
 import io.primacy.election.node.console.EventSink;
 import io.primacy.election.node.console.ExitCode;
+import io.primacy.election.node.console.NodeThreads;
 import io.primacy.election.node.exec.ProcessGroup;
-import io.primacy.election.node.run.ConfigReload;
+import io.primacy.election.node.run.HangupSignal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
@@ -46,7 +45,7 @@ public final class Supervisor {
   private final EventSink events;
   private final ChildProcess.Program program;
   private final RestartPlan plan;
-  private final SessionCloser reaper;
+  private final SessionCloser sessionCloser;
   private final Optional<ProgramGuard> guard;
   private final Optional<KernelWatchdog> kernel;
 
@@ -73,7 +72,7 @@ public final class Supervisor {
     this.events = events;
     this.program = program;
     this.plan = new RestartPlan(config.restarts());
-    this.reaper = new SessionCloser(node.asVisitor(), events, Elections::open);
+    this.sessionCloser = new SessionCloser(node.asVisitor(), events, Elections::open);
     this.guard = leaders.map(group -> ProgramGuard.start(node, group, events));
     // This comes last: from now on the kernel resets the machine if this process fails.
     this.kernel = config.device().map(KernelWatchdog::arm);
@@ -114,8 +113,7 @@ public final class Supervisor {
               "election.node is missing. A supervisor finds the session of its node by this name,"
                   + " so only 'run' without --supervised can take a free name."));
     }
-    Supervisor supervisor =
-        new Supervisor(node, events, new NodeProgram(arguments), leaders);
+    Supervisor supervisor = new Supervisor(node, events, new NodeProgram(arguments), leaders);
     supervisor.restarts = restarts;
     NodeThreads.onShutdown(supervisor::stop);
     HangupSignal.onSignal(supervisor::reload);
@@ -154,17 +152,17 @@ public final class Supervisor {
   /** Returns when the node has ended and is not restarted. */
   int supervise() throws InterruptedException {
     try {
-      return startAgainAndAgain();
+      return runWithRestarts();
     } finally {
       // Waits for the last session to be closed. This wait has a limit.
-      reaper.await(node.elections().timing().callTimeout().multipliedBy(2));
+      sessionCloser.await(node.elections().timing().callTimeout().multipliedBy(2));
       kernel.flatMap(KernelWatchdog::disarm).ifPresent(this::deviceFails);
-      reaper.close();
+      sessionCloser.close();
       guard.ifPresent(ProgramGuard::close);
     }
   }
 
-  private int startAgainAndAgain() throws InterruptedException {
+  private int runWithRestarts() throws InterruptedException {
     while (true) {
       long started = System.nanoTime();
       int code = runNode();
@@ -200,7 +198,7 @@ public final class Supervisor {
       child.terminate(); // The shutdown hook may have run before this process existed.
     }
     awaitEnd(child);
-    return bury(child);
+    return cleanUpAfter(child);
   }
 
   private void awaitEnd(ChildProcess child) throws InterruptedException {
@@ -214,8 +212,8 @@ public final class Supervisor {
         return;
       }
       pet();
-      attempt(reaper::keepWarm);
-      attempt(child::lookAtChildren);
+      attempt(sessionCloser::keepWarm);
+      attempt(child::trackChildren);
     }
   }
 
@@ -228,7 +226,7 @@ public final class Supervisor {
     }
   }
 
-  private int bury(ChildProcess child) throws InterruptedException {
+  private int cleanUpAfter(ChildProcess child) throws InterruptedException {
     currentChild = null;
     guard.ifPresent(ProgramGuard::kill);
     int code = child.exitCode();
@@ -240,7 +238,7 @@ public final class Supervisor {
       stopping.countDown();
     }
     guard.ifPresent(ProgramGuard::end);
-    run.ifPresent(number -> attempt(() -> reaper.reap(number, child.pid())));
+    run.ifPresent(number -> attempt(() -> sessionCloser.reap(number, child.pid())));
     events.accept(SupervisorEvents.died(child.pid(), code));
     return code;
   }
@@ -258,7 +256,7 @@ public final class Supervisor {
     long end = System.nanoTime() + pause.toNanos();
     while (true) {
       pet();
-      attempt(reaper::keepWarm);
+      attempt(sessionCloser::keepWarm);
       long left = end - System.nanoTime();
       if (left <= 0) {
         return false;

@@ -26,13 +26,13 @@ class ConnectionLimitsTest {
 
   @Test
   void theAddressWithMostConnectionsLosesItsOldest() {
-    List<Connection> one = open("192.0.2.1", ConnectionLimits.MOST_OPEN_PER_ADDRESS);
+    List<Connection> one = open("192.0.2.1", ConnectionLimits.MAX_OPEN_PER_ADDRESS);
     assertEquals(List.of(), closed(one));
     one.addAll(open("192.0.2.1", 2));
     assertEquals(List.of(0, 1), closed(one));
 
     List<Connection> others = new ArrayList<>();
-    for (int i = one.size() - 2; i < ConnectionLimits.MOST_OPEN; i++) {
+    for (int i = one.size() - 2; i < ConnectionLimits.MAX_OPEN; i++) {
       others.addAll(open("2001:db8::" + i, 1));
     }
     assertEquals(List.of(0, 1), closed(one));
@@ -49,7 +49,7 @@ class ConnectionLimitsTest {
   void connectionsThatWaitForAThreadAreLimitedForEachAddress() throws IOException {
     try (ServerSocketChannel listener = ServerSocketChannel.open()) {
       listener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-      for (int i = 0; i < ConnectionLimits.MOST_WAITING_PER_ADDRESS; i++) {
+      for (int i = 0; i < ConnectionLimits.MAX_WAITING_PER_ADDRESS; i++) {
         assertTrue(mayWait(listener, "127.0.0.2"));
       }
       assertFalse(mayWait(listener, "127.0.0.2"));

@@ -1,8 +1,8 @@
 package io.primacy.election.node.run;
 
-import io.primacy.election.node.config.ConfigSnapshot;
 import io.primacy.election.Elections;
 import io.primacy.election.node.config.CandidacyConfig;
+import io.primacy.election.node.config.ConfigSnapshot;
 import io.primacy.election.node.config.ExecConfig;
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.config.WatchdogConfig;

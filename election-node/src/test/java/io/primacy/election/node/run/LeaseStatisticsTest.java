@@ -114,13 +114,13 @@ class LeaseStatisticsTest {
   @Test
   void theFileIsLimitedAndDamageIsReported() throws IOException {
     Path file = directory.resolve("n1.statistics");
-    Files.write(file, Collections.nCopies(LeaseStatistics.MOST_HOURS, "1 1000 2 3 4"));
+    Files.write(file, Collections.nCopies(LeaseStatistics.MAX_HOURS, "1 1000 2 3 4"));
     VirtualTime time = VirtualTime.seeded(7);
     Elections elections = SimulatedStore.in(time).elections("n1");
     campaign(elections);
     observe(elections, file, time);
     time.advance(Duration.ofMinutes(2));
-    assertEquals(LeaseStatistics.MOST_HOURS, Files.readAllLines(file).size());
+    assertEquals(LeaseStatistics.MAX_HOURS, Files.readAllLines(file).size());
 
     Files.writeString(file, "damaged");
     assertThrows(IOException.class, () -> LeaseStatistics.summary(file));

@@ -18,8 +18,7 @@ class HeartbeatMonitorTest {
           Optional.empty());
 
   private final long begin = Long.MAX_VALUE - nanos(3000); // The clock may overflow.
-  private final HeartbeatMonitor vigil =
-      new HeartbeatMonitor(CONFIG, begin);
+  private final HeartbeatMonitor monitor = new HeartbeatMonitor(CONFIG, begin);
 
   @Test
   void theFirstSignMayTakeAsLongAsAStart() {
@@ -29,16 +28,16 @@ class HeartbeatMonitorTest {
 
   @Test
   void afterTheFirstSignTheStallLimitHolds() {
-    vigil.beat(at(100));
+    monitor.beat(at(100));
     assertEquals(0, lookUntil(0, 1000));
-    vigil.beat(at(1000));
+    monitor.beat(at(1000));
     assertEquals(0, lookUntil(1000, 1900));
     assertEquals(1000, lookUntil(1900, 3000));
   }
 
   @Test
   void aTimeWithoutObservationsProvesNothing() {
-    vigil.beat(at(100));
+    monitor.beat(at(100));
     assertEquals(0, lookUntil(0, 200));
 
     assertEquals(0, look(30_000), "the supervisor stood still itself");
@@ -47,8 +46,8 @@ class HeartbeatMonitorTest {
 
   @Test
   void aClosedProcessHasTimeToEnd() {
-    vigil.beat(at(100));
-    vigil.closed(at(200));
+    monitor.beat(at(100));
+    monitor.closed(at(200));
     assertEquals(0, lookUntil(0, 10_100));
     assertEquals(10_000, lookUntil(10_100, 11_000));
   }
@@ -64,7 +63,7 @@ class HeartbeatMonitorTest {
   }
 
   private long look(long at) {
-    return vigil.silentTooLong(at(at)).toMillis();
+    return monitor.silentTooLong(at(at)).toMillis();
   }
 
   private long at(long millis) {

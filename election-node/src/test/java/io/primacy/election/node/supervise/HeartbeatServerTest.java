@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(300)
 class HeartbeatServerTest {
 
-  private final HeartbeatMonitor vigil =
+  private final HeartbeatMonitor monitor =
       new HeartbeatMonitor(
           new WatchdogConfig(
               Duration.ofSeconds(10),
@@ -30,7 +30,7 @@ class HeartbeatServerTest {
               new Restarts(Duration.ofSeconds(1), Duration.ofSeconds(1), 1, Duration.ofMinutes(1)),
               Optional.empty()),
           System.nanoTime());
-  private final HeartbeatServer listening = HeartbeatServer.begin(vigil, Optional.empty());
+  private final HeartbeatServer listening = HeartbeatServer.begin(monitor, Optional.empty());
 
   @Test
   void theOutputOfADeadProcessIsReadCompletely() throws Exception {

@@ -65,7 +65,8 @@ class ProgramGuardTest {
   @Test
   void aProgramIsKilledBeforeTheLeaseEnds() throws Exception {
     long end = lease(Duration.ofSeconds(3), Duration.ofSeconds(3));
-    assertEquals(Optional.of("guarded " + program.pid()), guard.hear("program " + program.pid()));
+    assertEquals(
+        Optional.of("guarded " + program.pid()), guard.handleMessage("program " + program.pid()));
     List<ProcessHandle> children = program.descendants().toList();
 
     assertTrue(program.waitFor(120, TimeUnit.SECONDS));
@@ -80,7 +81,7 @@ class ProgramGuardTest {
   @Test
   void aSearchForProcessesDoesNotDelayTheKill() throws Exception {
     lease(Duration.ofSeconds(4), Duration.ofSeconds(4));
-    guard.hear("program " + program.pid());
+    guard.handleMessage("program " + program.pid());
     synchronized (group) { // As during a search on a busy machine.
       assertTrue(program.waitFor(120, TimeUnit.SECONDS));
     }
@@ -89,7 +90,7 @@ class ProgramGuardTest {
   @Test
   void aRenewedLeaseKeepsTheProgram() throws Exception {
     lease(Duration.ofMillis(2_600), Duration.ofMillis(2_600));
-    guard.hear("program " + program.pid());
+    guard.handleMessage("program " + program.pid());
     lease(LEASE, LEASE);
 
     assertTrue(!program.waitFor(1, TimeUnit.SECONDS), "it still runs");
@@ -98,7 +99,7 @@ class ProgramGuardTest {
   @Test
   void theWallClockCanEndTheLeaseEarlier() throws Exception {
     lease(LEASE, LEASE);
-    guard.hear("program " + program.pid());
+    guard.handleMessage("program " + program.pid());
     lease(LEASE, Duration.ZERO); // As after a time in which the machine was suspended.
 
     assertTrue(program.waitFor(120, TimeUnit.SECONDS));
@@ -108,12 +109,12 @@ class ProgramGuardTest {
   void aWallClockThatIsSetForwardDoesNotCountIfTheUptimeIsKnown() throws Exception {
     assumeTrue(uptime().isPresent(), "no uptime on this operating system");
     lease(LEASE, LEASE);
-    guard.hear("program " + program.pid());
-    guard.hear("lease-by-uptime " + (uptime().getAsLong() + LEASE.toNanos()));
+    guard.handleMessage("program " + program.pid());
+    guard.handleMessage("lease-by-uptime " + (uptime().getAsLong() + LEASE.toNanos()));
     lease(LEASE, Duration.ZERO);
     assertTrue(!program.waitFor(1, TimeUnit.SECONDS), "it still runs");
 
-    guard.hear("lease-by-uptime " + uptime().getAsLong()); // As after a suspension.
+    guard.handleMessage("lease-by-uptime " + uptime().getAsLong()); // As after a suspension.
     lease(LEASE, LEASE);
     assertTrue(program.waitFor(10, TimeUnit.SECONDS));
   }
@@ -124,17 +125,18 @@ class ProgramGuardTest {
 
   @Test
   void noProgramIsConfirmedWithoutTimeToKillIt() {
-    assertEquals(Optional.empty(), guard.hear("program " + program.pid()), "no lease");
+    assertEquals(Optional.empty(), guard.handleMessage("program " + program.pid()), "no lease");
     lease(Duration.ofMillis(1_900), LEASE);
-    assertEquals(Optional.empty(), guard.hear("program " + program.pid()), "almost over");
+    assertEquals(Optional.empty(), guard.handleMessage("program " + program.pid()), "almost over");
     lease(LEASE.multipliedBy(2), LEASE);
-    assertEquals(Optional.empty(), guard.hear("program " + program.pid()), "another clock");
+    assertEquals(
+        Optional.empty(), guard.handleMessage("program " + program.pid()), "another clock");
   }
 
   /** Reports the remaining time on both clocks, as a node does. */
   private long lease(Duration monotonic, Duration wall) {
     long end = System.nanoTime() + monotonic.toNanos();
-    guard.hear("lease " + end + " " + (System.currentTimeMillis() + wall.toMillis()));
+    guard.handleMessage("lease " + end + " " + (System.currentTimeMillis() + wall.toMillis()));
     return end;
   }
 }

@@ -1,44 +1,30 @@
 package io.primacy.election.service.health;
 
-import io.primacy.election.spi.Setting;
-import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.sql.SQLException;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
-  /** Addresses as people write them: {@code host:port}, {@code [::1]:port}. */
-  final class Addresses {
+/** Addresses as people write them: {@code host:port}, {@code [::1]:port}. */
+final class Addresses {
 
-    private static final int HIGHEST_PORT = 65_535;
+  private static final int HIGHEST_PORT = 65_535;
 
-    /* Not a URI, because a URI has no host if the name contains '_' or ends with ".1a". */
-    private static final Pattern HOST_AND_PORT =
-        Pattern.compile("([\\w.-]+|\\[[0-9a-fA-F:.]+(?:%[\\w.-]+)?]):([0-9]{1,5})");
+  /* Not a URI, because a URI has no host if the name contains '_' or ends with ".1a". */
+  private static final Pattern HOST_AND_PORT =
+      Pattern.compile("([\\w.-]+|\\[[0-9a-fA-F:.]+(?:%[\\w.-]+)?]):([0-9]{1,5})");
 
-    private Addresses() {}
+  private Addresses() {}
 
-    static InetSocketAddress parse(String text) {
-      Matcher address = HOST_AND_PORT.matcher(text);
-      int port = address.matches() ? Integer.parseInt(address.group(2)) : 0;
-      if (port < 1 || port > HIGHEST_PORT) {
-        throw new IllegalArgumentException("write host:port, the port from 1 to " + HIGHEST_PORT);
-      }
-      return InetSocketAddress.createUnresolved(address.group(1), port);
+  static InetSocketAddress parse(String text) {
+    Matcher address = HOST_AND_PORT.matcher(text);
+    int port = address.matches() ? Integer.parseInt(address.group(2)) : 0;
+    if (port < 1 || port > HIGHEST_PORT) {
+      throw new IllegalArgumentException("write host:port, the port from 1 to " + HIGHEST_PORT);
     }
-
-    static String text(InetSocketAddress address) {
-      return address.getHostString() + ":" + address.getPort();
-    }
+    return InetSocketAddress.createUnresolved(address.group(1), port);
   }
+
+  static String text(InetSocketAddress address) {
+    return address.getHostString() + ":" + address.getPort();
+  }
+}

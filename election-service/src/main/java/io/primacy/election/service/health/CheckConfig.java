@@ -1,11 +1,11 @@
 package io.primacy.election.service.health;
 
-import java.util.stream.Stream;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.Settings;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * A health check as it is configured.
@@ -21,7 +21,17 @@ public record CheckConfig(
 
   /** The types that a configuration can name. */
   public static List<Type> types() {
-    return Stream.of(JdbcCheck.TYPE, TcpCheck.TYPE, HttpCheck.TYPE, DiskCheck.TYPE, ClockCheck.TYPE, NtpCheck.TYPE, StallCheck.TYPE, ScriptCheck.TYPE).map(type -> new Type(type.name(), type.settings(), type.schedule(), type.factory())).toList();
+    return Stream.of(
+            JdbcCheck.TYPE,
+            TcpCheck.TYPE,
+            HttpCheck.TYPE,
+            DiskCheck.TYPE,
+            ClockCheck.TYPE,
+            NtpCheck.TYPE,
+            StallCheck.TYPE,
+            ScriptCheck.TYPE)
+        .map(type -> new Type(type.name(), type.settings(), type.schedule(), type.factory()))
+        .toList();
   }
 
   /** Creates the check. */

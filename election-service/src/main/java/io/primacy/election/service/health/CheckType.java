@@ -3,7 +3,6 @@ package io.primacy.election.service.health;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.Settings;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -12,4 +11,8 @@ import java.util.function.Function;
  * @param name the value of {@code type} in the configuration
  * @param schedule the default schedule
  */
-record CheckType(String name, List<Setting<?>> settings, Schedule schedule, Function<Settings, HealthCheck> factory) {}
+record CheckType(
+    String name,
+    List<Setting<?>> settings,
+    Schedule schedule,
+    Function<Settings, HealthCheck> factory) {}

@@ -1,99 +1,87 @@
 package io.primacy.election.service.health;
 
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executor;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.TimeSource;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
-import org.apache.commons.net.ntp.NTPUDPClient;
-import org.apache.commons.net.ntp.NtpV3Packet;
-import org.apache.commons.net.ntp.TimeInfo;
-import org.jspecify.annotations.Nullable;
 
-  /**
-   * Whether the wall clock ran as the monotonic clock did, over a window that ends now.
-   *
-   * <p>A wall clock that was set, and a virtual machine that was suspended, show as a difference
-   * until they are a window ago. Says nothing about the time of day: a clock that is wrong and
-   * steady is well.
-   */
-  final class ClockCheck implements HealthCheck {
+/**
+ * Whether the wall clock ran as the monotonic clock did, over a window that ends now.
+ *
+ * <p>A wall clock that was set, and a virtual machine that was suspended, show as a difference
+ * until they are a window ago. Says nothing about the time of day: a clock that is wrong and steady
+ * is well.
+ */
+final class ClockCheck implements HealthCheck {
 
-    private static final Setting<Duration> DRIFT =
-        Setting.duration("drift", "how far the clocks may part within the window")
-            .withDefault(Duration.ofMillis(500));
-    private static final Setting<Duration> WINDOW =
-        Setting.duration("window", "how far to look back").withDefault(Duration.ofMinutes(1));
+  private static final Setting<Duration> DRIFT =
+      Setting.duration("drift", "how far the clocks may part within the window")
+          .withDefault(Duration.ofMillis(500));
+  private static final Setting<Duration> WINDOW =
+      Setting.duration("window", "how far to look back").withDefault(Duration.ofMinutes(1));
 
-    static final CheckType TYPE =
-        new CheckType(
-            "clock",
-            List.of(DRIFT, WINDOW),
-            Schedule.DEFAULT,
-            settings ->
-                new ClockCheck(
-                    Environment.system().time(), settings.get(DRIFT), settings.get(WINDOW)));
+  static final CheckType TYPE =
+      new CheckType(
+          "clock",
+          List.of(DRIFT, WINDOW),
+          Schedule.DEFAULT,
+          settings ->
+              new ClockCheck(
+                  Environment.system().time(), settings.get(DRIFT), settings.get(WINDOW)));
 
-    /* Limits the memory: readings that are closer together than this part of a window are merged. */
-    private static final int MOST_READINGS = 1000;
+  /* Limits the memory: readings that are closer together than this part of a window are merged. */
+  private static final int MAX_READINGS = 1000;
 
-    /** The extremes of one or more readings. */
-    private record Readings(long first, long last, long least, long most) {
+  /** The extremes of one or more readings. */
+  private record Readings(long first, long last, long least, long most) {
 
-      Readings and(long nanos, long ahead) {
-        return new Readings(first, nanos, Math.min(least, ahead), Math.max(most, ahead));
-      }
-    }
-
-    private final TimeSource time;
-    private final long drift;
-    private final long window;
-    private final ArrayDeque<Readings> readings =
-        new ArrayDeque<>(); // Confined to the check's calls.
-
-    ClockCheck(TimeSource time, Duration drift, Duration window) {
-      this.time = time;
-      this.drift = drift.toMillis();
-      this.window = window.toNanos();
-    }
-
-    @Override
-    public HealthCheck.Result check(Duration limit) {
-      long now = time.nanoTime();
-      long ahead = time.wallMillis() - now / 1_000_000;
-      while (!readings.isEmpty() && now - readings.getFirst().last() > window) {
-        readings.removeFirst();
-      }
-      boolean merges =
-          !readings.isEmpty() && now - readings.getLast().first() < window / MOST_READINGS;
-      readings.addLast(
-          merges ? readings.removeLast().and(now, ahead) : new Readings(now, now, ahead, ahead));
-      long least = ahead;
-      long most = ahead;
-      for (Readings some : readings) {
-        least = Math.min(least, some.least());
-        most = Math.max(most, some.most());
-      }
-      long worst = ahead - least >= most - ahead ? ahead - least : ahead - most;
-      if (Math.abs(worst) <= drift) {
-        return HealthCheck.Result.healthy("parted by " + Math.abs(worst) + " ms at most");
-      }
-      return HealthCheck.Result.unhealthy(
-          "the wall clock went "
-              + Math.abs(worst)
-              + " ms "
-              + (worst > 0 ? "ahead of" : "behind")
-              + " the monotonic clock, allowed "
-              + drift
-              + " ms");
+    Readings and(long nanos, long ahead) {
+      return new Readings(first, nanos, Math.min(least, ahead), Math.max(most, ahead));
     }
   }
+
+  private final TimeSource time;
+  private final long drift;
+  private final long window;
+  private final ArrayDeque<Readings> readings =
+      new ArrayDeque<>(); // Confined to the check's calls.
+
+  ClockCheck(TimeSource time, Duration drift, Duration window) {
+    this.time = time;
+    this.drift = drift.toMillis();
+    this.window = window.toNanos();
+  }
+
+  @Override
+  public HealthCheck.Result check(Duration limit) {
+    long now = time.nanoTime();
+    long ahead = time.wallMillis() - now / 1_000_000;
+    while (!readings.isEmpty() && now - readings.getFirst().last() > window) {
+      readings.removeFirst();
+    }
+    boolean merges =
+        !readings.isEmpty() && now - readings.getLast().first() < window / MAX_READINGS;
+    readings.addLast(
+        merges ? readings.removeLast().and(now, ahead) : new Readings(now, now, ahead, ahead));
+    long least = ahead;
+    long most = ahead;
+    for (Readings some : readings) {
+      least = Math.min(least, some.least());
+      most = Math.max(most, some.most());
+    }
+    long worst = ahead - least >= most - ahead ? ahead - least : ahead - most;
+    if (Math.abs(worst) <= drift) {
+      return HealthCheck.Result.healthy("parted by " + Math.abs(worst) + " ms at most");
+    }
+    return HealthCheck.Result.unhealthy(
+        "the wall clock went "
+            + Math.abs(worst)
+            + " ms "
+            + (worst > 0 ? "ahead of" : "behind")
+            + " the monotonic clock, allowed "
+            + drift
+            + " ms");
+  }
+}

@@ -1,6 +1,6 @@
 package io.primacy.election.service.health;
 
-import io.primacy.election.service.health.DatabaseAffinity.Decision.Sight;
+import io.primacy.election.service.health.DatabaseAffinity.Decision.ServerStatus;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
 import java.time.Instant;
@@ -38,7 +38,7 @@ public final class DatabaseAffinity implements AutoCloseable {
     this.listener = listener;
     this.watched = config.servers().stream().map(Watched::new).toList();
     this.since = now();
-    this.view = new HealthCheck.Status(NAME, false, affinity.why(sights()), since);
+    this.view = new HealthCheck.Status(NAME, false, affinity.why(statuses()), since);
   }
 
   /**
@@ -46,7 +46,7 @@ public final class DatabaseAffinity implements AutoCloseable {
    * once.
    */
   public void start() {
-    listener.unavailable(affinity.why(sights()));
+    listener.unavailable(affinity.why(statuses()));
     loop.execute(() -> watched.forEach(each -> each.prober.start()));
   }
 
@@ -65,26 +65,26 @@ public final class DatabaseAffinity implements AutoCloseable {
         });
   }
 
-  private List<Sight> sights() {
-    return watched.stream().map(each -> each.sight).toList();
+  private List<ServerStatus> statuses() {
+    return watched.stream().map(each -> each.status).toList();
   }
 
   private void decide() {
     Decision before = affinity;
-    affinity = before.next(sights());
+    affinity = before.next(statuses());
     if (affinity.gate() != before.gate()) {
       since = now();
       if (affinity.gate() == Decision.Gate.OPEN) {
         listener.available();
       } else {
-        listener.unavailable(affinity.why(sights()));
+        listener.unavailable(affinity.why(statuses()));
       }
     }
     if (affinity.near() != before.near()) {
       listener.moved(affinity.near());
     }
     boolean open = affinity.gate() == Decision.Gate.OPEN;
-    view = new HealthCheck.Status(NAME, open, affinity.why(sights()), since);
+    view = new HealthCheck.Status(NAME, open, affinity.why(statuses()), since);
   }
 
   private Instant now() {
@@ -97,11 +97,11 @@ public final class DatabaseAffinity implements AutoCloseable {
     private final Executor thread;
     private final Prober<DatabaseConfig.Role> prober;
 
-    private Sight sight;
+    private ServerStatus status;
 
     Watched(DatabaseConfig.Server server) {
-      this.sight =
-          new Sight(
+      this.status =
+          new ServerStatus(
               server.name(),
               server.near(),
               DampedHealth.UNKNOWN,
@@ -115,14 +115,14 @@ public final class DatabaseAffinity implements AutoCloseable {
               loop,
               environment.time(),
               thread,
-              this::heard);
+              this::onResult);
     }
 
-    private void heard(Prober.Answer<DatabaseConfig.Role> answer) {
+    private void onResult(Prober.Answer<DatabaseConfig.Role> answer) {
       DatabaseConfig.Role role = answer.value().orElse(DatabaseConfig.Role.UNREACHABLE);
       DampedHealth writable =
-          sight.writable().after(role == DatabaseConfig.Role.PRIMARY, config.schedule());
-      sight = new Sight(sight.name(), sight.near(), writable, role, answer.failure());
+          status.writable().after(role == DatabaseConfig.Role.PRIMARY, config.schedule());
+      status = new ServerStatus(status.name(), status.near(), writable, role, answer.failure());
       decide();
     }
 
@@ -175,7 +175,7 @@ public final class DatabaseAffinity implements AutoCloseable {
      * @param last the role in the last answer
      * @param failure why the server was unreachable; otherwise empty
      */
-    record Sight(
+    record ServerStatus(
         String name,
         boolean near,
         DampedHealth writable,
@@ -201,23 +201,24 @@ public final class DatabaseAffinity implements AutoCloseable {
      * that of the new one. So two servers count as writable only if both say so at the same time,
      * and then until one of them no longer does.
      */
-    Decision next(List<Sight> sights) {
-      long writable = sights.stream().filter(sight -> sight.writable().isHealthy()).count();
-      long primaries = sights.stream().filter(Sight::isPrimaryNow).count();
+    Decision next(List<ServerStatus> statuses) {
+      long writable = statuses.stream().filter(status -> status.writable().isHealthy()).count();
+      long primaries = statuses.stream().filter(ServerStatus::isPrimaryNow).count();
       boolean several = writable > 1 && (primaries > 1 || gate == Gate.SEVERAL_WRITABLE);
       boolean unknown =
-          sights.stream().anyMatch(s -> s.writable().state() == DampedHealth.State.UNKNOWN);
+          statuses.stream().anyMatch(s -> s.writable().state() == DampedHealth.State.UNKNOWN);
       Gate now =
           several
               ? Gate.SEVERAL_WRITABLE
               : writable > 0 ? Gate.OPEN : unknown ? Gate.UNKNOWN : Gate.NONE_WRITABLE;
-      boolean beside = sights.stream().anyMatch(s -> s.near() && s.writable().isHealthy());
+      boolean beside = statuses.stream().anyMatch(s -> s.near() && s.writable().isHealthy());
       return new Decision(now, now == Gate.OPEN && beside);
     }
 
     /** The reason of the decision, for display. */
-    String why(List<Sight> sights) {
-      String roles = sights.stream().map(Sight::toString).collect(Collectors.joining(", "));
+    String why(List<ServerStatus> statuses) {
+      String roles =
+          statuses.stream().map(ServerStatus::toString).collect(Collectors.joining(", "));
       return switch (gate) {
         case OPEN -> roles;
         case UNKNOWN -> "no answer yet: " + roles;

@@ -68,7 +68,7 @@ public record DatabaseConfig(
   public record Postgresql(JdbcAccess access) implements DatabaseConfig.RoleQuery {
 
     /* Before a planned switch, an operator can make the primary read-only. */
-    private static final String QUESTION =
+    private static final String QUERY =
         "select not pg_is_in_recovery() and current_setting('transaction_read_only') = 'off'";
 
     @Override
@@ -76,7 +76,7 @@ public record DatabaseConfig(
       return access.with(
           limit,
           statement -> {
-            try (ResultSet row = statement.executeQuery(QUESTION)) {
+            try (ResultSet row = statement.executeQuery(QUERY)) {
               return row.next() && row.getBoolean(1)
                   ? DatabaseConfig.Role.PRIMARY
                   : DatabaseConfig.Role.STANDBY;
@@ -92,7 +92,7 @@ public record DatabaseConfig(
      * Replicas, and a primary before a planned switch, are read-only for all users but
      * administrators. The variables are on for replicas of Amazon Aurora and for others.
      */
-    private static final String QUESTION =
+    private static final String QUERY =
         "show global variables where variable_name in ('innodb_read_only', 'read_only')"
             + " and value <> 'OFF'";
 
@@ -101,7 +101,7 @@ public record DatabaseConfig(
       return access.with(
           limit,
           statement -> {
-            try (ResultSet readOnly = statement.executeQuery(QUESTION)) {
+            try (ResultSet readOnly = statement.executeQuery(QUERY)) {
               return readOnly.next() ? DatabaseConfig.Role.STANDBY : DatabaseConfig.Role.PRIMARY;
             }
           });

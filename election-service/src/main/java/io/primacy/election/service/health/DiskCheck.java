@@ -32,11 +32,11 @@ final class DiskCheck implements DescribedCheck {
   private static final int BLOCK = 4096;
 
   private final Path directory;
-  private final long asked;
+  private final long required;
 
-  DiskCheck(Path directory, long asked) {
+  DiskCheck(Path directory, long required) {
     this.directory = directory;
-    this.asked = asked;
+    this.required = required;
   }
 
   @Override
@@ -46,9 +46,9 @@ final class DiskCheck implements DescribedCheck {
           directory + (Files.exists(directory) ? " is not a directory" : " does not exist"));
     }
     long free = Files.getFileStore(directory).getUsableSpace();
-    if (free < asked) {
+    if (free < required) {
       return HealthCheck.Result.unhealthy(
-          directory + " has " + Bytes.text(free) + " free, needs " + Bytes.text(asked));
+          directory + " has " + Bytes.text(free) + " free, needs " + Bytes.text(required));
     }
     try {
       write();

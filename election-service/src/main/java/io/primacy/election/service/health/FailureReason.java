@@ -14,13 +14,13 @@ import javax.net.ssl.SSLException;
 final class FailureReason {
 
   /** A chain of causes can be a cycle. */
-  private static final int MOST_CAUSES = 10;
+  private static final int MAX_CAUSES = 10;
 
   private FailureReason() {}
 
   static String of(Throwable failure) {
     List<Throwable> chain =
-        Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MOST_CAUSES).toList();
+        Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES).toList();
     if (chain.stream().anyMatch(UnresolvedAddressException.class::isInstance)) {
       return "unknown host";
     }

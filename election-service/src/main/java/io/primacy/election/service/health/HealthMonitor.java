@@ -28,7 +28,7 @@ public final class HealthMonitor implements AutoCloseable {
    * @throws ConfigurationException if two checks have one name
    */
   public HealthMonitor(List<NamedCheck> checks, Environment environment, Listener listener) {
-    refuseTwins(checks);
+    requireUniqueNames(checks);
     this.environment = environment;
     this.loop = environment.newLoop("health");
     this.listener = listener;
@@ -58,16 +58,16 @@ public final class HealthMonitor implements AutoCloseable {
         });
   }
 
-  private static void refuseTwins(List<NamedCheck> checks) {
+  private static void requireUniqueNames(List<NamedCheck> checks) {
     Set<String> names = new HashSet<>();
-    List<String> twins =
+    List<String> duplicates =
         checks.stream()
             .map(NamedCheck::name)
             .filter(name -> !names.add(name))
             .map(name -> "Two health checks are called '" + name + "': give one another name.")
             .toList();
-    if (!twins.isEmpty()) {
-      throw new ConfigurationException(twins);
+    if (!duplicates.isEmpty()) {
+      throw new ConfigurationException(duplicates);
     }
   }
 
@@ -95,7 +95,7 @@ public final class HealthMonitor implements AutoCloseable {
               loop,
               environment.time(),
               thread,
-              answer -> heard(answer.value().orElseGet(() -> failed(answer.failure()))));
+              answer -> onResult(answer.value().orElseGet(() -> failed(answer.failure()))));
     }
 
     private HealthCheck.Result failed(String reason) {
@@ -105,26 +105,26 @@ public final class HealthMonitor implements AutoCloseable {
               : reason);
     }
 
-    private void heard(HealthCheck.Result verdict) {
+    private void onResult(HealthCheck.Result result) {
       DampedHealth before = condition;
-      condition = condition.after(verdict.healthy(), named.schedule());
+      condition = condition.after(result.healthy(), named.schedule());
       boolean changed = condition.state() != before.state();
       since = changed ? now() : since;
-      view = new HealthCheck.Status(named.name(), condition.isHealthy(), detail(verdict), since);
+      view = new HealthCheck.Status(named.name(), condition.isHealthy(), detail(result), since);
       if (changed && condition.isHealthy()) {
         listener.healthy(named);
       } else if (changed) {
-        listener.unhealthy(named, verdict.detail());
+        listener.unhealthy(named, result.detail());
       }
     }
 
-    private String detail(HealthCheck.Result verdict) {
+    private String detail(HealthCheck.Result result) {
       if (condition.against() == 0) {
-        return verdict.detail();
+        return result.detail();
       }
-      int enough = verdict.healthy() ? named.schedule().rise() : named.schedule().fall();
-      String word = verdict.healthy() ? "well" : "failed";
-      return word + " " + condition.against() + " of " + enough + ": " + verdict.detail();
+      int enough = result.healthy() ? named.schedule().rise() : named.schedule().fall();
+      String word = result.healthy() ? "well" : "failed";
+      return word + " " + condition.against() + " of " + enough + ": " + result.detail();
     }
 
     private Instant now() {

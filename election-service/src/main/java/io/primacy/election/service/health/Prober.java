@@ -31,7 +31,7 @@ public final class Prober<T> {
   private final EventLoop loop;
   private final TimeSource time;
   private final Executor thread;
-  private final Consumer<Answer<T>> heard;
+  private final Consumer<Answer<T>> listener;
 
   private @Nullable Run run; // The one under way.
   private boolean closed;
@@ -40,7 +40,7 @@ public final class Prober<T> {
    * Asks nothing yet.
    *
    * @param thread runs the calls; used by this prober only
-   * @param heard receives every result, on the loop
+   * @param listener receives every result, on the loop
    */
   public Prober(
       Question<T> question,
@@ -48,13 +48,13 @@ public final class Prober<T> {
       EventLoop loop,
       TimeSource time,
       Executor thread,
-      Consumer<Answer<T>> heard) {
+      Consumer<Answer<T>> listener) {
     this.question = question;
     this.schedule = schedule;
     this.loop = loop;
     this.time = time;
     this.thread = thread;
-    this.heard = heard;
+    this.listener = listener;
   }
 
   /** Starts the calls. Call this on the loop. */
@@ -88,8 +88,8 @@ public final class Prober<T> {
     private boolean late;
 
     // Guarded by this.
-    private @Nullable Thread asking;
-    private boolean unwanted;
+    private @Nullable Thread caller;
+    private boolean cancelled;
 
     @Override
     public void run() {
@@ -108,20 +108,20 @@ public final class Prober<T> {
     }
 
     private synchronized void begin() {
-      asking = Thread.currentThread();
-      if (unwanted) {
-        asking.interrupt();
+      caller = Thread.currentThread();
+      if (cancelled) {
+        caller.interrupt();
       }
     }
 
     private synchronized void end() {
-      asking = null;
+      caller = null;
     }
 
     synchronized void interrupt() {
-      unwanted = true;
-      if (asking != null) {
-        asking.interrupt();
+      cancelled = true;
+      if (caller != null) {
+        caller.interrupt();
       }
     }
 
@@ -137,14 +137,14 @@ public final class Prober<T> {
       late = true;
       interrupt();
       long waited = TimeUnit.NANOSECONDS.toMillis(time.nanoTime() - since);
-      heard.accept(Answer.none("no answer within " + waited + " ms"));
+      listener.accept(Answer.none("no answer within " + waited + " ms"));
     }
 
     private void answered(Answer<T> answer) {
       limit.close();
       run = null;
       if (!late && !closed) {
-        heard.accept(answer);
+        listener.accept(answer);
       }
     }
   }

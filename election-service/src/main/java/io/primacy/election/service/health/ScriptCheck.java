@@ -7,11 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Runs a program. Exit code 0 means healthy. The first line it prints is the detail; more than
- * {@value #MOST_OUTPUT} bytes are read and dropped.
+ * {@value #MAX_OUTPUT} bytes are read and dropped.
  *
  * <p>At the timeout the program and all it started are killed, those excepted that have left its
  * tree of processes. What it started and left behind when it ended by itself goes on.
@@ -28,7 +27,7 @@ final class ScriptCheck implements DescribedCheck {
           Schedule.DEFAULT,
           settings -> new ScriptCheck(settings.get(COMMAND)));
 
-  private static final int MOST_OUTPUT = 4096;
+  private static final int MAX_OUTPUT = 4096;
 
   /*
    * Between two looks at the output. A program waits while the pipe is full (64 KB), so the next look
@@ -53,11 +52,11 @@ final class ScriptCheck implements DescribedCheck {
       long pause = SHORTEST_PAUSE_NANOS;
       while (process.isAlive()) {
         if (output.drain()) {
-pause = SHORTEST_PAUSE_NANOS;
-} else {
-process.waitFor(pause, TimeUnit.NANOSECONDS);
-pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS);
-}
+          pause = SHORTEST_PAUSE_NANOS;
+        } else {
+          process.waitFor(pause, TimeUnit.NANOSECONDS);
+          pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS);
+        }
         if (Thread.interrupted()) {
           throw new InterruptedException();
         }
@@ -84,7 +83,7 @@ pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS);
   private static final class Output {
 
     private final InputStream from;
-    private final byte[] kept = new byte[MOST_OUTPUT];
+    private final byte[] kept = new byte[MAX_OUTPUT];
     private final byte[] dropped = new byte[1 << 16];
     private int length;
 
@@ -95,7 +94,7 @@ pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS);
     /* Whether there was something. */
     boolean drain() throws IOException {
       int ready = from.available();
-      int room = Math.min(ready, MOST_OUTPUT - length);
+      int room = Math.min(ready, MAX_OUTPUT - length);
       if (room > 0) {
         length += Math.max(0, from.read(kept, length, room));
       } else if (ready > 0) {

@@ -1,90 +1,80 @@
 package io.primacy.election.service.health;
 
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executor;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.TimeSource;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
-import org.apache.commons.net.ntp.NTPUDPClient;
-import org.apache.commons.net.ntp.NtpV3Packet;
-import org.apache.commons.net.ntp.TimeInfo;
-import org.jspecify.annotations.Nullable;
 
-  /**
-   * Whether this process got to run when it wanted to: a thread wakes up at short intervals and
-   * measures how late it was. The collector, a starved or frozen machine and a stopped process show
-   * in that; one loop of the application that hangs does not.
-   */
-  final class StallCheck implements HealthCheck {
+/**
+ * Whether this process got to run when it wanted to: a thread wakes up at short intervals and
+ * measures how late it was. The collector, a starved or frozen machine and a stopped process show
+ * in that; one loop of the application that hangs does not.
+ */
+final class StallCheck implements HealthCheck {
 
-    private static final Setting<Duration> LIMIT =
-        Setting.duration("limit", "how late the process may be").withDefault(Duration.ofSeconds(1));
+  private static final Setting<Duration> LIMIT =
+      Setting.duration("limit", "how late the process may be").withDefault(Duration.ofSeconds(1));
 
-    /* One stall is seen by one answer only: it counts at once. */
-    static final CheckType TYPE =
-        new CheckType(
-            "stall",
-            List.of(LIMIT),
-            Schedule.DEFAULT.withFall(1),
-            settings -> StallCheck.started(Environment.system().time(), settings.get(LIMIT)));
+  /* One stall is seen by one answer only: it counts at once. */
+  static final CheckType TYPE =
+      new CheckType(
+          "stall",
+          List.of(LIMIT),
+          Schedule.DEFAULT.withFall(1),
+          settings -> StallCheck.started(Environment.system().time(), settings.get(LIMIT)));
 
-    private static final long BEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final long BEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private final TimeSource time;
-    private final long limit;
-    private final AtomicLong latest = new AtomicLong(); // Nanoseconds.
-    
-    private volatile long due; // Written by the heartbeat thread, read by check().
-    private final CountDownLatch closed = new CountDownLatch(1);
+  private final TimeSource time;
+  private final long limit;
+  private final AtomicLong latest = new AtomicLong(); // Nanoseconds.
 
-    private StallCheck(TimeSource time, Duration limit) {
-      this.time = time;
-      this.limit = limit.toMillis();
-      this.due = time.nanoTime() + BEAT_NANOS;
-      
-    }
+  private volatile long due; // Written by the heartbeat thread, read by check().
+  private final CountDownLatch closed = new CountDownLatch(1);
 
-    static StallCheck started(TimeSource time, Duration limit) {
-      StallCheck check = new StallCheck(time, limit);
-      Executor thread = Environment.system().newCallbacks("health-heartbeat");
-thread.execute(check::beat);
-Prober.Threads.close(thread); // The thread exits when its only task returns.
-      return check;
-    }
+  private StallCheck(TimeSource time, Duration limit) {
+    this.time = time;
+    this.limit = limit.toMillis();
+    this.due = time.nanoTime() + BEAT_NANOS;
+  }
 
-    @Override
-    public HealthCheck.Result check(Duration timeout) {
-      long overdue = Math.max(latest.getAndSet(0), time.nanoTime() - due);
-      long late = TimeUnit.NANOSECONDS.toMillis(Math.max(0, overdue));
-      return late <= limit
-          ? HealthCheck.Result.healthy("at most " + late + " ms late")
-          : HealthCheck.Result.unhealthy(
-              "the process did not run for " + late + " ms, allowed " + limit + " ms");
-    }
+  static StallCheck started(TimeSource time, Duration limit) {
+    StallCheck check = new StallCheck(time, limit);
+    Executor thread = Environment.system().newCallbacks("health-heartbeat");
+    thread.execute(check::beat);
+    Prober.Threads.close(thread); // The thread exits when its only task returns.
+    return check;
+  }
 
-    @Override
-    public void close() {
-      closed.countDown();
-    }
+  @Override
+  public HealthCheck.Result check(Duration timeout) {
+    long overdue = Math.max(latest.getAndSet(0), time.nanoTime() - due);
+    long late = TimeUnit.NANOSECONDS.toMillis(Math.max(0, overdue));
+    return late <= limit
+        ? HealthCheck.Result.healthy("at most " + late + " ms late")
+        : HealthCheck.Result.unhealthy(
+            "the process did not run for " + late + " ms, allowed " + limit + " ms");
+  }
 
-    private void beat() {
-      try {
-due = time.nanoTime() + BEAT_NANOS;
-while (!closed.await(BEAT_NANOS, TimeUnit.NANOSECONDS)) {
-latest.accumulateAndGet(time.nanoTime() - due, Math::max);
-due = time.nanoTime() + BEAT_NANOS;
-}
-} catch (InterruptedException e) {
-Thread.currentThread().interrupt();
-}
+  @Override
+  public void close() {
+    closed.countDown();
+  }
+
+  private void beat() {
+    try {
+      due = time.nanoTime() + BEAT_NANOS;
+      while (!closed.await(BEAT_NANOS, TimeUnit.NANOSECONDS)) {
+        latest.accumulateAndGet(time.nanoTime() - due, Math::max);
+        due = time.nanoTime() + BEAT_NANOS;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
+}

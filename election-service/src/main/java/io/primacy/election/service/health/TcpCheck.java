@@ -4,55 +4,44 @@ import io.primacy.election.spi.Setting;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
-  /** Whether somebody accepts connections at an address. Nothing is sent. */
-  final class TcpCheck implements DescribedCheck {
+/** Whether somebody accepts connections at an address. Nothing is sent. */
+final class TcpCheck implements DescribedCheck {
 
-    private static final Setting<InetSocketAddress> ADDRESS =
-        Setting.of("address", "where to connect", "write host:port", Addresses::parse);
+  private static final Setting<InetSocketAddress> ADDRESS =
+      Setting.of("address", "where to connect", "write host:port", Addresses::parse);
 
-    static final CheckType TYPE =
-        new CheckType(
-            "tcp",
-            List.of(ADDRESS),
-            Schedule.DEFAULT,
-            settings -> new TcpCheck(settings.get(ADDRESS)));
+  static final CheckType TYPE =
+      new CheckType(
+          "tcp",
+          List.of(ADDRESS),
+          Schedule.DEFAULT,
+          settings -> new TcpCheck(settings.get(ADDRESS)));
 
-    private final InetSocketAddress address; // Resolved anew each time.
+  private final InetSocketAddress address; // Resolved anew each time.
 
-    TcpCheck(InetSocketAddress address) {
-      this.address = address;
-    }
+  TcpCheck(InetSocketAddress address) {
+    this.address = address;
+  }
 
-    @Override
-    public HealthCheck.Result check(Duration limit) throws IOException {
-      try (Socket socket = new Socket()) {
-        InetSocketAddress now = new InetSocketAddress(address.getHostString(), address.getPort());
-        if (now.isUnresolved()) {
-          return HealthCheck.Result.unhealthy("cannot " + attempt() + ": unknown host");
-        }
-        socket.connect(now, (int) limit.toMillis());
-        return HealthCheck.Result.healthy(Addresses.text(address) + " accepts");
-      } catch (IOException e) {
-        return HealthCheck.Result.unhealthy("cannot " + attempt() + ": " + FailureReason.of(e));
+  @Override
+  public HealthCheck.Result check(Duration limit) throws IOException {
+    try (Socket socket = new Socket()) {
+      InetSocketAddress now = new InetSocketAddress(address.getHostString(), address.getPort());
+      if (now.isUnresolved()) {
+        return HealthCheck.Result.unhealthy("cannot " + attempt() + ": unknown host");
       }
-    }
-
-    @Override
-    public String attempt() {
-      return "connect to " + Addresses.text(address);
+      socket.connect(now, (int) limit.toMillis());
+      return HealthCheck.Result.healthy(Addresses.text(address) + " accepts");
+    } catch (IOException e) {
+      return HealthCheck.Result.unhealthy("cannot " + attempt() + ": " + FailureReason.of(e));
     }
   }
+
+  @Override
+  public String attempt() {
+    return "connect to " + Addresses.text(address);
+  }
+}

@@ -7,20 +7,14 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
-import io.micrometer.core.instrument.Timer;
-import io.micrometer.core.instrument.binder.MeterBinder;
 import io.primacy.election.Contender;
-import io.primacy.election.ElectionObserver;
 import io.primacy.election.ElectionView;
-import io.primacy.election.ElectionView.Transition;
-import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.EndReason;
 import io.primacy.election.FencingToken;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
 import io.primacy.election.NodeView;
-import io.primacy.election.NotLeadingException;
 import io.primacy.election.Renewals;
 import io.primacy.election.SessionView;
 import io.primacy.election.service.ElectionStatus;
@@ -31,21 +25,15 @@ import io.primacy.election.service.NodeStatus;
 import io.primacy.election.service.health.HealthCheck;
 import io.primacy.election.spi.Registration;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.Callable;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ElectionMetrics implements NodeExtension {
 
-  private static final List<String> OF_NODE =
+  private static final List<String> NODE_METER_PREFIXES =
       List.of("primacy.session.", "primacy.store.", "primacy.health.");
 
   private final MeterRegistry registry;
@@ -157,7 +145,7 @@ public final class ElectionMetrics implements NodeExtension {
     }
     String election = id.getTag("election");
     return election == null
-        ? OF_NODE.stream().anyMatch(id.getName()::startsWith)
+        ? NODE_METER_PREFIXES.stream().anyMatch(id.getName()::startsWith)
         : id.getName().startsWith("primacy.") && elections.contains(election);
   }
 
@@ -374,12 +362,4 @@ public final class ElectionMetrics implements NodeExtension {
         .tags(tags(election, "ran", ran ? "yes" : "no"))
         .register(registry);
   }
-
-
-
-
-
-
-
-
 }

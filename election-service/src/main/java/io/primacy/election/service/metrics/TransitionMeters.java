@@ -1,150 +1,113 @@
 package io.primacy.election.service.metrics;
 
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
-import io.micrometer.core.instrument.Timer;
-import io.micrometer.core.instrument.binder.MeterBinder;
-import io.primacy.election.Contender;
 import io.primacy.election.ElectionObserver;
 import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionView.Transition;
-import io.primacy.election.Elections;
-import io.primacy.election.ElectionsConfig;
-import io.primacy.election.EndReason;
-import io.primacy.election.FencingToken;
-import io.primacy.election.LeaderElection;
-import io.primacy.election.Leadership;
-import io.primacy.election.NodeView;
-import io.primacy.election.NotLeadingException;
-import io.primacy.election.Renewals;
-import io.primacy.election.SessionView;
-import io.primacy.election.service.ElectionStatus;
-import io.primacy.election.service.LeaderState;
-import io.primacy.election.service.LifecycleState;
-import io.primacy.election.service.NodeExtension;
-import io.primacy.election.service.NodeStatus;
-import io.primacy.election.service.health.HealthCheck;
-import io.primacy.election.spi.Registration;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.concurrent.Callable;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.ToDoubleFunction;
-import org.jspecify.annotations.Nullable;
 
-  /** Counts the changes of leader in the record of one election, from the first view on. */
-  final class TransitionMeters implements ElectionObserver {
+/** Counts the changes of leader in the record of one election, from the first view on. */
+final class TransitionMeters implements ElectionObserver {
 
-    private static final String OTHER = "other";
-    private static final List<String> CAUSES =
-        List.of(
-            "claim",
-            "release",
-            "transfer",
-            "handover",
-            "step-down",
-            "withdraw",
-            "drain",
-            "failback",
-            "repair",
-            "recovery",
-            OTHER);
+  private static final String OTHER = "other";
+  private static final List<String> CAUSES =
+      List.of(
+          "claim",
+          "release",
+          "transfer",
+          "handover",
+          "step-down",
+          "withdraw",
+          "drain",
+          "failback",
+          "repair",
+          "recovery",
+          OTHER);
 
-    private final MeterRegistry registry;
-    private final Tags tags;
-    private final LongSupplier nanos;
-    private final Function<ElectionView, OptionalLong> silence;
-    private final Counter leaderless;
+  private final MeterRegistry registry;
+  private final Tags tags;
+  private final LongSupplier nanos;
+  private final Function<ElectionView, OptionalLong> silence;
+  private final Counter leaderless;
 
-    // Both confined to the calls of the observer.
-    private List<Transition> known = List.of();
-    private boolean begun;
+  // Both confined to the calls of the observer.
+  private List<Transition> known = List.of();
+  private boolean begun;
 
-    /* Both written by these calls. */
-    private volatile OptionalLong leaderlessSince = OptionalLong.empty();
-    private volatile Optional<ElectionView> latest = Optional.empty();
+  /* Both written by these calls. */
+  private volatile OptionalLong leaderlessSince = OptionalLong.empty();
+  private volatile Optional<ElectionView> latest = Optional.empty();
 
-    /**
-     * @param silence how long the recorded leader has not led, in milliseconds
-     */
-    TransitionMeters(
-        MeterRegistry registry,
-        Tags tags,
-        LongSupplier nanos,
-        Function<ElectionView, OptionalLong> silence) {
-      this.registry = registry;
-      this.tags = tags;
-      this.nanos = nanos;
-      this.silence = silence;
-      this.leaderless =
-          Counter.builder("primacy.leaderless")
-              .baseUnit("seconds")
-              .description(
-                  "The total time without a leader. Increases when the next leader begins.")
-              .tags(tags)
-              .register(registry);
-      CAUSES.forEach(this::counter);
-      Gauge.builder("primacy.leader.absence", this::absence)
-          .baseUnit("seconds")
-          .description(
-              "How long there has been no leader, as seen by this node: the record names none, or"
-                  + " the leader does not renew its session; 0 while there is one.")
-          .tags(tags)
-          .register(registry);
-    }
-
-    @Override
-    public void changed(ElectionView view) {
-      latest = Optional.of(view);
-      if (view.leader().isPresent()) {
-        leaderlessSince = OptionalLong.empty();
-      } else if (leaderlessSince.isEmpty()) {
-        leaderlessSince = OptionalLong.of(nanos.getAsLong());
-      }
-      // The record keeps the last few transitions: one that is missing now was counted before.
-      List<Transition> listed = view.transitions();
-      if (begun) {
-        listed.stream().filter(transition -> !known.contains(transition)).forEach(this::count);
-      }
-      begun = true;
-      known = listed;
-    }
-
-    private void count(Transition transition) {
-      // A newer version may write other causes. Each label value would become a time series.
-      String cause = CAUSES.contains(transition.cause()) ? transition.cause() : OTHER;
-      counter(cause).increment();
-      transition.gapMillis().ifPresent(gap -> leaderless.increment(gap / 1e3));
-    }
-
-    private Counter counter(String cause) {
-      return Counter.builder("primacy.transitions")
-          .description("Changes of leader in the record, by cause.")
-          .tags(tags.and("cause", cause))
-          .register(registry);
-    }
-
-    private double absence() {
-      OptionalLong since = leaderlessSince;
-      return since.isPresent()
-          ? (nanos.getAsLong() - since.getAsLong()) / 1e9
-          : latest.map(silence).orElse(OptionalLong.empty()).orElse(0) / 1e3;
-    }
+  /**
+   * @param silence how long the recorded leader has not led, in milliseconds
+   */
+  TransitionMeters(
+      MeterRegistry registry,
+      Tags tags,
+      LongSupplier nanos,
+      Function<ElectionView, OptionalLong> silence) {
+    this.registry = registry;
+    this.tags = tags;
+    this.nanos = nanos;
+    this.silence = silence;
+    this.leaderless =
+        Counter.builder("primacy.leaderless")
+            .baseUnit("seconds")
+            .description("The total time without a leader. Increases when the next leader begins.")
+            .tags(tags)
+            .register(registry);
+    CAUSES.forEach(this::counter);
+    Gauge.builder("primacy.leader.absence", this::absence)
+        .baseUnit("seconds")
+        .description(
+            "How long there has been no leader, as seen by this node: the record names none, or"
+                + " the leader does not renew its session; 0 while there is one.")
+        .tags(tags)
+        .register(registry);
   }
+
+  @Override
+  public void changed(ElectionView view) {
+    latest = Optional.of(view);
+    if (view.leader().isPresent()) {
+      leaderlessSince = OptionalLong.empty();
+    } else if (leaderlessSince.isEmpty()) {
+      leaderlessSince = OptionalLong.of(nanos.getAsLong());
+    }
+    // The record keeps the last few transitions: one that is missing now was counted before.
+    List<Transition> listed = view.transitions();
+    if (begun) {
+      listed.stream().filter(transition -> !known.contains(transition)).forEach(this::count);
+    }
+    begun = true;
+    known = listed;
+  }
+
+  private void count(Transition transition) {
+    // A newer version may write other causes. Each label value would become a time series.
+    String cause = CAUSES.contains(transition.cause()) ? transition.cause() : OTHER;
+    counter(cause).increment();
+    transition.gapMillis().ifPresent(gap -> leaderless.increment(gap / 1e3));
+  }
+
+  private Counter counter(String cause) {
+    return Counter.builder("primacy.transitions")
+        .description("Changes of leader in the record, by cause.")
+        .tags(tags.and("cause", cause))
+        .register(registry);
+  }
+
+  private double absence() {
+    OptionalLong since = leaderlessSince;
+    return since.isPresent()
+        ? (nanos.getAsLong() - since.getAsLong()) / 1e9
+        : latest.map(silence).orElse(OptionalLong.empty()).orElse(0) / 1e3;
+  }
+}

@@ -49,9 +49,7 @@ class CheckTest {
   @Test
   void tcpTellsAnOpenPortFromAClosedOne() throws Exception {
     ServerSocket open = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-    TcpCheck check =
-        new TcpCheck(
-            Addresses.parse("127.0.0.1:" + open.getLocalPort()));
+    TcpCheck check = new TcpCheck(Addresses.parse("127.0.0.1:" + open.getLocalPort()));
     try (open) {
       assertTrue(check.check(LIMIT).healthy());
     }
@@ -78,8 +76,7 @@ class CheckTest {
     "[fe80::1%eth0]:80, [fe80::1%eth0], 80"
   })
   void anAddressIsReadIfJavaCanConnectToIt(String text, String host, int port) {
-    assertEquals(
-        InetSocketAddress.createUnresolved(host, port), Addresses.parse(text));
+    assertEquals(InetSocketAddress.createUnresolved(host, port), Addresses.parse(text));
   }
 
   @Test
@@ -146,8 +143,7 @@ class CheckTest {
   })
   void jdbcShowsOnlyTheHostsOfItsUrl(String url, String shown) {
     JdbcAccess access = new JdbcAccess(url, Optional.empty(), Optional.empty(), Map.of());
-    assertEquals(
-        "run 'select 1'" + shown, new JdbcCheck(access, "select 1").attempt());
+    assertEquals("run 'select 1'" + shown, new JdbcCheck(access, "select 1").attempt());
   }
 
   private static HttpCheck http(String place, Integer... status) {
@@ -195,8 +191,7 @@ class CheckTest {
     AtomicLong nanos = new AtomicLong(77);
     AtomicLong step = new AtomicLong();
     ClockCheck check =
-        new ClockCheck(
-            clock(nanos, step), Duration.ofMillis(500), Duration.ofSeconds(60));
+        new ClockCheck(clock(nanos, step), Duration.ofMillis(500), Duration.ofSeconds(60));
     assertTrue(check.check(LIMIT).healthy());
 
     nanos.addAndGet(TimeUnit.SECONDS.toNanos(30));
@@ -255,8 +250,7 @@ class CheckTest {
             return real.wallMillis();
           }
         };
-    try (StallCheck check =
-        StallCheck.started(jumping, Duration.ofMinutes(1))) {
+    try (StallCheck check = StallCheck.started(jumping, Duration.ofMinutes(1))) {
       assertTrue(check.check(LIMIT).healthy());
       jump.addAndGet(Duration.ofMinutes(10).toNanos());
       HealthCheck.Result late = check.check(LIMIT);

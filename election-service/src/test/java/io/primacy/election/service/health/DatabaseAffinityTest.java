@@ -3,7 +3,7 @@ package io.primacy.election.service.health;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.primacy.election.service.health.DatabaseAffinity.Decision.Gate;
-import io.primacy.election.service.health.DatabaseAffinity.Decision.Sight;
+import io.primacy.election.service.health.DatabaseAffinity.Decision.ServerStatus;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -15,38 +15,39 @@ class DatabaseAffinityTest {
   @Test
   void oneWritableServerOpensTheGate() {
     DatabaseAffinity.Decision affinity =
-        DatabaseAffinity.Decision.UNKNOWN.next(sights(near(HEALTHY), far(UNHEALTHY)));
+        DatabaseAffinity.Decision.UNKNOWN.next(statuses(near(HEALTHY), far(UNHEALTHY)));
     assertEquals(new DatabaseAffinity.Decision(Gate.OPEN, true), affinity);
     assertEquals(
         new DatabaseAffinity.Decision(Gate.OPEN, false),
-        DatabaseAffinity.Decision.UNKNOWN.next(sights(near(UNHEALTHY), far(HEALTHY))));
+        DatabaseAffinity.Decision.UNKNOWN.next(statuses(near(UNHEALTHY), far(HEALTHY))));
   }
 
   @Test
   void aServerThatDidNotAnswerYetKeepsItShutUnlessAnotherIsWritable() {
     assertEquals(
         DatabaseAffinity.Decision.UNKNOWN,
-        DatabaseAffinity.Decision.UNKNOWN.next(sights(near(DampedHealth.UNKNOWN), far(UNHEALTHY))));
+        DatabaseAffinity.Decision.UNKNOWN.next(
+            statuses(near(DampedHealth.UNKNOWN), far(UNHEALTHY))));
     assertEquals(
         new DatabaseAffinity.Decision(Gate.OPEN, false),
-        DatabaseAffinity.Decision.UNKNOWN.next(sights(near(DampedHealth.UNKNOWN), far(HEALTHY))));
+        DatabaseAffinity.Decision.UNKNOWN.next(statuses(near(DampedHealth.UNKNOWN), far(HEALTHY))));
   }
 
   @Test
   void noWritableServerShutsIt() {
     DatabaseAffinity.Decision affinity =
         new DatabaseAffinity.Decision(Gate.OPEN, true)
-            .next(sights(near(UNHEALTHY), far(UNHEALTHY)));
+            .next(statuses(near(UNHEALTHY), far(UNHEALTHY)));
     assertEquals(new DatabaseAffinity.Decision(Gate.NONE_WRITABLE, false), affinity);
     assertEquals(
         "no server is writable: pg1 standby, pg2 standby",
-        affinity.why(sights(near(UNHEALTHY), far(UNHEALTHY))));
+        affinity.why(statuses(near(UNHEALTHY), far(UNHEALTHY))));
   }
 
   @Test
   void aFailureIsReportedWithItsFirstSentence() {
-    Sight lost =
-        new Sight(
+    ServerStatus lost =
+        new ServerStatus(
             "pg1",
             true,
             UNHEALTHY,
@@ -58,32 +59,33 @@ class DatabaseAffinityTest {
   @Test
   void twoPrimariesAtOnceShutItUntilOneHasFallen() {
     DatabaseAffinity.Decision open = new DatabaseAffinity.Decision(Gate.OPEN, true);
-    DatabaseAffinity.Decision several = open.next(sights(near(HEALTHY), far(HEALTHY)));
+    DatabaseAffinity.Decision several = open.next(statuses(near(HEALTHY), far(HEALTHY)));
     assertEquals(new DatabaseAffinity.Decision(Gate.SEVERAL_WRITABLE, false), several);
 
-    Sight wavers = new Sight("pg2", false, HEALTHY, DatabaseConfig.Role.UNREACHABLE, "refused");
-    assertEquals(several, several.next(sights(near(HEALTHY), wavers)));
-    assertEquals(open, several.next(sights(near(HEALTHY), far(UNHEALTHY))));
+    ServerStatus wavers =
+        new ServerStatus("pg2", false, HEALTHY, DatabaseConfig.Role.UNREACHABLE, "refused");
+    assertEquals(several, several.next(statuses(near(HEALTHY), wavers)));
+    assertEquals(open, several.next(statuses(near(HEALTHY), far(UNHEALTHY))));
   }
 
   @Test
   void aSwitchOverIsNoSplit() {
-    Sight demoted = new Sight("pg1", true, HEALTHY, DatabaseConfig.Role.STANDBY, "");
+    ServerStatus demoted = new ServerStatus("pg1", true, HEALTHY, DatabaseConfig.Role.STANDBY, "");
     DatabaseAffinity.Decision during =
-        new DatabaseAffinity.Decision(Gate.OPEN, true).next(sights(demoted, far(HEALTHY)));
+        new DatabaseAffinity.Decision(Gate.OPEN, true).next(statuses(demoted, far(HEALTHY)));
     assertEquals(Gate.OPEN, during.gate());
   }
 
-  private static List<Sight> sights(Sight near, Sight far) {
+  private static List<ServerStatus> statuses(ServerStatus near, ServerStatus far) {
     return List.of(near, far);
   }
 
-  private static Sight near(DampedHealth condition) {
-    return new Sight("pg1", true, condition, role(condition), "");
+  private static ServerStatus near(DampedHealth condition) {
+    return new ServerStatus("pg1", true, condition, role(condition), "");
   }
 
-  private static Sight far(DampedHealth condition) {
-    return new Sight("pg2", false, condition, role(condition), "");
+  private static ServerStatus far(DampedHealth condition) {
+    return new ServerStatus("pg2", false, condition, role(condition), "");
   }
 
   private static DatabaseConfig.Role role(DampedHealth condition) {

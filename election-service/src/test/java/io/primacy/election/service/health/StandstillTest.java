@@ -56,8 +56,7 @@ class StandstillTest {
     private Stopped() {}
 
     public static void main(String[] arguments) throws InterruptedException {
-      StallCheck check =
-          StallCheck.started(Environment.system().time(), Duration.ofSeconds(2));
+      StallCheck check = StallCheck.started(Environment.system().time(), Duration.ofSeconds(2));
       System.out.println(READY);
       HealthCheck.Result verdict = check.check(Duration.ZERO);
       while (verdict.healthy()) {

@@ -25,8 +25,7 @@ class TransitionMetersTest {
   private long now = Long.MAX_VALUE - SECOND / 2;
   private OptionalLong silence = OptionalLong.empty();
   private final TransitionMeters changes =
-      new TransitionMeters(
-          registry, Tags.of("election", "ledger"), () -> now, view -> silence);
+      new TransitionMeters(registry, Tags.of("election", "ledger"), () -> now, view -> silence);
 
   @Test
   void earlierChangesOfLeaderAreNotCounted() {

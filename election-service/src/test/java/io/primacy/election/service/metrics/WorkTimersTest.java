@@ -16,8 +16,7 @@ class WorkTimersTest {
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
   private long millis;
   private final WorkTimers times =
-      new WorkTimers(
-          registry, name -> Tags.of("election", name), () -> millis * 1_000_000);
+      new WorkTimers(registry, name -> Tags.of("election", name), () -> millis * 1_000_000);
   private LifecycleState.Phase state = LifecycleState.Phase.STANDBY;
 
   @BeforeEach

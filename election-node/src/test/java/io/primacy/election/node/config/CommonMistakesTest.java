@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What people often write into a configuration file by mistake. */
-class OrdinarySlipsTest {
+class CommonMistakesTest {
 
   private static final String FILE =
       """

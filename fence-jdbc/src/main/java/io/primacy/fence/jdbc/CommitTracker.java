@@ -16,9 +16,9 @@ import java.util.concurrent.atomic.AtomicReference;
  * {@code guard} and {@code commit}, only the protection of commits inside the work, and it is
  * logged. {@code transact} and {@code guardUntilReleased} do not depend on it.
  */
-final class Committer {
+final class CommitTracker {
 
-  private static final Logger LOG = System.getLogger(Committer.class.getName());
+  private static final Logger LOG = System.getLogger(CommitTracker.class.getName());
 
   private enum Known {
     NOTHING,

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Collects what is wrong or doubtful in a configuration file and in the files that it includes. */
-final class Problems {
+final class ConfigProblems {
 
   /** What is wrong with one key, and where it is. */
   private record Located(String key, Place place, String sentence) {
@@ -39,9 +39,9 @@ final class Problems {
 
   private final SourceFiles files;
   private final List<Located> found = new ArrayList<>();
-  private final List<Located> doubts = new ArrayList<>();
+  private final List<Located> warnings = new ArrayList<>();
 
-  Problems(SourceFiles files) {
+  ConfigProblems(SourceFiles files) {
     this.files = files;
   }
 
@@ -51,8 +51,8 @@ final class Problems {
   }
 
   /** Reports what is valid, but is probably not what somebody meant. */
-  void doubt(String key, @Nullable ConfigOrigin origin, String sentence) {
-    doubt(key, place(key, origin), sentence);
+  void warn(String key, @Nullable ConfigOrigin origin, String sentence) {
+    warn(key, place(key, origin), sentence);
   }
 
   /* Messages name the keys of elections without the first section. */
@@ -61,8 +61,8 @@ final class Problems {
     return files.place(INDEXES.matcher(full).replaceAll(""), origin);
   }
 
-  void doubt(String key, Place place, String sentence) {
-    doubts.add(new Located(key, place, sentence));
+  void warn(String key, Place place, String sentence) {
+    warnings.add(new Located(key, place, sentence));
   }
 
   int count() {
@@ -71,9 +71,9 @@ final class Problems {
 
   /** The doubts in the order of the files. */
   List<String> warnings() {
-    return doubts.stream()
+    return warnings.stream()
         .sorted(IN_ORDER)
-        .map(doubt -> doubt.problem().sentence())
+        .map(warning -> warning.problem().sentence())
         .distinct()
         .toList();
   }
@@ -82,17 +82,17 @@ final class Problems {
   void throwIfAny() {
     if (!found.isEmpty()) {
       throw ConfigurationException.of(
-          found.stream().sorted(IN_ORDER).map(this::withDoubts).map(Located::problem).toList());
+          found.stream().sorted(IN_ORDER).map(this::withWarnings).map(Located::problem).toList());
     }
   }
 
   /* What is doubtful about a value is probably the cause of its error. */
-  private Located withDoubts(Located problem) {
+  private Located withWarnings(Located problem) {
     String key = INDEXES.matcher(problem.key()).replaceAll("");
     String causes =
-        doubts.stream()
-            .filter(doubt -> doubt.key().equals(key) && doubt.place().equals(problem.place()))
-            .map(doubt -> " Cause: " + doubt.sentence())
+        warnings.stream()
+            .filter(warning -> warning.key().equals(key) && warning.place().equals(problem.place()))
+            .map(warning -> " Cause: " + warning.sentence())
             .distinct()
             .collect(Collectors.joining());
     return new Located(problem.key(), problem.place(), problem.sentence() + causes);

@@ -19,12 +19,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Output to a disk that becomes full. */
-class PatientOutputTest {
+class RetryingOutputTest {
 
   private final Disk disk = new Disk();
   private final List<String> failures = new ArrayList<>();
-  private final PatientOutput output =
-      new PatientOutput(disk, cause -> failures.add(cause.getMessage()));
+  private final RetryingOutput output =
+      new RetryingOutput(disk, cause -> failures.add(cause.getMessage()));
 
   @Test
   void eventsArePrintedWhenTheDiskHasSpaceAgain() {
@@ -62,7 +62,7 @@ class PatientOutputTest {
   void onlyTheLastPartIsKept() {
     disk.space.set(0);
     String line = "x".repeat(999) + "\n";
-    for (int i = 0; i < 2 * PatientOutput.MOST_BYTES / line.length(); i++) {
+    for (int i = 0; i < 2 * RetryingOutput.MAX_BYTES / line.length(); i++) {
       print(line);
     }
     disk.space.set(Integer.MAX_VALUE);
@@ -70,8 +70,8 @@ class PatientOutputTest {
 
     String printed = disk.contents.toString(UTF_8);
     assertThat(printed).endsWith("\nlast\n");
-    assertThat(printed.length()).isGreaterThan(PatientOutput.MOST_BYTES - 2 * line.length());
-    assertThat(printed.length()).isLessThanOrEqualTo(PatientOutput.MOST_BYTES + 1);
+    assertThat(printed.length()).isGreaterThan(RetryingOutput.MAX_BYTES - 2 * line.length());
+    assertThat(printed.length()).isLessThanOrEqualTo(RetryingOutput.MAX_BYTES + 1);
     assertEquals(1, failures.size());
   }
 

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * @param views the elections that the command concerns
  * @param contents empty if the store cannot list its records. Asked only to explain a finding
  */
-record NeverSeen(
+record UnknownNames(
     String namespace, List<ElectionView> views, Supplier<Optional<StoreContents>> contents) {
 
   /** Whether a node is a candidate or has led, according to these elections. */
@@ -61,7 +61,7 @@ record NeverSeen(
 
   private Optional<String> namespace(Optional<StoreContents> store) {
     List<String> used = store.map(StoreContents::namespacesWithNodes).orElse(List.of());
-    if (used.contains(namespace) || views.stream().anyMatch(NeverSeen::wasUsed)) {
+    if (used.contains(namespace) || views.stream().anyMatch(UnknownNames::wasUsed)) {
       return Optional.empty();
     }
     return Optional.of(

@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
  * valid, so the node starts, and a message names them. No message contains a value, which may be
  * secret.
  */
-final class Doubts {
+final class SuspiciousValues {
 
   /**
    * A value that is probably not what somebody meant.
    *
    * @param key the full key
    */
-  record Doubt(String key, int line, String sentence) {}
+  record Warning(String key, int line, String sentence) {}
 
   private static final String TYPOGRAPHIC = "“”„‟‘’‚‛«»‹›＂＇";
   private static final Pattern HEALTH_COMMAND =
@@ -36,21 +36,22 @@ final class Doubts {
   private static final Pattern VARIABLE = Pattern.compile("\"*(?:\\$[A-Z_]{2,}|%[A-Z_]{2,}%)\"*");
   private static final Pattern HOME = Pattern.compile("\"*~/.*", Pattern.DOTALL);
   private static final Pattern ARGUMENTS = Pattern.compile("[^\"].*\\s.*|\"\\S+\\s+-.*");
-  private static final Pattern OF_A_SHELL = Pattern.compile("\"?(?:[|<>;]|&&|\\|\\||>>|2>&1)\"?");
+  private static final Pattern SHELL_OPERATOR =
+      Pattern.compile("\"?(?:[|<>;]|&&|\\|\\||>>|2>&1)\"?");
   private static final String ONE_PROGRAM =
       "this is the name of one program with spaces in it. To give it arguments, write a list, for"
           + " example [df, /var].";
   private static final String LISTED = "primacy.elections";
 
-  private Doubts() {}
+  private SuspiciousValues() {}
 
   static boolean isTypographic(char letter) {
     return TYPOGRAPHIC.indexOf(letter) >= 0;
   }
 
   /** All doubtful values of a file. */
-  static List<Doubt> in(WrittenText written) {
-    List<Doubt> doubts = new ArrayList<>();
+  static List<Warning> in(WrittenText written) {
+    List<Warning> warnings = new ArrayList<>();
     Map<String, Integer> lists = new HashMap<>();
     Map<String, Value> texts = new HashMap<>();
     @Nullable Value before = null;
@@ -64,12 +65,12 @@ final class Doubts {
       about(value)
           .or(() -> replaced)
           .or(() -> oneProgram)
-          .ifPresent(why -> doubts.add(new Doubt(name, value.line(), name + ": " + why)));
+          .ifPresent(why -> warnings.add(new Warning(name, value.line(), name + ": " + why)));
       if (value.key().equals(LISTED) && value.shape() == Shape.LIST && !value.isAdded()) {
         Integer other = lists.put(LISTED, value.line());
         if (other != null) {
-          doubts.add(
-              new Doubt(
+          warnings.add(
+              new Warning(
                   name,
                   value.line(),
                   name
@@ -80,15 +81,15 @@ final class Doubts {
       }
       boolean isMerged = value.isElement() && value.isAdded() && value.shape() == Shape.OBJECT;
       if (isMerged && before != null && !before.key().equals(value.key())) {
-        doubts.add(
-            new Doubt(
+        warnings.add(
+            new Warning(
                 name,
                 value.line(),
                 name + ": without a comma between them, two objects of a list are one. Write it."));
       }
       before = value;
     }
-    return doubts;
+    return warnings;
   }
 
   /*
@@ -163,7 +164,7 @@ final class Doubts {
     }
     if (value.isElement()
         && COMMAND.matcher(value.key()).matches()
-        && OF_A_SHELL.matcher(text).matches()) {
+        && SHELL_OPERATOR.matcher(text).matches()) {
       return Optional.of(
           "no shell reads this command, so the program gets "
               + text.replace("\"", "")

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  * Output that sometimes cannot be written, for example because the disk is full. Keeps the last
  * part of it, and tries again with the next output. So a caller never fails.
  */
-public final class PatientOutput extends OutputStream {
+public final class RetryingOutput extends OutputStream {
 
   /** Thousands of events. */
-  static final int MOST_BYTES = 1 << 20;
+  static final int MAX_BYTES = 1 << 20;
 
   private static final byte[] LINE_BREAK = {'\n'};
 
@@ -35,7 +35,7 @@ public final class PatientOutput extends OutputStream {
   /**
    * @param failed called once, when output cannot be written for the first time
    */
-  public PatientOutput(OutputStream target, Consumer<IOException> failed) {
+  public RetryingOutput(OutputStream target, Consumer<IOException> failed) {
     this.target = target;
     this.failed = failed;
   }
@@ -51,7 +51,7 @@ public final class PatientOutput extends OutputStream {
   private static PrintStream standard(String name, FileDescriptor descriptor) {
     Consumer<IOException> log =
         cause ->
-            System.getLogger(PatientOutput.class.getName())
+            System.getLogger(RetryingOutput.class.getName())
                 .log(
                     Level.WARNING,
                     "{0} cannot be written: {1}. This process continues, and prints the last 1 MB of"
@@ -59,7 +59,7 @@ public final class PatientOutput extends OutputStream {
                     name,
                     cause.getMessage());
     return new PrintStream(
-        new PatientOutput(new FileOutputStream(descriptor), log), true, Charset.defaultCharset());
+        new RetryingOutput(new FileOutputStream(descriptor), log), true, Charset.defaultCharset());
   }
 
   @Override
@@ -79,7 +79,7 @@ public final class PatientOutput extends OutputStream {
   private synchronized @Nullable IOException writeAll(byte[] next) {
     waiting.add(next);
     size += next.length;
-    while (size > MOST_BYTES && waiting.size() > 1) {
+    while (size > MAX_BYTES && waiting.size() > 1) {
       size -= waiting.remove().length;
     }
     try {
