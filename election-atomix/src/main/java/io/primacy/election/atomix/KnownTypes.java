@@ -9,7 +9,6 @@ import io.atomix.primitive.service.ServiceConfig;
 import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
 import io.atomix.utils.serializer.Namespace;
 import io.atomix.utils.serializer.Serializer;
-import io.primacy.election.atomix.SafeRaft.LogReaders;
 import java.lang.invoke.VarHandle;
 
 /**

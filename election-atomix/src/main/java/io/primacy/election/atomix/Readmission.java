@@ -2,7 +2,6 @@ package io.primacy.election.atomix;
 
 import io.atomix.cluster.MemberId;
 import io.atomix.protocols.raft.impl.RaftContext;
-import io.primacy.election.atomix.SafeMessages.VoteGuard;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.ReconnectPause;

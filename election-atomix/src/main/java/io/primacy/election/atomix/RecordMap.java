@@ -4,9 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.atomix.core.map.AtomicMapEvent;
 import io.atomix.core.map.impl.MapEntryUpdateResult;
-import io.atomix.primitive.operation.OperationId;
-import io.atomix.primitive.operation.PrimitiveOperation;
-import io.atomix.primitive.service.ServiceConfig;
 import io.atomix.utils.serializer.Serializer;
 import io.atomix.utils.time.Versioned;
 import io.primacy.election.spi.BackendException;
@@ -67,20 +64,22 @@ final class RecordMap implements VoterClient.Listener {
 
   CompletableFuture<Optional<StoredRecord>> read(String path) {
     return client.query(
-        readOperation(path), (index, answer) -> isNewest(path, index), RecordMap::readResult);
+        MapOperations.readOperation(path),
+        (index, answer) -> isNewest(path, index),
+        RecordMap::readResult);
   }
 
   /** The paths of all records. */
   CompletableFuture<Set<String>> paths() {
     return client.query(
-        query("keySet"),
+        MapOperations.query("keySet"),
         (index, answer) -> true,
         answer -> Set.copyOf(SERIALIZER.<Set<String>>decode(requireNonNull(answer))));
   }
 
   CompletableFuture<WriteOutcome> write(String path, long expected, byte[] value) {
     return client.command(
-        writeOperation(path, expected, value),
+        MapOperations.writeOperation(path, expected, value),
         answer -> {
           MapEntryUpdateResult<String, byte[]> result = SERIALIZER.decode(requireNonNull(answer));
           boolean isNewest = isNewest(path, result.version());
@@ -135,7 +134,7 @@ final class RecordMap implements VoterClient.Listener {
     var unused =
         client
             .query(
-                query("getAllPresent", new HashSet<>(paths)),
+                MapOperations.query("getAllPresent", new HashSet<>(paths)),
                 (index, value) -> {
                   hintChanged(paths, value);
                   return true;
@@ -156,38 +155,9 @@ final class RecordMap implements VoterClient.Listener {
     }
   }
 
-  /** The configuration with which the library creates the map. */
-  static byte[] config() {
-    return SERIALIZER.encode(new ServiceConfig());
-  }
-
-  static PrimitiveOperation readOperation(String path) {
-    return query("get", path);
-  }
-
   static Optional<StoredRecord> readResult(byte @Nullable [] answer) {
     Versioned<byte[]> entry = answer == null ? null : SERIALIZER.decode(answer);
     return record(entry);
-  }
-
-  /** Writes if the entry has the expected version, where 0 means that there is no entry. */
-  static PrimitiveOperation writeOperation(String path, long expected, byte[] value) {
-    return expected == 0
-        ? command("putIfAbsentWithTtl", path, value, 0L)
-        : command("replaceVersion", path, expected, value);
-  }
-
-  /** Requests an event for each change. */
-  static PrimitiveOperation listen() {
-    return command("listen");
-  }
-
-  private static PrimitiveOperation command(String name, Object... arguments) {
-    return PrimitiveOperation.operation(OperationId.command(name), SERIALIZER.encode(arguments));
-  }
-
-  private static PrimitiveOperation query(String name, Object... arguments) {
-    return PrimitiveOperation.operation(OperationId.query(name), SERIALIZER.encode(arguments));
   }
 
   private static Optional<StoredRecord> record(@Nullable Versioned<byte[]> entry) {

@@ -18,7 +18,6 @@ import io.atomix.protocols.raft.protocol.VoteResponse;
 import io.atomix.protocols.raft.storage.snapshot.Snapshot;
 import io.atomix.utils.concurrent.ThreadContext;
 import io.primacy.election.atomix.LeaderWatch.ElectionStagger;
-import io.primacy.election.atomix.SafeRaft.LogReaders;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -100,7 +99,7 @@ final class SafeMessages extends RaftServerCommunicator {
       Function<OpenSessionRequest, CompletableFuture<OpenSessionResponse>> handler) {
     super.registerOpenSessionHandler(
         request -> {
-          if (!Arrays.equals(request.serviceConfig(), RecordMap.config())) {
+          if (!Arrays.equals(request.serviceConfig(), MapOperations.config())) {
             throw new IllegalArgumentException("The map has no configuration");
           }
           return handler.apply(request);
@@ -287,59 +286,5 @@ final class SafeMessages extends RaftServerCommunicator {
         .withStatus(RaftResponse.Status.ERROR)
         .withError(RaftError.Type.ILLEGAL_MEMBER_STATE)
         .build();
-  }
-
-  /**
-   * Makes sure that this voter votes for one candidate in a term. The library forgets its vote as
-   * soon as it learns of a leader, and can then vote again in the same term. Thread-safe.
-   */
-  static final class VoteGuard {
-
-    private long floor; // Guarded by this.
-    private long term; // Guarded by this.
-    private @Nullable MemberId candidate; // Guarded by this.
-
-    /**
-     * @param floor the last term without votes, because an earlier run or a lost log may have voted
-     *     in it
-     */
-    VoteGuard(long floor) {
-      this.floor = floor;
-    }
-
-    /** Excludes more terms. */
-    synchronized void exclude(long upTo) {
-      floor = Math.max(floor, upTo);
-    }
-
-    /**
-     * Reserves the vote in a term for a candidate. Returns false if another one has, or may have,
-     * got it.
-     */
-    synchronized boolean take(long wanted, MemberId who) {
-      if (wanted <= floor || wanted < term) {
-        return false;
-      }
-      if (wanted > term || candidate == null) {
-        term = wanted;
-        candidate = who;
-      }
-      return who.equals(candidate);
-    }
-
-    /** Notes who leads in a term. */
-    synchronized void leads(long of, MemberId who) {
-      if (of > term || (of == term && candidate == null)) {
-        term = of;
-        candidate = who;
-      }
-    }
-
-    /** Releases the vote because the candidate did not get it. */
-    synchronized void release(long of, MemberId who) {
-      if (of == term && who.equals(candidate)) {
-        candidate = null;
-      }
-    }
   }
 }

@@ -7,7 +7,6 @@ import io.atomix.protocols.raft.RaftServer;
 import io.atomix.protocols.raft.impl.RaftContext;
 import io.atomix.protocols.raft.protocol.RaftServerProtocol;
 import io.atomix.protocols.raft.storage.RaftStorage;
-import io.atomix.protocols.raft.storage.log.RaftLog;
 import io.atomix.protocols.raft.storage.log.RaftLogWriter;
 import io.atomix.protocols.raft.storage.log.entry.RaftLogEntry;
 import io.atomix.protocols.raft.storage.snapshot.Snapshot;
@@ -15,19 +14,15 @@ import io.atomix.protocols.raft.storage.snapshot.SnapshotStore;
 import io.atomix.storage.StorageException;
 import io.atomix.storage.journal.Indexed;
 import io.atomix.storage.journal.JournalSegmentDescriptor;
-import io.atomix.storage.journal.SegmentedJournal;
-import io.atomix.storage.journal.SegmentedJournalReader;
 import io.atomix.storage.journal.SegmentedJournalWriter;
 import io.atomix.utils.concurrent.ThreadContextFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -332,53 +327,6 @@ final class SafeRaft extends RaftContext {
 
     private FileChannel channel() {
       return (FileChannel) CHANNEL.get(CURRENT.get(journal));
-    }
-  }
-
-  /**
-   * Resets the readers of a voter's log. Each reader reads ahead into its buffer. When a new leader
-   * replaces entries, the library resets only the readers that have passed them. A reader just
-   * before them still has the old entries in its buffer. The voter then applied an entry that was
-   * never committed, and if the new entry had another length, nothing after it.
-   *
-   * <p>The readers are private; the names of the fields are those of Atomix 3.1.12, the last
-   * release. Used on the voter's thread only, as the readers are.
-   */
-  static final class LogReaders {
-
-    private static final VarHandle JOURNAL =
-        field(RaftLog.class, "journal", SegmentedJournal.class);
-    private static final VarHandle READERS =
-        field(SegmentedJournal.class, "readers", Collection.class);
-
-    private final RaftLog log;
-
-    LogReaders(RaftLog log) {
-      this.log = log;
-    }
-
-    /** Drops everything that was read ahead. */
-    void forget() {
-      for (Object reader : (Collection<?>) READERS.get(journal(log))) {
-        SegmentedJournalReader<?> each = (SegmentedJournalReader<?>) reader;
-        each.reset(each.getNextIndex());
-      }
-    }
-
-    /** The log's files. */
-    @SuppressWarnings("unchecked") // The library has no logs of anything else.
-    static SegmentedJournal<RaftLogEntry> journal(RaftLog log) {
-      return (SegmentedJournal<RaftLogEntry>) JOURNAL.get(log);
-    }
-
-    /** A private field of the library. */
-    static VarHandle field(Class<?> of, String name, Class<?> type) {
-      try {
-        return MethodHandles.privateLookupIn(of, MethodHandles.lookup())
-            .findVarHandle(of, name, type);
-      } catch (ReflectiveOperationException e) {
-        throw new LinkageError("Atomix 3.1.12 is needed: its logs have " + name, e);
-      }
     }
   }
 }

@@ -13,7 +13,6 @@ import io.atomix.utils.concurrent.ThreadModel;
 import io.primacy.election.atomix.LeaderWatch.ElectionStagger;
 import io.primacy.election.atomix.Network.StaticMembership;
 import io.primacy.election.atomix.Readmission.TermFile;
-import io.primacy.election.atomix.SafeMessages.VoteGuard;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.EventLoop;

@@ -270,7 +270,7 @@ final class VoterClient {
             .withMemberId(self)
             .withServiceName(MAP)
             .withServiceType(AtomicMapType.instance())
-            .withServiceConfig(RecordMap.config())
+            .withServiceConfig(MapOperations.config())
             .withReadConsistency(ReadConsistency.LINEARIZABLE)
             .withMinTimeout(sessionTimeout.toMillis())
             .withMaxTimeout(sessionTimeout.toMillis())
@@ -322,7 +322,7 @@ final class VoterClient {
     }
     protocol.registerPublishListener(opened.id, event -> receive(opened, event), loop);
     CompletableFuture<?> unused =
-        command(RecordMap.listen(), answer -> opened).thenRun(this::tellAnythingChanged);
+        command(MapOperations.listen(), answer -> opened).thenRun(this::tellAnythingChanged);
     keepAlive();
     Deque<Waiting> now = new ArrayDeque<>(waiting);
     waiting.clear();

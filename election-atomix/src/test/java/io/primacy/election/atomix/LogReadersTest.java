@@ -7,7 +7,6 @@ import io.atomix.protocols.raft.storage.log.RaftLog;
 import io.atomix.protocols.raft.storage.log.RaftLogReader;
 import io.atomix.protocols.raft.storage.log.entry.InitializeEntry;
 import io.atomix.storage.StorageLevel;
-import io.primacy.election.atomix.SafeRaft.LogReaders;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.atomix.protocols.raft.impl.RaftContext;
 import io.primacy.election.atomix.Network.StaticMembership;
 import io.primacy.election.atomix.Readmission.TermFile;
-import io.primacy.election.atomix.SafeMessages.VoteGuard;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.Registration;

@@ -19,7 +19,6 @@ import io.atomix.protocols.raft.storage.log.entry.RaftLogEntry;
 import io.atomix.utils.serializer.Serializer;
 import io.primacy.election.atomix.LeaderWatch.ElectionStagger;
 import io.primacy.election.atomix.Network.StaticMembership;
-import io.primacy.election.atomix.SafeRaft.LogReaders;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.embedded.VoterAddress;

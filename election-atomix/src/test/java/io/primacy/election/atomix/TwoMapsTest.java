@@ -109,7 +109,7 @@ final class TwoMapsTest {
                       .withMemberId(network.membership().getLocalMember().id())
                       .withServiceName(map)
                       .withServiceType(AtomicMapType.instance())
-                      .withServiceConfig(RecordMap.config())
+                      .withServiceConfig(MapOperations.config())
                       .withReadConsistency(ReadConsistency.LINEARIZABLE)
                       .withMinTimeout(120_000)
                       .withMaxTimeout(120_000)
@@ -127,14 +127,14 @@ final class TwoMapsTest {
                   CommandRequest.builder()
                       .withSession(session)
                       .withSequence(commands)
-                      .withOperation(RecordMap.writeOperation(path, 0, TestVoters.bytes(value)))
+                      .withOperation(MapOperations.writeOperation(path, 0, TestVoters.bytes(value)))
                       .build())
               .join();
       assertEquals(RaftResponse.Status.OK, answer.status(), answer::toString);
     }
 
     boolean has(String path) {
-      PrimitiveOperation read = RecordMap.readOperation(path);
+      PrimitiveOperation read = MapOperations.readOperation(path);
       var answer =
           voters
               .query(

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.atomix.cluster.MemberId;
-import io.primacy.election.atomix.SafeMessages.VoteGuard;
 import org.junit.jupiter.api.Test;
 
 /** One candidate in a term, whatever the library forgets. */

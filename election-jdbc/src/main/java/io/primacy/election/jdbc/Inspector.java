@@ -1,5 +1,7 @@
 package io.primacy.election.jdbc;
 
+import static io.primacy.election.jdbc.ServerHistory.MOST_RECORDS;
+
 import io.primacy.election.jdbc.RecoverySql.Row;
 import io.primacy.election.jdbc.ServerIdentity.Mode;
 import io.primacy.election.spi.BackendException;
@@ -20,9 +22,6 @@ import java.util.stream.Collectors;
 /** Inspects the store on one connection, and takes the steps of its recovery there. */
 final class Inspector {
 
-  /** A recovery holds all records in memory. */
-  static final int MOST_RECORDS = 200_000;
-
   private static final int RECORDS_PER_READ = 100;
   private static final int BYTES_PER_WRITE = 1 << 20; // Servers limit the length of a statement.
   private static final int RECORDS_PER_STEP = 1000;
@@ -33,7 +32,7 @@ final class Inspector {
   private final ServerHistory history;
   private final Primary<?> primary;
   private final OtherServers others;
-  private final SqlRecovery.Runner runner;
+  private final SqlExecutor executor;
 
   /* Each node inspects many times during the wait, and hardly any record changes. */
   private final Map<String, StoredRecord> records = new HashMap<>();
@@ -44,14 +43,14 @@ final class Inspector {
       ServerHistory history,
       Primary<?> primary,
       OtherServers others,
-      SqlRecovery.Runner runner) {
+      SqlExecutor executor) {
     this.server = server;
     this.sql = server.recovery();
     this.self = self;
     this.history = history;
     this.primary = primary;
     this.others = others;
-    this.runner = runner;
+    this.executor = executor;
   }
 
   Inspection inspect() throws SQLException {
@@ -192,7 +191,7 @@ final class Inspector {
     }
 
     private CompletionStage<Void> run(Step step) {
-      return runner
+      return executor
           .submit(
               () -> {
                 step.execute();

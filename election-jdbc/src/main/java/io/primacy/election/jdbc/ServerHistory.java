@@ -23,6 +23,9 @@ import java.util.stream.Stream;
  */
 final class ServerHistory {
 
+  /** A recovery holds all records in memory. */
+  static final int MOST_RECORDS = 200_000;
+
   static final String MARKED = "a recovery has begun";
 
   private final String title;
@@ -100,7 +103,7 @@ final class ServerHistory {
     Optional<String> doubt = known.doubt(state, self, sql);
     if (doubt.isEmpty() && needsRecovery) {
       // A single record may have shown the loss, and a new connection does not change that.
-      doubt = known.memory.contradiction(sql.recovery().versions(Inspector.MOST_RECORDS));
+      doubt = known.memory.contradiction(sql.recovery().versions(MOST_RECORDS));
     }
     if (doubt.isPresent()) {
       throw refusal(doubt.get());

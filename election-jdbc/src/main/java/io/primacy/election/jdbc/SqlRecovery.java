@@ -61,17 +61,7 @@ final class SqlRecovery<C extends SqlConnection> implements StoreRecovery {
     }
   }
 
-  /** Something that blocks until the database answers. */
-  interface Call<T> {
-    T execute() throws SQLException;
-  }
-
-  /** Runs the calls of one recovery, one after the other. */
-  interface Runner {
-    <T> CompletionStage<T> submit(Call<T> call);
-  }
-
-  private final class Worker implements Runner {
+  private final class Worker implements SqlExecutor {
 
     private final ThreadFactory daemons =
         task -> {

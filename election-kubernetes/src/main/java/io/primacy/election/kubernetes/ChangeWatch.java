@@ -103,7 +103,7 @@ final class ChangeWatch {
     this.loop = loop;
     this.time = time;
     this.callTimeout = callTimeout;
-    this.marker = RecoveryMarker.name(namespace);
+    this.marker = LeaseObject.markerName(namespace);
     this.selector =
         "?labelSelector=" + LeaseObject.NAMESPACE + "%3D" + LeaseObject.label(namespace);
   }

@@ -126,7 +126,7 @@ final class LeaseObject {
       String namespace, byte[] progress, String annotation, long number, long resourceVersion) {
     ObjectNode object = JSON.createObjectNode();
     object.put("apiVersion", "coordination.k8s.io/v1").put("kind", "Lease");
-    ObjectNode metadata = object.putObject("metadata").put("name", RecoveryMarker.name(namespace));
+    ObjectNode metadata = object.putObject("metadata").put("name", markerName(namespace));
     metadata.putObject("labels").put(MANAGED_BY, "primacy").put(NAMESPACE, label(namespace));
     metadata
         .putObject("annotations")
@@ -136,6 +136,14 @@ final class LeaseObject {
       metadata.put("resourceVersion", Long.toString(resourceVersion));
     }
     return bytes(object);
+  }
+
+  /**
+   * The name of the {@link RecoveryMarker}. {@code kubectl delete} goes by name, so the marker
+   * outlasts the records, "primacy-...".
+   */
+  static String markerName(String namespace) {
+    return "recovery-of-" + name(namespace);
   }
 
   private static ObjectNode withAdded(ObjectNode metadata, long added) {

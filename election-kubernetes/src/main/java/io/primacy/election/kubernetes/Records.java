@@ -241,7 +241,7 @@ final class Records {
   }
 
   String markerUrl() {
-    return collection() + "/" + RecoveryMarker.name(namespace);
+    return collection() + "/" + LeaseObject.markerName(namespace);
   }
 
   /** Why calls are refused until a recovery has ended. Can be called on any thread. */

@@ -18,11 +18,6 @@ record RecoveryMarker(JsonNode object) {
   static final String BEGAN = "primacy.io/recovery-began-at-version";
   static final String FLOOR = "primacy.io/recovered-above";
 
-  /** {@code kubectl delete} goes by name, so the marker outlasts the records, "primacy-...". */
-  static String name(String namespace) {
-    return "recovery-of-" + LeaseObject.name(namespace);
-  }
-
   /** The marker in the answer to a GET. */
   static RecoveryMarker of(Answer answer, Access access) {
     return switch (answer.kind(false)) {

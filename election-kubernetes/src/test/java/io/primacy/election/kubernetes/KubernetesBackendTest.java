@@ -221,7 +221,7 @@ final class KubernetesBackendTest {
     Stores.join(Stores.inspect(store).save(new byte[] {1}));
     kubernetes.delete(NAME);
     assertThat(Stores.inspect(store).findings().cause()).isPresent();
-    kubernetes.delete(RecoveryMarker.name("default"));
+    kubernetes.delete(LeaseObject.markerName("default"));
     assertEquals(Optional.empty(), Stores.inspect(store).findings().cause());
 
     long next = commit(store, 0, "new");

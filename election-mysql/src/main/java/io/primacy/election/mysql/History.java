@@ -30,8 +30,8 @@ final class History implements HistorySql {
   @Override
   public Optional<ServerState> find() throws SQLException {
     Map<String, String> variables = database.variables();
-    Problems.requireOnePrimary(variables);
-    Problems.requireSynced(variables, durability);
+    MysqlServerChecks.requireOnePrimary(variables);
+    MysqlServerChecks.requireSynced(variables, durability);
     Optional<String> owner = stored(database);
     return owner.isEmpty() ? Optional.empty() : Optional.of(state(owner.get(), variables));
   }
@@ -88,7 +88,7 @@ final class History implements HistorySql {
           });
     } catch (SQLException e) {
       if (e.getErrorCode() != Problems.NO_TABLE) {
-        throw Problems.explain(e, database);
+        throw Tables.explain(e, database);
       }
     }
     return found.stream().findFirst();

@@ -26,7 +26,7 @@ final class Origins {
           "SHOW CREATE TABLE primacy_record",
           row -> definition[0] = String.valueOf(row.getString(2)));
     } catch (SQLException e) {
-      throw Problems.explain(e, database);
+      throw Tables.explain(e, database);
     }
     Matcher counter = COUNTER.matcher(definition[0]);
     return counter.find() ? Long.parseLong(counter.group(1)) : 1;

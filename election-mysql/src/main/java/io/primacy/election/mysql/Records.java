@@ -207,12 +207,12 @@ final class Records implements RecordSql {
 
   @Override
   public List<String> warnings() throws SQLException {
-    return Problems.warnings(database, database.login(), durability);
+    return MysqlServerChecks.warnings(database, database.login(), durability);
   }
 
   @Override
   public BackendException explain(SQLException failure, boolean mayWrite) {
-    return Problems.explain(failure, database);
+    return Tables.explain(failure, database);
   }
 
   @Override

@@ -169,7 +169,7 @@ final class Recovery implements RecoverySql {
     try {
       database.update(sql + " AND " + database.here(), parameters);
     } catch (SQLException e) {
-      throw Problems.explain(e, database);
+      throw Tables.explain(e, database);
     }
   }
 }

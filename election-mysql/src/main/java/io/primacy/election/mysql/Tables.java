@@ -38,7 +38,7 @@ final class Tables {
         database.execute(statement);
       } catch (SQLException e) {
         if (e.getErrorCode() != Problems.DUPLICATE) { // Another node was faster.
-          throw Problems.explain(e, database);
+          throw explain(e, database);
         }
       }
     }
@@ -56,5 +56,20 @@ final class Tables {
         + "; "
         + GRANT.formatted(name)
         + Dialect.END_OF_SQL;
+  }
+
+  /** Explains an error, with the SQL for an administrator if a right is missing. */
+  static BackendException explain(SQLException e, Database database) {
+    BackendException explained = Problems.explain(e);
+    if (!Problems.isMissingRight(e)) {
+      return explained;
+    }
+    try {
+      return BackendException.refused(
+          explained.getMessage() + " Let an administrator execute:\n" + forAdministrator(database),
+          e);
+    } catch (SQLException ended) {
+      return explained;
+    }
   }
 }

@@ -34,10 +34,12 @@ final class GroupTest {
   @Test
   void aGroupWithSeveralPrimariesIsRefusedByItsSettings() {
     String name = "group_replication_single_primary_mode";
-    Problems.requireOnePrimary(Map.of());
-    Problems.requireOnePrimary(Map.of(name, "ON"));
+    MysqlServerChecks.requireOnePrimary(Map.of());
+    MysqlServerChecks.requireOnePrimary(Map.of(name, "ON"));
     String message =
-        assertThrows(BackendException.class, () -> Problems.requireOnePrimary(Map.of(name, "OFF")))
+        assertThrows(
+                BackendException.class,
+                () -> MysqlServerChecks.requireOnePrimary(Map.of(name, "OFF")))
             .getMessage();
     assertThat(message).contains(SEVERAL);
   }

@@ -99,14 +99,15 @@ final class ProblemsTest {
   void auroraIsTrustedWithAWarningUnlessTheDurabilityIsSet() {
     Map<String, String> aurora =
         Map.of("aurora_version", "3.08.0", "innodb_flush_log_at_trx_commit", "0");
-    Problems.requireSynced(aurora, MysqlDurability.AUTO);
-    assertThat(Problems.assumedStorage(aurora, MysqlDurability.AUTO).orElseThrow())
+    MysqlServerChecks.requireSynced(aurora, MysqlDurability.AUTO);
+    assertThat(MysqlServerChecks.assumedStorage(aurora, MysqlDurability.AUTO).orElseThrow())
         .contains("Global");
-    assertThat(Problems.assumedStorage(aurora, MysqlDurability.MANAGED)).isEmpty();
-    assertThat(Problems.assumedStorage(Map.of(), MysqlDurability.AUTO)).isEmpty();
+    assertThat(MysqlServerChecks.assumedStorage(aurora, MysqlDurability.MANAGED)).isEmpty();
+    assertThat(MysqlServerChecks.assumedStorage(Map.of(), MysqlDurability.AUTO)).isEmpty();
     assertFalse(MysqlDurability.REPLICATION.trustsStorage(aurora));
     assertThrows(
-        BackendException.class, () -> Problems.requireSynced(aurora, MysqlDurability.REPLICATION));
+        BackendException.class,
+        () -> MysqlServerChecks.requireSynced(aurora, MysqlDurability.REPLICATION));
   }
 
   private static SQLException linkFailure(Exception cause) {

@@ -49,7 +49,7 @@ final class ClientListener implements AutoCloseable {
 
   private final ServerSocket listening;
   private final String cluster;
-  private final Voter voter;
+  private final ClientService voter;
   private final ConnectionGuard guard;
   private final Set<ClientConnection> conversations = ConcurrentHashMap.newKeySet();
   private final Map<InetAddress, Usage> usage = new HashMap<>(); // Guarded by this.
@@ -62,7 +62,7 @@ final class ClientListener implements AutoCloseable {
   }
 
   private ClientListener(
-      ServerSocket listening, String cluster, Voter voter, ConnectionGuard guard) {
+      ServerSocket listening, String cluster, ClientService voter, ConnectionGuard guard) {
     this.listening = listening;
     this.cluster = cluster;
     this.voter = voter;
@@ -81,7 +81,8 @@ final class ClientListener implements AutoCloseable {
    *
    * @throws BackendException if the port is in use
    */
-  static ClientListener listen(Stack stack, String cluster, Voter voter, ConnectionGuard guard) {
+  static ClientListener listen(
+      Stack stack, String cluster, ClientService voter, ConnectionGuard guard) {
     Endpoint own = Endpoint.ofClients(stack.self());
     String host = stack.settings().find(VoterSettings.BIND).orElse(own.host());
     try {
@@ -301,7 +302,7 @@ final class ClientListener implements AutoCloseable {
 
     private static final int MEMORY_OF_A_CALL = 512; // In addition to its frame.
 
-    private final Voter voter;
+    private final ClientService voter;
     private final Socket connection;
     private final Wire wire;
     private final Wire.Memory memory;
@@ -323,7 +324,7 @@ final class ClientListener implements AutoCloseable {
     ClientConnection(
         Socket socket,
         Socket connection,
-        Voter voter,
+        ClientService voter,
         Wire.Memory memory,
         Consumer<String> writeRefused)
         throws IOException {

@@ -1,6 +1,5 @@
 package io.primacy.election.raft;
 
-import io.primacy.election.raft.Records.LogApplier;
 import io.primacy.election.spi.embedded.DataDirectory;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
@@ -8,24 +7,18 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
-import java.util.zip.CRC32C;
 import org.jgroups.Address;
 import org.jgroups.protocols.raft.Log;
 import org.jgroups.protocols.raft.LogEntries;
 import org.jgroups.protocols.raft.LogEntry;
 import org.jgroups.protocols.raft.PersistentState;
-import org.jgroups.util.ByteArrayDataInputStream;
-import org.jgroups.util.ByteArrayDataOutputStream;
-import org.jgroups.util.Util;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,8 +33,6 @@ import org.jspecify.annotations.Nullable;
  * change, and an interrupt closes a file channel for all threads.
  */
 final class DurableLog implements Log {
-
-  private static final String SNAPSHOT = "snapshot";
 
   /**
    * The number of zeros after the last entry. Because of them, most entries do not change the size
@@ -102,7 +93,7 @@ final class DurableLog implements Log {
    * @throws io.primacy.election.spi.BackendException if an entry is missing
    */
   synchronized void replayInto(LogApplier machine) throws IOException {
-    byte[] snapshot = readSnapshot(directory);
+    byte[] snapshot = SnapshotFile.read(directory);
     if (snapshot != null) {
       DataInputStream in = new DataInputStream(new ByteArrayInputStream(snapshot));
       new PersistentState()
@@ -118,7 +109,7 @@ final class DurableLog implements Log {
       reinitializeTo(done, new LogEntry(last == null ? 1 : last.term(), null));
     }
     if (firstAppended() > Math.max(done, 0) + 1 || commitIndex() < done) {
-      throw LogFile.damaged(
+      throw DamagedLog.exception(
           directory,
           "it begins at "
               + firstAppended()
@@ -130,7 +121,7 @@ final class DurableLog implements Log {
     for (long index = done + 1; index <= commitIndex(); index++) {
       LogEntry entry = get(index);
       if (entry == null) {
-        throw LogFile.damaged(directory, "entry " + index + " is missing");
+        throw DamagedLog.exception(directory, "entry " + index + " is missing");
       }
       machine.replay(index, entry);
     }
@@ -343,50 +334,28 @@ final class DurableLog implements Log {
   @Override
   public synchronized void setSnapshot(ByteBuffer content) {
     try {
-      requireKnown("the leader's snapshot", snapshotFormat(content));
+      requireKnown("the leader's snapshot", SnapshotFile.format(content));
     } catch (IOException e) {
       throw new UncheckedIOException("A snapshot cannot be read", e);
     }
-    byte[] bytes = new byte[Integer.BYTES + content.remaining()];
-    ByteBuffer out = ByteBuffer.wrap(bytes);
-    out.position(Integer.BYTES).put(content.duplicate());
-    out.putInt(0, checksumOf(bytes));
+    byte[] bytes = SnapshotFile.encode(content);
     write(
         () -> {
           // If the snapshot is newer than the commit index, it is a leader's that has not replaced
           // the log yet.
           metadataFile.getFD().sync();
-          DataDirectory.replace(directory, SNAPSHOT, bytes);
+          DataDirectory.replace(directory, SnapshotFile.NAME, bytes);
         });
   }
 
   @Override
   public synchronized @Nullable ByteBuffer getSnapshot() {
     try {
-      byte[] snapshot = readSnapshot(directory);
+      byte[] snapshot = SnapshotFile.read(directory);
       return snapshot == null ? null : ByteBuffer.wrap(snapshot);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  /** The format of a snapshot. It follows the library's own part. */
-  static int snapshotFormat(ByteBuffer snapshot) throws IOException {
-    ByteArrayDataInputStream in = new ByteArrayDataInputStream(snapshot.duplicate());
-    new PersistentState().readFrom(in);
-    return in.readInt();
-  }
-
-  static byte @Nullable [] readSnapshot(Path directory) throws IOException {
-    Path file = directory.resolve(SNAPSHOT);
-    if (!Files.exists(file)) {
-      return null;
-    }
-    byte[] bytes = DataDirectory.read(file);
-    if (bytes.length < Integer.BYTES || ByteBuffer.wrap(bytes).getInt() != checksumOf(bytes)) {
-      throw LogFile.damaged(directory, "the file named snapshot has a wrong checksum");
-    }
-    return Arrays.copyOfRange(bytes, Integer.BYTES, bytes.length);
   }
 
   /** Does nothing, because {@link #open} has opened the log. */
@@ -479,121 +448,5 @@ final class DurableLog implements Log {
       onFailure.accept(why);
     }
     return new UncheckedIOException(known);
-  }
-
-  private static int checksumOf(byte[] snapshot) {
-    return Metadata.checksum(snapshot, Integer.BYTES, snapshot.length - Integer.BYTES);
-  }
-
-  /**
-   * What a voter stores besides its entries: the term, its vote in that term, and the commit index.
-   *
-   * <p>The file {@code metadata.raft} begins like the library's: commit index, term, length of the
-   * vote, vote. It ends with a checksum, and has the size of one sector, which a disk writes as a
-   * whole.
-   *
-   * @param hasChecksum whether it was read from a file with a checksum
-   */
-  record Metadata(long commitIndex, long term, @Nullable Address vote, boolean hasChecksum) {
-
-    static final String FILE = "metadata.raft";
-
-    /*
-     * The file that shows that metadata.raft has a checksum. Earlier versions of Primacy write
-     * metadata.raft without one, and delete a file of this name when they open a log. So an earlier
-     * version can be used in between. Their own files of this name have another content.
-     */
-    private static final String MARK = "entries.raft.tmp";
-
-    private static final byte[] MARK_TEXT =
-        "metadata.raft has a checksum\n".getBytes(StandardCharsets.UTF_8);
-
-    private static final int SIZE = 512;
-
-    /*
-     * The size if the log has a format newer than Formats.UNANNOUNCED. Versions that read no newer
-     * one, and announce nothing, would skip such commands. But they refuse a file of this size.
-     */
-    private static final int SIZE_WITH_NEW_FORMAT = SIZE + 1;
-
-    private static final int CHECKSUM_AT = SIZE - Integer.BYTES;
-    private static final int SHORTEST = 2 * Long.BYTES;
-
-    /** Whether the file exists and has content. */
-    static boolean isIn(Path log) {
-      return log.resolve(FILE).toFile().length() >= SHORTEST;
-    }
-
-    /**
-     * Reads the file.
-     *
-     * @throws io.primacy.election.spi.BackendException if it is damaged
-     */
-    static Metadata read(Path log) throws IOException {
-      byte[] bytes = isIn(log) ? DataDirectory.read(log.resolve(FILE)) : new byte[0];
-      Path mark = log.resolve(MARK);
-      boolean hasChecksum =
-          Files.exists(mark) && Arrays.equals(DataDirectory.read(mark), MARK_TEXT);
-      if (hasChecksum
-          && ((bytes.length != SIZE && bytes.length != SIZE_WITH_NEW_FORMAT)
-              || ByteBuffer.wrap(bytes).getInt(CHECKSUM_AT) != checksum(bytes, 0, CHECKSUM_AT))) {
-        throw LogFile.damaged(
-            log,
-            FILE
-                + " has a wrong checksum, so this voter does not know whom it voted for and must not"
-                + " vote");
-      }
-      if (bytes.length == 0) {
-        return new Metadata(0, 0, null, false);
-      }
-      ByteBuffer in = ByteBuffer.wrap(bytes);
-      return new Metadata(in.getLong(), in.getLong(), readVote(in), hasChecksum);
-    }
-
-    /** Writes the whole file at once. */
-    void write(RandomAccessFile file) throws IOException {
-      ByteArrayDataOutputStream encoded = new ByteArrayDataOutputStream(64, true);
-      Util.writeAddress(vote, encoded);
-      ByteBuffer out = ByteBuffer.allocate(SIZE);
-      out.putLong(commitIndex).putLong(term);
-      out.putInt(encoded.position()).put(encoded.buffer(), 0, encoded.position());
-      out.putInt(CHECKSUM_AT, checksum(out.array(), 0, CHECKSUM_AT));
-      file.seek(0);
-      file.write(out.array());
-    }
-
-    /** Stores that the log has a format newer than {@link Formats#UNANNOUNCED} from now on. */
-    static void markNewFormat(RandomAccessFile file) throws IOException {
-      if (file.length() < SIZE_WITH_NEW_FORMAT) {
-        file.setLength(SIZE_WITH_NEW_FORMAT);
-        file.getFD().sync();
-      }
-    }
-
-    /** Stores that the file has a checksum from now on. */
-    static void markChecksum(Path log) throws IOException {
-      DataDirectory.replace(log, MARK, MARK_TEXT);
-    }
-
-    static int checksum(byte[] bytes, int offset, int length) {
-      CRC32C crc = new CRC32C();
-      crc.update(bytes, offset, length);
-      return (int) crc.getValue();
-    }
-
-    /* An incomplete vote counts as none, as in the library. */
-    private static @Nullable Address readVote(ByteBuffer in) throws IOException {
-      int length = in.remaining() < Integer.BYTES ? 0 : in.getInt();
-      if (length <= 0 || length > in.remaining()) {
-        return null;
-      }
-      try {
-        byte[] encoded = new byte[length];
-        in.get(encoded);
-        return Util.readAddress(new ByteArrayDataInputStream(encoded));
-      } catch (ClassNotFoundException e) {
-        throw new IOException("The vote in " + FILE + " has an unknown type", e);
-      }
-    }
   }
 }

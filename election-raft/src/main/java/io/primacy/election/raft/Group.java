@@ -1,7 +1,5 @@
 package io.primacy.election.raft;
 
-import io.primacy.election.raft.Records.LogApplier;
-import io.primacy.election.raft.SafeElection.Admission;
 import io.primacy.election.spi.embedded.VoterAddress;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -257,7 +255,10 @@ final class Group {
   }
 
   private Joined join(Inbox inbox) throws Exception {
-    machine.repair(log);
+    if (!machine.isComplete()) {
+      log.replayInto(machine);
+      machine.markComplete();
+    }
     SafeRaft raft = new SafeRaft(machine, log, leaderMayHaveChanged);
     SafeElection election = new SafeElection(raft, admission, stack.silence().multipliedBy(2));
     inbox.raft = raft;

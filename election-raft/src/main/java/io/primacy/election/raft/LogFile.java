@@ -1,7 +1,5 @@
 package io.primacy.election.raft;
 
-import io.primacy.election.raft.DurableLog.Metadata;
-import io.primacy.election.raft.SafeElection.Admission;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.embedded.DataDirectory;
 import java.io.IOException;
@@ -60,7 +58,8 @@ final class LogFile {
     }
     try {
       if (!Files.exists(entries) || !Metadata.isIn(directory)) {
-        throw damaged(directory, ENTRIES + " or " + Metadata.FILE + " is missing or too short");
+        throw DamagedLog.exception(
+            directory, ENTRIES + " or " + Metadata.FILE + " is missing or too short");
       }
       long commitIndex = Metadata.read(directory).commitIndex();
       requireKnownSnapshot(directory, newest);
@@ -103,9 +102,9 @@ final class LogFile {
   }
 
   private static void requireKnownSnapshot(Path directory, int newest) throws IOException {
-    byte[] snapshot = DurableLog.readSnapshot(directory);
+    byte[] snapshot = SnapshotFile.read(directory);
     if (snapshot != null) {
-      int format = DurableLog.snapshotFormat(ByteBuffer.wrap(snapshot));
+      int format = SnapshotFile.format(ByteBuffer.wrap(snapshot));
       if (!Formats.isKnown(format, newest)) {
         throw new BackendException(Formats.unknown("The snapshot in " + directory, format));
       }
@@ -120,7 +119,7 @@ final class LogFile {
       at += totalAt(bytes, at);
     }
     if (lastIndex < commitIndex) {
-      throw damaged(
+      throw DamagedLog.exception(
           directory,
           "entry " + (lastIndex + 1) + " cannot be read, and " + commitIndex + " were committed");
     }
@@ -161,7 +160,7 @@ final class LogFile {
               && indexAt(bytes, next) > lastIndex + 1
               && totalAt(bytes, next) <= bytes.limit() - next;
       if (looksLikeOne && Command.isWhole(array, next + HEADER, length)) {
-        throw damaged(
+        throw DamagedLog.exception(
             directory,
             "entry "
                 + (lastIndex + 1)
@@ -194,15 +193,5 @@ final class LogFile {
       }
     }
     return true;
-  }
-
-  static BackendException damaged(Path directory, String how) {
-    return new BackendException(
-        "The log in "
-            + directory
-            + " is damaged: "
-            + how
-            + ". Nothing was changed. While the other voters run, start this one with an empty directory;"
-            + " it then gets everything from them. See docs/stores/raft.md.");
   }
 }

@@ -186,26 +186,4 @@ final class RaftBackend implements EmbeddedBackend {
         ? new WriteOutcome.Committed(applied.version())
         : new WriteOutcome.Conflict(applied.current());
   }
-
-  /**
-   * The records, used by a voter or by a client. The returned futures have no time limit; the
-   * caller cancels them.
-   */
-  interface RecordStore {
-
-    /** Reads a record as soon as that is possible. */
-    CompletableFuture<Records.Reading> read(String path);
-
-    /** Writes a record. Fails if the outcome will never be known. */
-    CompletableFuture<WriteResult> write(RequestId id, String path, long expected, byte[] value);
-
-    /** Registers a hint, which must not wait. */
-    Registration watch(String path, Hint hint);
-
-    /** Describes the state of the voters in a sentence. */
-    String found();
-
-    /** Closes everything. Can block. */
-    void close();
-  }
 }

@@ -6,8 +6,6 @@ import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collections;
@@ -21,9 +19,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import org.jgroups.protocols.raft.LogEntry;
-import org.jgroups.raft.StateMachine;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated state: the records by path, and the counter that provides all versions. The same
@@ -422,108 +417,6 @@ final class Records {
       Set<String> lines = new LinkedHashSet<>();
       Collections.addAll(lines, new String(value, StandardCharsets.UTF_8).split("\n", -1));
       return lines;
-    }
-  }
-
-  /**
-   * Applies the log to the records. Every voter skips the same damaged entries and logs an error.
-   * An entry in an unknown format is not skipped: other voters may read it.
-   */
-  static final class LogApplier implements StateMachine {
-
-    private static final Logger LOG = System.getLogger(LogApplier.class.getName());
-    private static final byte[] NOTHING = new byte[0];
-
-    private final Records records;
-    private final Listener listener;
-    private volatile long next;
-    private volatile boolean complete = true;
-
-    /** Receives changes of the records. Called on the library's thread, so it must not wait. */
-    interface Listener {
-      void applied(WriteResult applied);
-
-      /** A snapshot has replaced all records. */
-      void replaced();
-    }
-
-    LogApplier(Records records, Listener listener) {
-      this.records = records;
-      this.listener = listener;
-    }
-
-    Records records() {
-      return records;
-    }
-
-    /** Sets the index of the next entry, which the library does not pass to {@link #apply}. */
-    void nextIs(long index) {
-      next = index;
-    }
-
-    /** False after an error interrupted {@link #apply}. The records may then be wrong. */
-    boolean isComplete() {
-      return complete;
-    }
-
-    /** Reads the records from the log again if they may be wrong. */
-    void repair(DurableLog log) throws IOException {
-      if (!complete) {
-        log.replayInto(this);
-        complete = true;
-      }
-    }
-
-    /** Applies an entry that an earlier run has committed. Does not call the listener. */
-    void replay(long index, LogEntry entry) {
-      if (index <= records.index()) {
-        return;
-      }
-      if (entry.internal() || entry.length() == 0) {
-        records.skip(index);
-      } else {
-        applyTotally(index, entry.command(), entry.offset(), entry.length());
-      }
-    }
-
-    @Override
-    public byte[] apply(byte[] data, int offset, int length, boolean serializeResponse) {
-      long index = next;
-      if (index > records.index()) {
-        complete = false;
-        WriteResult applied = applyTotally(index, data, offset, length);
-        if (applied != null) {
-          listener.applied(applied);
-        }
-        complete = true;
-      }
-      return NOTHING;
-    }
-
-    @Override
-    public void readContentFrom(DataInput in) throws IOException {
-      records.readFrom(in);
-      listener.replaced();
-    }
-
-    @Override
-    public void writeContentTo(DataOutput out) throws IOException {
-      records.writeTo(out);
-    }
-
-    private @Nullable WriteResult applyTotally(long index, byte[] data, int offset, int length) {
-      int format = Command.format(data, offset, length);
-      if (!Formats.isKnown(format, records.newest())) {
-        throw new IllegalStateException(Formats.unknown("Entry " + index + " of the log", format));
-      }
-      records.use(format);
-      try {
-        return records.apply(index, Command.decode(data, offset, length));
-      } catch (IllegalArgumentException e) {
-        records.skip(index);
-        LOG.log(Level.ERROR, "Entry " + index + " of the log was skipped: " + e.getMessage());
-        return null;
-      }
     }
   }
 }

@@ -2,7 +2,6 @@ package io.primacy.election.raft;
 
 import io.primacy.election.raft.Command.RequestId;
 import io.primacy.election.raft.Command.WriteResult;
-import io.primacy.election.raft.RaftBackend.RecordStore;
 import io.primacy.election.raft.Wire.Frame;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;

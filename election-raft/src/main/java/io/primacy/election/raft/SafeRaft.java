@@ -1,6 +1,5 @@
 package io.primacy.election.raft;
 
-import io.primacy.election.raft.Records.LogApplier;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;

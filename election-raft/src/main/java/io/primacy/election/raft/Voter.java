@@ -3,9 +3,6 @@ package io.primacy.election.raft;
 import io.primacy.election.raft.Command.RequestId;
 import io.primacy.election.raft.Command.WriteResult;
 import io.primacy.election.raft.PendingWrites.Barriers;
-import io.primacy.election.raft.RaftBackend.RecordStore;
-import io.primacy.election.raft.Records.LogApplier;
-import io.primacy.election.raft.SafeElection.Admission;
 import io.primacy.election.raft.Stack.StackFile;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;
@@ -43,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * committed before. A write is complete when its command is applied here. So every answer is
  * already in the replica, and no answer is older than an earlier one.
  */
-final class Voter implements RecordStore, LogApplier.Listener {
+final class Voter implements RecordStore, ClientService, LogApplier.Listener {
 
   private static final Logger LOG = System.getLogger(Voter.class.getName());
   private static final Duration WARNING_INTERVAL = Duration.ofHours(1);
@@ -184,8 +181,8 @@ final class Voter implements RecordStore, LogApplier.Listener {
     return read(path, 0);
   }
 
-  /** The same, after the replica has reached a version. */
-  CompletableFuture<Records.Reading> read(String path, long floor) {
+  @Override
+  public CompletableFuture<Records.Reading> read(String path, long floor) {
     if (StorageUsage.isPath(path)) {
       return CompletableFuture.completedFuture(
           new Records.Reading(Optional.of(StorageUsage.record(storageUsed())), records.counter()));
@@ -199,8 +196,8 @@ final class Voter implements RecordStore, LogApplier.Listener {
     return write(Command.write(id, path, expected, value), false);
   }
 
-  /** The same for a client. Such writes are refused earlier than those of this process. */
-  CompletableFuture<WriteResult> writeForClient(Command write) {
+  @Override
+  public CompletableFuture<WriteResult> writeForClient(Command write) {
     return write(write, true);
   }
 
@@ -270,8 +267,8 @@ final class Voter implements RecordStore, LogApplier.Listener {
     directory.close();
   }
 
-  /** The reason why it does not work, or the voters that it sees, as a part of a sentence. */
-  String state() {
+  @Override
+  public String state() {
     return group.found();
   }
 
@@ -280,16 +277,13 @@ final class Voter implements RecordStore, LogApplier.Listener {
     return (double) records.size() / storageLimit;
   }
 
-  /** The highest version in the replica. */
-  long counter() {
+  @Override
+  public long counter() {
     return records.counter();
   }
 
-  /**
-   * Tells a listener whether reads are answered, at once and after each change. The listener must
-   * not wait.
-   */
-  Registration whenOpen(Consumer<Boolean> listener) {
+  @Override
+  public Registration whenOpen(Consumer<Boolean> listener) {
     boolean now;
     synchronized (lock) {
       openListeners.add(listener);
@@ -303,7 +297,8 @@ final class Voter implements RecordStore, LogApplier.Listener {
     };
   }
 
-  boolean isOpen() {
+  @Override
+  public boolean isOpen() {
     return reads.isOpen();
   }
 

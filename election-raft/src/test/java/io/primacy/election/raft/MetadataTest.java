@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.primacy.election.raft.Command.RequestId;
-import io.primacy.election.raft.Records.LogApplier;
 import io.primacy.election.spi.BackendException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

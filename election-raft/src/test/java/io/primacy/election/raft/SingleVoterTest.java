@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.raft.Command.RequestId;
 import io.primacy.election.raft.Command.WriteResult;
-import io.primacy.election.raft.Records.LogApplier;
-import io.primacy.election.raft.SafeElection.Admission;
 import io.primacy.election.spi.embedded.VoterAddress;
 import io.primacy.election.tck.wire.FreePorts;
 import java.nio.file.Path;

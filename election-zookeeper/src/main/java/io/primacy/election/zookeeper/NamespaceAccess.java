@@ -325,7 +325,7 @@ final class NamespaceAccess {
 
   private static <T> void complete(
       CompletableFuture<T> answer, int rc, String path, T result, T resultIfChanged) {
-    Code code = ZookeeperSession.code(rc);
+    Code code = ZookeeperErrors.code(rc);
     if (code == Code.OK) {
       answer.complete(result);
     } else if (code == Code.NONODE || code == Code.BADVERSION) {

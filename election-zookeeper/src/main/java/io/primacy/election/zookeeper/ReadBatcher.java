@@ -29,7 +29,7 @@ final class ReadBatcher {
    */
   record Read(String path, Consumer<OpResult> answered) {}
 
-  private final ZookeeperSession.Sender sender;
+  private final MultiSender sender;
   private final int mostInRequest;
 
   // All guarded by this.
@@ -40,7 +40,7 @@ final class ReadBatcher {
   /**
    * @param mostInRequest how many of the largest records fit into an answer
    */
-  ReadBatcher(ZookeeperSession.Sender sender, int mostInRequest) {
+  ReadBatcher(MultiSender sender, int mostInRequest) {
     this.sender = sender;
     this.mostInRequest = mostInRequest;
   }

@@ -46,11 +46,11 @@ final class WriteBatcher {
       Consumer<List<OpResult>> then,
       Consumer<Code> refused) {}
 
-  private final ZookeeperSession.Sender sender;
+  private final MultiSender sender;
   private final ArrayDeque<Write> waiting = new ArrayDeque<>(); // Guarded by this.
   private int inFlight; // Guarded by this.
 
-  WriteBatcher(ZookeeperSession.Sender sender) {
+  WriteBatcher(MultiSender sender) {
     this.sender = sender;
   }
 
@@ -117,7 +117,7 @@ final class WriteBatcher {
 
   private void answered(List<Write> batch, int rc, Optional<List<OpResult>> results) {
     finished(); // First, so that an error below does not block later writes.
-    Code code = ZookeeperSession.code(rc);
+    Code code = ZookeeperErrors.code(rc);
     // With an answer for each operation, the server has refused the transaction as a whole.
     boolean split = code != Code.OK && results.isPresent() && batch.size() > 1;
     List<Write> alone =

@@ -123,4 +123,9 @@ final class ZookeeperErrors {
       }
     }
   }
+
+  static Code code(int rc) {
+    Code code = Code.get(rc);
+    return code == null ? Code.SYSTEMERROR : code;
+  }
 }

@@ -41,11 +41,6 @@ final class ZookeeperSession {
   /** The most bytes that an answer has besides the data of a znode. */
   static final int METADATA = 1024;
 
-  /** Sends several operations in one request. */
-  interface Sender {
-    void send(List<Op> operations, MultiCallback answered);
-  }
-
   private final ZooKeeper zooKeeper;
   private final String root;
   private final List<ACL> acl;
@@ -111,7 +106,7 @@ final class ZookeeperSession {
     transact(
         List.of(Op.check(root, -1)),
         (rc, path, context, results) -> {
-          Code code = code(rc);
+          Code code = ZookeeperErrors.code(rc);
           // A refusal by the ensemble is sufficient, because it is part of the same order.
           if (ZookeeperErrors.isOrdered(code)) {
             caughtUp = true;
@@ -132,7 +127,12 @@ final class ZookeeperSession {
         (int rc, String asked, Object context, Stat stat) -> {
           try {
             reads.endedAlone();
-            answerRead(code(rc), null, stat, znode -> then.accept(znode.map(Znode::stat)), refused);
+            answerRead(
+                ZookeeperErrors.code(rc),
+                null,
+                stat,
+                znode -> then.accept(znode.map(Znode::stat)),
+                refused);
           } catch (Error e) {
             failed.accept(e);
             throw e;
@@ -150,7 +150,7 @@ final class ZookeeperSession {
         (int rc, String asked, Object context, byte[] data, Stat stat) -> {
           try {
             reads.endedAlone();
-            answerRead(code(rc), data, stat, then, refused);
+            answerRead(ZookeeperErrors.code(rc), data, stat, then, refused);
           } catch (Error e) {
             failed.accept(e);
             throw e;
@@ -169,7 +169,7 @@ final class ZookeeperSession {
               if (result instanceof OpResult.GetDataResult found) {
                 answerRead(Code.OK, found.getData(), found.getStat(), then, refused);
               } else {
-                Code code = code(((OpResult.ErrorResult) result).getErr());
+                Code code = ZookeeperErrors.code(((OpResult.ErrorResult) result).getErr());
                 answerRead(code, null, new Stat(), then, refused);
               }
             }));
@@ -240,7 +240,7 @@ final class ZookeeperSession {
         path,
         watcher,
         (int rc, String asked, Object context, Stat stat) -> {
-          if (code(rc) == Code.NONODE) {
+          if (ZookeeperErrors.code(rc) == Code.NONODE) {
             answer(Code.OK.intValue(), () -> then.accept(Hint.UNKNOWN), refused);
           } else {
             answer(rc, () -> then.accept(stat.getMzxid()), refused);
@@ -258,7 +258,7 @@ final class ZookeeperSession {
 
   private void answer(int rc, Runnable then, Consumer<Code> refused) {
     try {
-      Code code = code(rc);
+      Code code = ZookeeperErrors.code(rc);
       if (code == Code.OK) {
         then.run();
       } else {
@@ -268,11 +268,6 @@ final class ZookeeperSession {
       failed.accept(e);
       throw e;
     }
-  }
-
-  static Code code(int rc) {
-    Code code = Code.get(rc);
-    return code == null ? Code.SYSTEMERROR : code;
   }
 
   /** The data and metadata of a znode, as a server returned them. */

@@ -58,8 +58,8 @@ final class EtcdBackend implements ElectionBackend {
   private volatile long lastAnswer;
   private volatile boolean closed;
 
-  EtcdBackend(BackendContext context) {
-    this.endpoints = context.settings().get(EtcdProvider.ENDPOINTS);
+  EtcdBackend(BackendContext context, List<URI> endpoints) {
+    this.endpoints = endpoints;
     this.prefix = "primacy/" + context.namespace() + "/";
     this.callTimeout = context.callTimeout();
     this.time = context.environment().time();

@@ -52,6 +52,6 @@ public final class EtcdProvider implements ElectionProvider {
 
   @Override
   public ElectionBackend open(BackendContext context) {
-    return new EtcdBackend(context);
+    return new EtcdBackend(context, context.settings().get(ENDPOINTS));
   }
 }

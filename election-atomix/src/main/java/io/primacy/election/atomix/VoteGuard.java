@@ -1,0 +1,58 @@
+package io.primacy.election.atomix;
+
+import io.atomix.cluster.MemberId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes sure that this voter votes for one candidate in a term. The library forgets its vote as
+ * soon as it learns of a leader, and can then vote again in the same term. Thread-safe.
+ */
+final class VoteGuard {
+
+  private long floor; // Guarded by this.
+  private long term; // Guarded by this.
+  private @Nullable MemberId candidate; // Guarded by this.
+
+  /**
+   * @param floor the last term without votes, because an earlier run or a lost log may have voted
+   *     in it
+   */
+  VoteGuard(long floor) {
+    this.floor = floor;
+  }
+
+  /** Excludes more terms. */
+  synchronized void exclude(long upTo) {
+    floor = Math.max(floor, upTo);
+  }
+
+  /**
+   * Reserves the vote in a term for a candidate. Returns false if another one has, or may have, got
+   * it.
+   */
+  synchronized boolean take(long wanted, MemberId who) {
+    if (wanted <= floor || wanted < term) {
+      return false;
+    }
+    if (wanted > term || candidate == null) {
+      term = wanted;
+      candidate = who;
+    }
+    return who.equals(candidate);
+  }
+
+  /** Notes who leads in a term. */
+  synchronized void leads(long of, MemberId who) {
+    if (of > term || (of == term && candidate == null)) {
+      term = of;
+      candidate = who;
+    }
+  }
+
+  /** Releases the vote because the candidate did not get it. */
+  synchronized void release(long of, MemberId who) {
+    if (of == term && who.equals(candidate)) {
+      candidate = null;
+    }
+  }
+}

@@ -1,0 +1,115 @@
+package io.primacy.election.mysql;
+
+import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.jdbc.JdbcLogin;
+import io.primacy.election.spi.jdbc.MysqlDurability;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Finds settings with which the server can lose commits, or be impersonated. */
+final class MysqlServerChecks {
+
+  private static final Pattern LOOPBACK =
+      Pattern.compile("jdbc:\\w+://(localhost|127\\.[0-9.]+|\\[::1])[:/].*");
+
+  private MysqlServerChecks() {}
+
+  /**
+   * Refuses a group with several primaries. A node that reads from one that lags behind would miss
+   * the renewals of the leader's session, and lead as well.
+   */
+  static void requireOnePrimary(Map<String, String> variables) {
+    if (variables.getOrDefault("group_replication_single_primary_mode", "ON").equals("OFF")) {
+      throw BackendException.refused(
+          "MySQL runs with group_replication_single_primary_mode = OFF: a primary that lags behind"
+              + " can show an old leader, and two nodes could lead. Let an administrator execute"
+              + " SELECT group_replication_switch_to_single_primary_mode();");
+    }
+  }
+
+  /**
+   * Refuses a server that confirms commits before they are on its disk. After a power failure it
+   * could grant a token twice, and it would be the same server.
+   */
+  static void requireSynced(Map<String, String> variables, MysqlDurability durability) {
+    Optional<String> unsynced = durability.unsyncedVariable(variables);
+    if (unsynced.isPresent()) {
+      throw unsynced(unsynced.get(), String.valueOf(variables.get(unsynced.get())));
+    }
+  }
+
+  private static BackendException unsynced(String setting, String value) {
+    return BackendException.refused(
+        ("MySQL runs with %1$s = %2$s: after a power failure it lacks confirmed commits, and two"
+                + " nodes could lead. Let an administrator execute SET GLOBAL %1$s = 1; and write it"
+                + " into the configuration of the server. If the storage below the database keeps all"
+                + " commits, set election.mysql.durability = managed.")
+            .formatted(setting, value));
+  }
+
+  /** Warns if the checks are off although nobody has chosen that. */
+  static Optional<String> assumedStorage(
+      Map<String, String> variables, MysqlDurability durability) {
+    return durability == MysqlDurability.AUTO && durability.trustsStorage(variables)
+        ? Optional.of(
+            "The database is Amazon Aurora, so Primacy trusts its storage to keep all commits."
+                + " Aurora Global Database replicates asynchronously, and a failover to another"
+                + " region could grant a token twice. Set election.mysql.durability = replication"
+                + " to turn the checks on, or managed if the cluster has one region.")
+        : Optional.empty();
+  }
+
+  /** What a failover can lose, and a connection that does not check the server. */
+  static List<String> warnings(Database database, JdbcLogin login, MysqlDurability durability)
+      throws SQLException {
+    List<String> found = new ArrayList<>();
+    Map<String, String> variables = database.variables();
+    assumedStorage(variables, durability).ifPresent(found::add);
+    if (!durability.trustsStorage(variables) && replicas(database) > 0) {
+      found.add(
+          "MySQL has replicas, and a failover can lose the last commits, also with semi-synchronous"
+              + " replication, which ends silently after a timeout. So nodes must recover the store after"
+              + " a failover, which takes one lease and can need 'primacy accept'. Group Replication"
+              + " avoids that.");
+    }
+    boolean[] isEncrypted = new boolean[1];
+    database.query(
+        "SHOW SESSION STATUS LIKE 'Ssl_cipher'",
+        row -> isEncrypted[0] = !String.valueOf(row.getString(2)).isEmpty());
+    if (!(isEncrypted[0] && isVerified(login)) && !LOOPBACK.matcher(login.url()).matches()) {
+      found.add(
+          "The connection to MySQL does not check the certificate of the server: an attacker in the"
+              + " network can pretend to be the database. Add sslMode=verify-full (MariaDB"
+              + " Connector/J) or sslMode=VERIFY_IDENTITY (MySQL Connector/J) to its URL.");
+    }
+    return found;
+  }
+
+  /* MariaDB Connector/J 4 verifies by default. Earlier versions do not even encrypt. */
+  private static boolean isVerified(JdbcLogin login) {
+    String mode = login.options().getProperty("sslMode", "");
+    String all = login.url() + (mode.isEmpty() ? "" : "&sslMode=" + mode);
+    all = all.toLowerCase(Locale.ROOT);
+    return all.contains("sslmode=verify")
+        || (all.startsWith("jdbc:mariadb:") && !all.contains("sslmode="));
+  }
+
+  /* Without the right PROCESS, only MariaDB shows them. */
+  private static int replicas(Database database) throws SQLException {
+    int[] count = new int[1];
+    database.query(
+        "SHOW GLOBAL STATUS WHERE Variable_name IN ('Slaves_connected',"
+            + " 'Rpl_semi_sync_source_clients', 'Rpl_semi_sync_master_clients')",
+        row -> count[0] += row.getInt(2));
+    database.query(
+        "SHOW PROCESSLIST",
+        row ->
+            count[0] += String.valueOf(row.getString("Command")).startsWith("Binlog Dump") ? 1 : 0);
+    return count[0];
+  }
+}

@@ -1,0 +1,20 @@
+package io.primacy.election.raft;
+
+import io.primacy.election.spi.BackendException;
+import java.nio.file.Path;
+
+/** The error for a log, a snapshot or metadata that cannot be read. */
+final class DamagedLog {
+
+  private DamagedLog() {}
+
+  static BackendException exception(Path directory, String how) {
+    return new BackendException(
+        "The log in "
+            + directory
+            + " is damaged: "
+            + how
+            + ". Nothing was changed. While the other voters run, start this one with an empty directory;"
+            + " it then gets everything from them. See docs/stores/raft.md.");
+  }
+}

@@ -1,0 +1,127 @@
+package io.primacy.election.raft;
+
+import io.primacy.election.spi.embedded.DataDirectory;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.zip.CRC32C;
+import org.jgroups.Address;
+import org.jgroups.util.ByteArrayDataInputStream;
+import org.jgroups.util.ByteArrayDataOutputStream;
+import org.jgroups.util.Util;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a voter stores besides its entries: the term, its vote in that term, and the commit index.
+ *
+ * <p>The file {@code metadata.raft} begins like the library's: commit index, term, length of the
+ * vote, vote. It ends with a checksum, and has the size of one sector, which a disk writes as a
+ * whole.
+ *
+ * @param hasChecksum whether it was read from a file with a checksum
+ */
+record Metadata(long commitIndex, long term, @Nullable Address vote, boolean hasChecksum) {
+
+  static final String FILE = "metadata.raft";
+
+  /*
+   * The file that shows that metadata.raft has a checksum. Earlier versions of Primacy write
+   * metadata.raft without one, and delete a file of this name when they open a log. So an earlier
+   * version can be used in between. Their own files of this name have another content.
+   */
+  private static final String MARK = "entries.raft.tmp";
+
+  private static final byte[] MARK_TEXT =
+      "metadata.raft has a checksum\n".getBytes(StandardCharsets.UTF_8);
+
+  private static final int SIZE = 512;
+
+  /*
+   * The size if the log has a format newer than Formats.UNANNOUNCED. Versions that read no newer
+   * one, and announce nothing, would skip such commands. But they refuse a file of this size.
+   */
+  private static final int SIZE_WITH_NEW_FORMAT = SIZE + 1;
+
+  private static final int CHECKSUM_AT = SIZE - Integer.BYTES;
+  private static final int SHORTEST = 2 * Long.BYTES;
+
+  /** Whether the file exists and has content. */
+  static boolean isIn(Path log) {
+    return log.resolve(FILE).toFile().length() >= SHORTEST;
+  }
+
+  /**
+   * Reads the file.
+   *
+   * @throws io.primacy.election.spi.BackendException if it is damaged
+   */
+  static Metadata read(Path log) throws IOException {
+    byte[] bytes = isIn(log) ? DataDirectory.read(log.resolve(FILE)) : new byte[0];
+    Path mark = log.resolve(MARK);
+    boolean hasChecksum = Files.exists(mark) && Arrays.equals(DataDirectory.read(mark), MARK_TEXT);
+    if (hasChecksum
+        && ((bytes.length != SIZE && bytes.length != SIZE_WITH_NEW_FORMAT)
+            || ByteBuffer.wrap(bytes).getInt(CHECKSUM_AT) != checksum(bytes, 0, CHECKSUM_AT))) {
+      throw DamagedLog.exception(
+          log,
+          FILE
+              + " has a wrong checksum, so this voter does not know whom it voted for and must not"
+              + " vote");
+    }
+    if (bytes.length == 0) {
+      return new Metadata(0, 0, null, false);
+    }
+    ByteBuffer in = ByteBuffer.wrap(bytes);
+    return new Metadata(in.getLong(), in.getLong(), readVote(in), hasChecksum);
+  }
+
+  /** Writes the whole file at once. */
+  void write(RandomAccessFile file) throws IOException {
+    ByteArrayDataOutputStream encoded = new ByteArrayDataOutputStream(64, true);
+    Util.writeAddress(vote, encoded);
+    ByteBuffer out = ByteBuffer.allocate(SIZE);
+    out.putLong(commitIndex).putLong(term);
+    out.putInt(encoded.position()).put(encoded.buffer(), 0, encoded.position());
+    out.putInt(CHECKSUM_AT, checksum(out.array(), 0, CHECKSUM_AT));
+    file.seek(0);
+    file.write(out.array());
+  }
+
+  /** Stores that the log has a format newer than {@link Formats#UNANNOUNCED} from now on. */
+  static void markNewFormat(RandomAccessFile file) throws IOException {
+    if (file.length() < SIZE_WITH_NEW_FORMAT) {
+      file.setLength(SIZE_WITH_NEW_FORMAT);
+      file.getFD().sync();
+    }
+  }
+
+  /** Stores that the file has a checksum from now on. */
+  static void markChecksum(Path log) throws IOException {
+    DataDirectory.replace(log, MARK, MARK_TEXT);
+  }
+
+  static int checksum(byte[] bytes, int offset, int length) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes, offset, length);
+    return (int) crc.getValue();
+  }
+
+  /* An incomplete vote counts as none, as in the library. */
+  private static @Nullable Address readVote(ByteBuffer in) throws IOException {
+    int length = in.remaining() < Integer.BYTES ? 0 : in.getInt();
+    if (length <= 0 || length > in.remaining()) {
+      return null;
+    }
+    try {
+      byte[] encoded = new byte[length];
+      in.get(encoded);
+      return Util.readAddress(new ByteArrayDataInputStream(encoded));
+    } catch (ClassNotFoundException e) {
+      throw new IOException("The vote in " + FILE + " has an unknown type", e);
+    }
+  }
+}
