@@ -47,9 +47,9 @@ final class AtomixBackend implements EmbeddedBackend {
 
   private final String namespace;
   private final Network network;
-  private final @Nullable Voter voter;
+  private final @Nullable AtomixVoter voter;
   private final List<VoterAddress> exposed;
-  private final Optional<Tls> tls;
+  private final Optional<AtomixTls> tls;
   private final VoterClient client;
   private final RecordMap records;
   private final Calls calls;
@@ -57,9 +57,9 @@ final class AtomixBackend implements EmbeddedBackend {
   private AtomixBackend(
       BackendContext context,
       EventLoop loop,
-      Optional<Tls> tls,
+      Optional<AtomixTls> tls,
       Network network,
-      @Nullable Voter voter) {
+      @Nullable AtomixVoter voter) {
     Settings settings = context.settings();
     this.namespace = context.namespace();
     this.network = network;
@@ -69,7 +69,7 @@ final class AtomixBackend implements EmbeddedBackend {
     MemberId self = network.membership().getLocalMember().id();
     this.client =
         new VoterClient(
-            new RaftClientCommunicator(Voter.GROUP, KnownTypes.PROTOCOL, network.messenger()),
+            new RaftClientCommunicator(AtomixVoter.GROUP, KnownTypes.PROTOCOL, network.messenger()),
             StaticMembership.ids(settings.get(VoterSettings.MEMBERS)),
             self,
             settings.get(AtomixSettings.SESSION_TIMEOUT),
@@ -82,20 +82,20 @@ final class AtomixBackend implements EmbeddedBackend {
 
   static AtomixBackend open(BackendContext context) {
     Optional<VoterAddress> self = VoterSettings.self(context, "atomix", AtomixSettings.DATA_DIR);
-    Optional<Tls> tls = Tls.of(context.settings());
+    Optional<AtomixTls> tls = AtomixTls.of(context.settings());
     EventLoop loop = context.environment().newLoop("atomix-" + context.node());
     Deque<Runnable> opened = new ArrayDeque<>(); // What to close, the last one first.
     opened.push(loop::close);
     try {
       Network network;
-      Voter voter = null;
+      AtomixVoter voter = null;
       if (self.isPresent()) {
         requireTls(context.settings(), context.node());
-        DataDirectory directory = Voter.directory(context.settings(), self.get());
+        DataDirectory directory = AtomixVoter.directory(context.settings(), self.get());
         opened.push(directory::close);
         network = openVoter(context, loop, tls, self.get());
         opened.push(network::close);
-        voter = Voter.open(context, self.get(), directory, network, loop);
+        voter = AtomixVoter.open(context, self.get(), directory, network, loop);
         opened.push(voter::close);
       } else {
         network = openClient(context, loop, tls);
@@ -188,7 +188,7 @@ final class AtomixBackend implements EmbeddedBackend {
     return client;
   }
 
-  @Nullable Voter voter() {
+  @Nullable AtomixVoter voter() {
     return voter;
   }
 
@@ -214,12 +214,13 @@ final class AtomixBackend implements EmbeddedBackend {
   }
 
   private static Network openVoter(
-      BackendContext context, EventLoop loop, Optional<Tls> tls, VoterAddress self) {
+      BackendContext context, EventLoop loop, Optional<AtomixTls> tls, VoterAddress self) {
     List<VoterAddress> members = context.settings().get(VoterSettings.MEMBERS);
     return network(context, loop, tls, StaticMembership.ofVoter(self, members), self.host());
   }
 
-  private static Network openClient(BackendContext context, EventLoop loop, Optional<Tls> tls) {
+  private static Network openClient(
+      BackendContext context, EventLoop loop, Optional<AtomixTls> tls) {
     List<VoterAddress> members = context.settings().get(VoterSettings.MEMBERS);
     VoterAddress at =
         context
@@ -235,7 +236,7 @@ final class AtomixBackend implements EmbeddedBackend {
   private static Network network(
       BackendContext context,
       EventLoop loop,
-      Optional<Tls> tls,
+      Optional<AtomixTls> tls,
       StaticMembership membership,
       String host) {
     Settings settings = context.settings();

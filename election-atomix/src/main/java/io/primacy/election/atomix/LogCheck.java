@@ -30,7 +30,7 @@ final class LogCheck {
   private final String name;
 
   /* Files whose creation failed because the disk was full. The library cannot open them. */
-  private final List<Path> unused = new ArrayList<>();
+  private final List<Path> obsolete = new ArrayList<>();
 
   private record Segment(Path file, long first) {}
 
@@ -61,7 +61,7 @@ final class LogCheck {
     } else if (hasTerm()) {
       throw damaged("this voter has taken part, but there are no entries");
     }
-    for (Path file : unused) {
+    for (Path file : obsolete) {
       Files.delete(file);
     }
   }
@@ -94,7 +94,7 @@ final class LogCheck {
     for (Path file : files(path -> JournalSegmentFile.isSegmentFile(name, fileName(path)))) {
       ByteBuffer bytes = ByteBuffer.wrap(DataDirectory.read(file));
       if (isZero(bytes)) {
-        unused.add(file);
+        obsolete.add(file);
         continue;
       }
       if (bytes.remaining() < JournalSegmentDescriptor.BYTES) {

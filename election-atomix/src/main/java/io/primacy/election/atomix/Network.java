@@ -32,17 +32,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the library's messages between voters and clients over {@link Connections}. */
+/** Sends the library's messages between voters and clients over {@link NettyTransport}. */
 final class Network implements AutoCloseable {
 
   private static final Logger LOG = System.getLogger(Network.class.getName());
   private static final Duration LONGEST_CLOSING = Duration.ofSeconds(2);
 
-  private final Connections connections;
+  private final NettyTransport connections;
   private final StaticMembership membership;
   private final Duration patience;
 
-  private Network(Connections connections, StaticMembership membership, Duration patience) {
+  private Network(NettyTransport connections, StaticMembership membership, Duration patience) {
     this.connections = connections;
     this.membership = membership;
     this.patience = patience;
@@ -59,11 +59,11 @@ final class Network implements AutoCloseable {
       String cluster,
       StaticMembership membership,
       String bind,
-      Optional<Tls> tls,
+      Optional<AtomixTls> tls,
       Duration patience,
       EventLoop loop) {
-    Connections connections =
-        new Connections(cluster, membership.getLocalMember().address(), tls, loop);
+    NettyTransport connections =
+        new NettyTransport(cluster, membership.getLocalMember().address(), tls, loop);
     try {
       connections.listen(bind);
     } catch (IOException e) {
@@ -217,7 +217,7 @@ final class Network implements AutoCloseable {
         Function<M, R> handler,
         Function<R, byte[]> encoder,
         Executor executor) {
-      throw unused();
+      throw unsupported();
     }
 
     @Override
@@ -226,19 +226,19 @@ final class Network implements AutoCloseable {
         Function<byte[], M> decoder,
         BiConsumer<MemberId, M> handler,
         Executor executor) {
-      throw unused();
+      throw unsupported();
     }
 
     @Override
     public <M> void broadcast(
         String subject, M message, Function<M, byte[]> encoder, boolean reliable) {
-      throw unused();
+      throw unsupported();
     }
 
     @Override
     public <M> void broadcastIncludeSelf(
         String subject, M message, Function<M, byte[]> encoder, boolean reliable) {
-      throw unused();
+      throw unsupported();
     }
 
     @Override
@@ -248,14 +248,14 @@ final class Network implements AutoCloseable {
         Function<M, byte[]> encoder,
         Set<MemberId> members,
         boolean reliable) {
-      throw unused();
+      throw unsupported();
     }
 
     private static <T> CompletableFuture<T> unknown(MemberId to) {
       return CompletableFuture.failedFuture(new ConnectException("there is no member " + to));
     }
 
-    private static UnsupportedOperationException unused() {
+    private static UnsupportedOperationException unsupported() {
       return new UnsupportedOperationException("Raft does not use this");
     }
   }

@@ -48,7 +48,7 @@ final class SafeMessages extends RaftServerCommunicator {
   private final Readmission readmission;
   private final ElectionStagger stagger;
 
-  private volatile @Nullable SafeRaft raft;
+  private volatile @Nullable SafeRaftContext raft;
 
   SafeMessages(
       String prefix,
@@ -65,7 +65,7 @@ final class SafeMessages extends RaftServerCommunicator {
   }
 
   /** Requests that arrive before this call are refused. */
-  void serve(SafeRaft context) {
+  void serve(SafeRaftContext context) {
     raft = context;
   }
 
@@ -84,7 +84,7 @@ final class SafeMessages extends RaftServerCommunicator {
    */
   @Override
   public CompletableFuture<AppendResponse> append(MemberId whom, AppendRequest request) {
-    SafeRaft context = raft;
+    SafeRaftContext context = raft;
     return context == null || request.entries().isEmpty()
         ? super.append(whom, request)
         : super.append(whom, request).thenCombine(context.sync(), (response, synced) -> response);
@@ -162,7 +162,7 @@ final class SafeMessages extends RaftServerCommunicator {
       Function<AppendRequest, CompletableFuture<AppendResponse>> handler) {
     super.registerAppendHandler(
         request -> {
-          SafeRaft context = raft;
+          SafeRaftContext context = raft;
           if (context == null) {
             return CompletableFuture.completedFuture(notAppended());
           }
@@ -183,7 +183,7 @@ final class SafeMessages extends RaftServerCommunicator {
   }
 
   private static CompletableFuture<AppendResponse> synced(
-      SafeRaft context,
+      SafeRaftContext context,
       AppendRequest request,
       Function<AppendRequest, CompletableFuture<AppendResponse>> handler) {
     if (request.entries().isEmpty()) {
@@ -205,7 +205,7 @@ final class SafeMessages extends RaftServerCommunicator {
    * messages. The answer to those names the last entry that this voter has, and the leader counts it
    * as stored. Committed entries need not be counted again.
    */
-  private static AppendResponse onlySynced(SafeRaft context, AppendResponse response) {
+  private static AppendResponse onlySynced(SafeRaftContext context, AppendResponse response) {
     if (!response.succeeded() || context.sync().getNow(false)) {
       return response;
     }

@@ -55,7 +55,7 @@ final class ConnectionsTest {
   void theLibrarysOwnConnectionsAreUnderstood() throws Exception {
     Address own = address();
     Address other = address();
-    Connections connections = new Connections("mixed", own, Optional.empty(), loop);
+    NettyTransport connections = new NettyTransport("mixed", own, Optional.empty(), loop);
     MessagingService library =
         new NettyMessagingService(
                 "mixed", other, new MessagingConfig().setInterfaces(List.of(other.host())))
@@ -90,7 +90,7 @@ final class ConnectionsTest {
   @Test
   void aConnectionThatAnnouncesAHugeMessageIsClosed() throws Exception {
     Address own = address();
-    Connections connections = new Connections("limits", own, Optional.empty(), loop);
+    NettyTransport connections = new NettyTransport("limits", own, Optional.empty(), loop);
     try {
       connections.listen(own.host());
       try (BareClient client = new BareClient("limits", own.port())) {
@@ -129,7 +129,7 @@ final class ConnectionsTest {
   void aPortIsFreeWhenItIsSaidToBe() throws Exception {
     Address own = address();
     for (int i = 0; i < 100; i++) {
-      Connections connections = new Connections("ports", own, Optional.empty(), loop);
+      NettyTransport connections = new NettyTransport("ports", own, Optional.empty(), loop);
       connections.listen(own.host());
       assertTrue(
           connections

@@ -140,7 +140,7 @@ final class LeaderWatchTest {
   private static void breakConnections(AtomixBackend voter) throws Exception {
     Object network = read(AtomixBackend.class, "network", voter);
     Object connections = read(Network.class, "connections", network);
-    Map<?, ?> routes = (Map<?, ?>) read(Connections.class, "routes", connections);
+    Map<?, ?> routes = (Map<?, ?>) read(NettyTransport.class, "routes", connections);
     for (Object connection : List.copyOf(routes.values())) {
       Object made = ((CompletableFuture<?>) connection).get(10, TimeUnit.SECONDS);
       ((Channel) read(made.getClass(), "channel", made)).close().sync();

@@ -78,7 +78,7 @@ final class SafeMessagesTest {
             loop);
     peers =
         new RaftServerCommunicator(
-            Voter.GROUP, Serializer.using(RaftNamespaces.RAFT_PROTOCOL), network.messenger());
+            AtomixVoter.GROUP, Serializer.using(RaftNamespaces.RAFT_PROTOCOL), network.messenger());
   }
 
   @AfterEach
@@ -162,7 +162,7 @@ final class SafeMessagesTest {
     long term = voter.getTerm() + 10;
     ExecutorService disk =
         (ExecutorService)
-            LogReaders.field(SafeRaft.class, "disk", ExecutorService.class).get(voter);
+            LogReaders.field(SafeRaftContext.class, "disk", ExecutorService.class).get(voter);
     CountDownLatch repaired = new CountDownLatch(1);
     Future<?> stuck = disk.submit(() -> repaired.await(1, TimeUnit.MINUTES));
     CompletableFuture<AppendResponse> appended =

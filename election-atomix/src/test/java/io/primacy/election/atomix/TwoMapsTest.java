@@ -99,7 +99,9 @@ final class TwoMapsTest {
     StockSession(Network network, String map) {
       this.voters =
           new RaftClientCommunicator(
-              Voter.GROUP, Serializer.using(RaftNamespaces.RAFT_PROTOCOL), network.messenger());
+              AtomixVoter.GROUP,
+              Serializer.using(RaftNamespaces.RAFT_PROTOCOL),
+              network.messenger());
       this.voter = network.membership().others().get(0);
       this.session =
           voters

@@ -165,7 +165,7 @@ final class UnknownCommandTest {
   private static long append(Path directory, String command) {
     RaftStorage storage =
         RaftStorage.builder()
-            .withPrefix(Voter.GROUP)
+            .withPrefix(AtomixVoter.GROUP)
             .withDirectory(directory.toFile())
             .withStorageLevel(StorageLevel.DISK)
             .withMaxSegmentSize(SEGMENT_SIZE)

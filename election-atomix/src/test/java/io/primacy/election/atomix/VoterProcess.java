@@ -23,7 +23,7 @@ final class VoterProcess {
             Map.of("members", args[1], "data-dir", args[2]),
             TestVoters.LEASE,
             Duration.ofMillis(Long.parseLong(args[3])));
-    Voter voter = ((AtomixBackend) backend).voter();
+    AtomixVoter voter = ((AtomixBackend) backend).voter();
     String said = "";
     while (!Thread.interrupted()) {
       String state = state(voter);
@@ -35,7 +35,7 @@ final class VoterProcess {
     }
   }
 
-  private static String state(Voter voter) {
+  private static String state(AtomixVoter voter) {
     if (voter.found().contains("cannot serve")) {
       return voter.found();
     }

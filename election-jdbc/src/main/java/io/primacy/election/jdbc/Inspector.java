@@ -63,7 +63,7 @@ final class Inspector {
     Map<String, Long> versions = readRecords();
     Optional<String> cause =
         known
-            .doubt(state, self, server)
+            .signOfLoss(state, self, server)
             .or(() -> known.memory().contradiction(versions))
             .or(() -> Optional.of(ServerHistory.MARKED).filter(text -> hasProgress));
     if (cause.isEmpty()) {

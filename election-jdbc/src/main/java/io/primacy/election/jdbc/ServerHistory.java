@@ -50,7 +50,7 @@ final class ServerHistory {
     }
 
     /** What shows that a server may lack commits, without a look at single records. */
-    Optional<String> doubt(ServerState state, ServerIdentity self, HistorySql sql) {
+    Optional<String> signOfLoss(ServerState state, ServerIdentity self, HistorySql sql) {
       if (state.isMarked()) {
         return Optional.of(MARKED);
       }
@@ -100,13 +100,13 @@ final class ServerHistory {
       return false;
     }
     ServerState state = found.isPresent() ? found.get() : sql.create();
-    Optional<String> doubt = known.doubt(state, self, sql);
-    if (doubt.isEmpty() && needsRecovery) {
+    Optional<String> sign = known.signOfLoss(state, self, sql);
+    if (sign.isEmpty() && needsRecovery) {
       // A single record may have shown the loss, and a new connection does not change that.
-      doubt = known.memory.contradiction(sql.recovery().versions(MOST_RECORDS));
+      sign = known.memory.contradiction(sql.recovery().versions(MOST_RECORDS));
     }
-    if (doubt.isPresent()) {
-      throw refusal(doubt.get());
+    if (sign.isPresent()) {
+      throw refusal(sign.get());
     }
     if (mayWrite) {
       sql.claim();

@@ -104,7 +104,7 @@ final class ServerHistoryTest {
     node.trust(node.knowledge());
     assertTrue(node.check(sound, promoted));
     node.committed(Map.of(), sound);
-    assertThat(node.knowledge().doubt(state("this", false, 9), SELF, sound)).isPresent();
+    assertThat(node.knowledge().signOfLoss(state("this", false, 9), SELF, sound)).isPresent();
 
     node.committed(Map.of("a", 2L), sound);
     assertFalse(node.hasCheckedIn());

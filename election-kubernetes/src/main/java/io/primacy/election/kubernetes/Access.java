@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 record Access(
     List<Route> routes,
     String namespace,
-    Tls tls,
+    KubernetesTls tls,
     Credentials credentials,
     List<Map.Entry<String, String>> headers,
     List<String> warnings) {
@@ -156,7 +156,7 @@ record Access(
       return new Access(
           withProxies(routes),
           settings.find(KubernetesSettings.NAMESPACE).orElseGet(this::podNamespace),
-          new Tls(accountFile("ca.crt"), "", ""),
+          new KubernetesTls(accountFile("ca.crt"), "", ""),
           new TokenFile(account.resolve("token"), ""),
           List.of(),
           warnings);

@@ -61,7 +61,7 @@ final class ApiServer {
     final long deadline;
     final CompletableFuture<Answer> answer = new CompletableFuture<>();
     @Nullable CompletableFuture<?> sent;
-    @Nullable Connections used; // Since it was sent.
+    @Nullable SharedHttpClient used; // Since it was sent.
     @Nullable Registration timer;
     boolean isOpen;
 
@@ -132,7 +132,7 @@ final class ApiServer {
   }
 
   private void begin(Exchange exchange) {
-    Connections.THREADS.execute(
+    SharedHttpClient.THREADS.execute(
         () -> {
           try {
             ServerLink.Prepared prepared = prepare(exchange);
@@ -172,7 +172,7 @@ final class ApiServer {
     return prepared;
   }
 
-  private void transmit(Exchange exchange, HttpRequest request, Connections used) {
+  private void transmit(Exchange exchange, HttpRequest request, SharedHttpClient used) {
     CompletableFuture<HttpResponse<byte[]>> sent =
         send(request, used, head -> new LimitedBody(null));
     exchange.sent = sent;
@@ -196,7 +196,7 @@ final class ApiServer {
   }
 
   private CompletableFuture<HttpResponse<byte[]>> send(
-      HttpRequest request, Connections used, BodyHandler<byte[]> body) {
+      HttpRequest request, SharedHttpClient used, BodyHandler<byte[]> body) {
     CompletableFuture<HttpResponse<byte[]>> sent = used.client().sendAsync(request, body);
     Sent one = new Sent(sent);
     underWay.add(one);
@@ -266,7 +266,7 @@ final class ApiServer {
     exchange.answer.completeExceptionally(link.problem(failure));
   }
 
-  private void failed(Connections used) {
+  private void failed(SharedHttpClient used) {
     used.failed();
     link.failed();
   }
@@ -280,7 +280,7 @@ final class ApiServer {
    */
   CompletableFuture<Answer> follow(String path, Consumer<byte[]> line) {
     CompletableFuture<Answer> end = new CompletableFuture<>();
-    Connections.THREADS.execute(
+    SharedHttpClient.THREADS.execute(
         () -> {
           try {
             ServerLink.Prepared prepared = link.prepare();
@@ -294,7 +294,10 @@ final class ApiServer {
   }
 
   private void follow(
-      HttpRequest request, Connections used, Consumer<byte[]> line, CompletableFuture<Answer> end) {
+      HttpRequest request,
+      SharedHttpClient used,
+      Consumer<byte[]> line,
+      CompletableFuture<Answer> end) {
     if (closed || end.isDone()) {
       return;
     }

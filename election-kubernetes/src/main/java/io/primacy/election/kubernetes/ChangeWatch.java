@@ -32,7 +32,7 @@ final class ChangeWatch {
   private static final int SECONDS = 30;
 
   private final ApiServer api;
-  private final Records records;
+  private final LeaseRecords records;
   private final Watchers watchers; // By the name of the object.
   private final EventLoop loop;
   private final TimeSource time;
@@ -75,7 +75,7 @@ final class ChangeWatch {
       problem = "";
       long version = LeaseObject.resourceVersion(object);
       if (LeaseObject.name(object).equals(marker)) {
-        records.markerFreshness().doubt();
+        records.markerFreshness().invalidate();
       } else if (!type.equals("BOOKMARK")) {
         long added = LeaseObject.added(object);
         // With an outdated offset, the sum would look like a version that is already known.
@@ -91,7 +91,7 @@ final class ChangeWatch {
 
   ChangeWatch(
       ApiServer api,
-      Records records,
+      LeaseRecords records,
       Watchers watchers,
       EventLoop loop,
       TimeSource time,
@@ -142,7 +142,7 @@ final class ChangeWatch {
                   } else {
                     long version = LeaseObject.resourceVersion(answer.body());
                     records.listed(version);
-                    Connections.THREADS.execute(watchers::hintAll);
+                    SharedHttpClient.THREADS.execute(watchers::hintAll);
                     follow(version, era);
                   }
                 });

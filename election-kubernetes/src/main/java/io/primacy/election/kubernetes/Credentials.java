@@ -25,7 +25,7 @@ interface Credentials {
   Optional<String> token() throws IOException;
 
   /** The configured certificates, with that of a login program. Fails as {@link #token} does. */
-  default Tls tls(Tls configured) throws IOException {
+  default KubernetesTls tls(KubernetesTls configured) throws IOException {
     return configured;
   }
 

@@ -81,12 +81,12 @@ final class ExecPlugin implements Credentials {
   }
 
   @Override
-  public Tls tls(Tls configured) throws IOException {
+  public KubernetesTls tls(KubernetesTls configured) throws IOException {
     Login last = login; // Not valid(): a request has just asked for the token.
     Login present = last == null ? valid() : last;
     return present.certificate.isEmpty() || program.isOptional
         ? configured
-        : new Tls(configured.authorities(), present.certificate, present.key);
+        : new KubernetesTls(configured.authorities(), present.certificate, present.key);
   }
 
   @Override
@@ -186,7 +186,7 @@ final class ExecPlugin implements Credentials {
       process.getOutputStream().close();
       // Reading a pipe has no time limit, so another thread does it.
       FutureTask<byte[]> output = new FutureTask<>(() -> output(process));
-      Connections.THREADS.execute(output);
+      SharedHttpClient.THREADS.execute(output);
       byte[] printed = output.get(end - System.nanoTime(), TimeUnit.NANOSECONDS);
       if (printed.length > MAX_OUTPUT) {
         throw new IOException(problem("printed more than 1 MiB. Check its arguments."));

@@ -99,9 +99,9 @@ record KubeContext(
     }
   }
 
-  Tls tls() {
+  KubernetesTls tls() {
     String certificate = pem(user, "client-certificate");
-    return new Tls(
+    return new KubernetesTls(
         authorities(), certificate, certificate.isEmpty() ? "" : pem(user, "client-key"));
   }
 

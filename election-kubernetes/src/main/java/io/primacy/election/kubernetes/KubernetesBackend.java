@@ -36,7 +36,7 @@ final class KubernetesBackend implements ElectionBackend {
   private final Calls calls;
   private final Watchers watchers = new Watchers(); // By the name of the object.
   private final ApiServer api;
-  private final Records records;
+  private final LeaseRecords records;
   private final KubernetesRecovery recovery;
   private final ChangeWatch changes;
   private final Optional<LeaderEndpoint> endpoint;
@@ -56,7 +56,7 @@ final class KubernetesBackend implements ElectionBackend {
       throw e;
     }
     this.calls = new Calls(callTimeout, loop, api::delay);
-    this.records = new Records(api, loop, context);
+    this.records = new LeaseRecords(api, loop, context);
     this.recovery = new KubernetesRecovery(api, records, context);
     this.changes = new ChangeWatch(api, records, watchers, loop, time, callTimeout, namespace);
     this.endpoint = slice.map(found -> new LeaderEndpoint(found, api, records, loop, context));

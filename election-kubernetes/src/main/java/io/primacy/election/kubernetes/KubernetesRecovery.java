@@ -25,12 +25,12 @@ final class KubernetesRecovery implements StoreRecovery {
   private static final String UNKNOWN_CLUSTER = "an unknown cluster";
 
   private final ApiServer api;
-  private final Records records;
+  private final LeaseRecords records;
   private final BackendContext context;
   private final String namespace;
   private final OffsetLease offsetLease;
 
-  KubernetesRecovery(ApiServer api, Records records, BackendContext context) {
+  KubernetesRecovery(ApiServer api, LeaseRecords records, BackendContext context) {
     this.api = api;
     this.records = records;
     this.context = context;

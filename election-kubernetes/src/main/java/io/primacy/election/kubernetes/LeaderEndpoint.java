@@ -43,7 +43,7 @@ final class LeaderEndpoint {
   private static final int MAX_CONFLICTS = 3;
 
   private final ApiServer api;
-  private final Records records;
+  private final LeaseRecords records;
   private final EventLoop loop;
   private final BackendContext context;
   private final String name;
@@ -60,7 +60,7 @@ final class LeaderEndpoint {
   LeaderEndpoint(
       KubernetesSettings.Endpoint settings,
       ApiServer api,
-      Records records,
+      LeaseRecords records,
       EventLoop loop,
       BackendContext context) {
     this.api = api;

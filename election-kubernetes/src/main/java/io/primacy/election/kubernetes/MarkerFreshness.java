@@ -14,8 +14,8 @@ import java.time.Duration;
 final class MarkerFreshness {
 
   private final long lasts;
-  private long doubts = 1;
-  private long doubtsAtRead;
+  private long invalidations = 1;
+  private long invalidationsAtRead;
   private long unchangedAt;
   private long watchedFrom = Long.MAX_VALUE;
   private long watchedTo;
@@ -27,28 +27,28 @@ final class MarkerFreshness {
   }
 
   synchronized boolean isFresh(long now) {
-    return doubtsAtRead == doubts && now - unchangedAt < lasts;
+    return invalidationsAtRead == invalidations && now - unchangedAt < lasts;
   }
 
   /** The marker may have changed. */
-  synchronized void doubt() {
-    doubts++;
+  synchronized void invalidate() {
+    invalidations++;
   }
 
   /** Call it before a read of the marker, and run the result if that read finds no recovery. */
   synchronized Runnable reading(long now) {
-    long before = doubts;
+    long before = invalidations;
     return () -> read(before, now);
   }
 
-  private synchronized void read(long doubtsBefore, long sentAt) {
-    doubtsAtRead = doubtsBefore;
+  private synchronized void read(long invalidationsBefore, long sentAt) {
+    invalidationsAtRead = invalidationsBefore;
     unchangedAt = sentAt;
   }
 
   /** A watch begins after this version of Kubernetes, which can be from before a restore. */
   synchronized void watching(long resourceVersion) {
-    doubts++;
+    invalidations++;
     watchedFrom = resourceVersion;
     watchedTo = resourceVersion;
     awaited = 0;

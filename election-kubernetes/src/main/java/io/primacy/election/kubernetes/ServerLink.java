@@ -42,7 +42,7 @@ final class ServerLink {
   private static final Duration PROBE_LIMIT = Duration.ofSeconds(10);
 
   /** The headers of one request, and the connections that must send it. */
-  record Prepared(Route route, HttpRequest.Builder request, Connections connections) {
+  record Prepared(Route route, HttpRequest.Builder request, SharedHttpClient connections) {
 
     /** Sets what follows the address of the server: a path with a query. */
     HttpRequest.Builder at(String path) {
@@ -58,7 +58,7 @@ final class ServerLink {
   private final AtomicBoolean isStale = new AtomicBoolean();
   private final Map<Route, Tunnel> tunnels = new ConcurrentHashMap<>();
   private volatile Access access;
-  private volatile Connections connections; // Keeps them from the garbage collector.
+  private volatile SharedHttpClient connections; // Keeps them from the garbage collector.
   private volatile boolean hasReportedMove;
   private volatile boolean closed;
 
@@ -70,7 +70,7 @@ final class ServerLink {
   ServerLink(Supplier<Access> source) {
     this.source = source;
     this.access = source.get();
-    this.connections = Connections.with(access.server(), access.tls(), Optional.empty());
+    this.connections = SharedHttpClient.with(access.server(), access.tls(), Optional.empty());
   }
 
   Access access() {
@@ -91,7 +91,7 @@ final class ServerLink {
     return prepared;
   }
 
-  private Prepared prepare(Route route, Tls tls) throws IOException {
+  private Prepared prepare(Route route, KubernetesTls tls) throws IOException {
     HttpRequest.Builder request =
         HttpRequest.newBuilder()
             .header("Accept", "application/json")
@@ -103,9 +103,9 @@ final class ServerLink {
       request.header(Tunnel.KEY_HEADER, tunnel.key());
       proxy = Optional.of(tunnel.address());
     }
-    Connections chosen = connections;
+    SharedHttpClient chosen = connections;
     try {
-      chosen = Connections.with(route.server(), tls, proxy);
+      chosen = SharedHttpClient.with(route.server(), tls, proxy);
       connections = chosen;
     } catch (OutOfMemoryError | UncheckedIOException e) {
       // The system has no thread or file left for a new client, so the old one has to do.
@@ -161,7 +161,7 @@ final class ServerLink {
     try {
       read = source.get();
       if (!read.tls().equals(old.tls())) {
-        connections = Connections.with(read.server(), read.tls(), Optional.empty());
+        connections = SharedHttpClient.with(read.server(), read.tls(), Optional.empty());
       }
     } catch (BackendException e) { // A file may be half written. The next failure tries again.
       LOG.log(Level.DEBUG, "The former credentials stay in use: {0}", e.getMessage());

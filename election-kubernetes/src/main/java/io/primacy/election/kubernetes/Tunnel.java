@@ -34,7 +34,7 @@ final class Tunnel {
   private static final int MAX_SOCKETS = 512;
 
   private final Route route;
-  private final Supplier<Tls> tls;
+  private final Supplier<KubernetesTls> tls;
   private final ServerSocket listener;
   private final String key = UUID.randomUUID().toString();
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
@@ -43,11 +43,11 @@ final class Tunnel {
   /**
    * @param tls as in {@code kubectl}, the cluster's certificates also apply to a proxy with TLS
    */
-  Tunnel(Route route, Supplier<Tls> tls) throws IOException {
+  Tunnel(Route route, Supplier<KubernetesTls> tls) throws IOException {
     this.route = route;
     this.tls = tls;
     this.listener = new ServerSocket(0, MAX_SOCKETS, InetAddress.getLoopbackAddress());
-    Connections.THREADS.execute(this::accept);
+    SharedHttpClient.THREADS.execute(this::accept);
   }
 
   InetSocketAddress address() {
@@ -72,7 +72,7 @@ final class Tunnel {
       while (true) {
         Socket client = listener.accept();
         if (sockets.size() < MAX_SOCKETS) {
-          Connections.THREADS.execute(() -> serve(client));
+          SharedHttpClient.THREADS.execute(() -> serve(client));
         } else {
           close(client);
         }
@@ -105,7 +105,7 @@ final class Tunnel {
       client.setTcpNoDelay(true);
       client.setSoTimeout(0); // The client has time limits, and closes its side.
       server.setSoTimeout(0);
-      Connections.THREADS.execute(() -> copy(client, server, wire));
+      SharedHttpClient.THREADS.execute(() -> copy(client, server, wire));
       copy(server, client, client);
     } catch (IOException e) {
       // The client has given up, and reports that itself.

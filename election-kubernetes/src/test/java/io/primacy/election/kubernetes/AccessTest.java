@@ -102,7 +102,7 @@ final class AccessTest {
 
     assertEquals(URI.create("https://10.0.0.1:443"), access.server());
     assertEquals("prod", access.namespace());
-    assertEquals(new Tls("authority", "", ""), access.tls());
+    assertEquals(new KubernetesTls("authority", "", ""), access.tls());
     assertEquals(Optional.of("of the pod"), access.credentials().token());
     assertEquals("other", find("namespace", "other").namespace());
   }
@@ -174,7 +174,7 @@ final class AccessTest {
     Files.delete(account.resolve("namespace"));
     Files.delete(account.resolve("ca.crt"));
     assertEquals("other", find().namespace());
-    assertEquals(Tls.DEFAULT, find().tls());
+    assertEquals(KubernetesTls.DEFAULT, find().tls());
   }
 
   @Test
@@ -226,7 +226,7 @@ final class AccessTest {
 
     assertEquals(URI.create("https://k8s.example:6443"), access.server());
     assertEquals("shop", access.namespace());
-    assertEquals(new Tls("A", "", ""), access.tls());
+    assertEquals(new KubernetesTls("A", "", ""), access.tls());
     assertEquals(Optional.of("secret"), access.credentials().token());
   }
 

@@ -115,7 +115,7 @@ final class KubeconfigFormsTest {
       server.require("POST", leases, new String(lease, UTF_8));
     }
     proxy = new ForwardProxy(ServerSocketFactory.getDefault(), server.port());
-    Tls own = new Tls("", content("ca.crt"), content("tls.key"));
+    KubernetesTls own = new KubernetesTls("", content("ca.crt"), content("tls.key"));
     tlsProxy = new ForwardProxy(own.context().getServerSocketFactory(), server.port());
   }
 

@@ -38,7 +38,7 @@ final class MarkerFreshnessTest {
   @Test
   void aChangeDuringTheReadNeedsAnotherRead() {
     Runnable unmarked = freshness.reading(0);
-    freshness.doubt();
+    freshness.invalidate();
     unmarked.run();
 
     assertFalse(freshness.isFresh(1));

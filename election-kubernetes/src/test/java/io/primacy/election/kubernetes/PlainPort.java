@@ -53,7 +53,7 @@ final class PlainPort {
 
   /** The arguments are this port, that of the server, and the file with its certificate. */
   public static void main(String[] arguments) throws Exception {
-    Tls trusted = new Tls(Files.readString(Path.of(arguments[2])), "", "");
+    KubernetesTls trusted = new KubernetesTls(Files.readString(Path.of(arguments[2])), "", "");
     ServerSocket listener =
         new ServerSocket(Integer.parseInt(arguments[0]), BACKLOG, InetAddress.getLoopbackAddress());
     int server = Integer.parseInt(arguments[1]);

@@ -54,15 +54,15 @@ final class TlsTest {
     // PKCS #8 puts 26 bytes before the old format, if that has at least 256 bytes.
     byte[] old = Arrays.copyOfRange(encoded, 26, encoded.length);
 
-    assertEquals(key, Tls.privateKey(pem("RSA PRIVATE KEY", old)));
-    assertEquals(key, Tls.privateKey(pem("PRIVATE KEY", encoded)));
+    assertEquals(key, KubernetesTls.privateKey(pem("RSA PRIVATE KEY", old)));
+    assertEquals(key, KubernetesTls.privateKey(pem("PRIVATE KEY", encoded)));
   }
 
   @Test
   void aKeyInTheOldFormatOfEllipticCurvesIsRead() throws Exception {
-    Tls tls = new Tls(CERTIFICATE, CERTIFICATE, KEY);
+    KubernetesTls tls = new KubernetesTls(CERTIFICATE, CERTIFICATE, KEY);
 
-    assertEquals("EC", Tls.privateKey(KEY).getAlgorithm());
+    assertEquals("EC", KubernetesTls.privateKey(KEY).getAlgorithm());
     assertEquals("TLS", tls.context().getProtocol());
     assertThat(tls.toString()).as("A secret is printed").doesNotContain("BEGIN");
   }
@@ -77,6 +77,6 @@ final class TlsTest {
         "-----BEGIN PRIVATE KEY-----\nMHcCAQEE\n-----END"
       })
   void aDamagedKeyIsRefused(String pem) {
-    assertThrows(GeneralSecurityException.class, () -> Tls.privateKey(pem));
+    assertThrows(GeneralSecurityException.class, () -> KubernetesTls.privateKey(pem));
   }
 }

@@ -120,7 +120,9 @@ final class Drivers {
   private static SQLException withServer(SQLException e, String url) {
     Matcher server = SERVER.matcher(url);
     String message = String.valueOf(e.getMessage());
-    if (!Problems.isOfConnection(e) || !server.lookingAt() || message.contains(server.group(1))) {
+    if (!MysqlErrors.isOfConnection(e)
+        || !server.lookingAt()
+        || message.contains(server.group(1))) {
       return e;
     }
     return new SQLException(

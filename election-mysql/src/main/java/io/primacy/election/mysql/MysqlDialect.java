@@ -10,30 +10,30 @@ import java.sql.SQLException;
 
 /** The SQL and the error codes of MySQL and MariaDB. */
 record MysqlDialect(BackendContext context, MysqlDurability durability)
-    implements Dialect<Database> {
+    implements Dialect<MysqlConnection> {
 
   @Override
-  public RecordSql records(Database database) throws SQLException {
+  public RecordSql records(MysqlConnection database) throws SQLException {
     if (database.hasEarlierStatements()) {
       throw new BackendException(
           "MySQL has not finished an earlier write. It probably waits for a replica: check SHOW"
               + " PROCESSLIST.");
     }
-    return new Records(database, durability, context.environment().nonce());
+    return new MysqlRecordSql(database, durability, context.environment().nonce());
   }
 
   @Override
-  public HistorySql history(Database database) {
-    return new History(database, durability);
+  public HistorySql history(MysqlConnection database) {
+    return new MysqlHistorySql(database, durability);
   }
 
   @Override
   public boolean isWrongLogin(SQLException failure) {
-    return Problems.isWrongLogin(failure);
+    return MysqlErrors.isWrongLogin(failure);
   }
 
   @Override
   public BackendException explain(SQLException failure) {
-    return Problems.explain(failure);
+    return MysqlErrors.explain(failure);
   }
 }

@@ -117,16 +117,17 @@ public final class MysqlProvider implements ElectionProvider, SqlProvider {
   public ElectionBackend open(BackendContext context) {
     Settings settings = context.settings();
     MysqlDurability durability = settings.get(MysqlDurability.SETTING);
-    Servers servers = new Servers(ConnectionName.of(context), durability, context.callTimeout());
-    Supplier<Primary<Database>> primary =
+    MysqlServerSql servers =
+        new MysqlServerSql(ConnectionName.of(context), durability, context.callTimeout());
+    Supplier<Primary<MysqlConnection>> primary =
         () -> new Primary<>(servers, () -> login(settings), context.callTimeout());
-    Connector<Database> connector =
+    Connector<MysqlConnection> connector =
         new Connector<>(
             context,
             primary.get(),
             new MysqlDialect(context, durability),
-            new StoreStatus(Problems.TITLE));
-    return new BlockingBackend(context, Problems.TITLE, settings.get(POLL), connector)
+            new StoreStatus(MysqlErrors.TITLE));
+    return new BlockingBackend(context, MysqlErrors.TITLE, settings.get(POLL), connector)
         .recoveredBy(connector.recovery(primary.get()));
   }
 

@@ -65,8 +65,8 @@ final class MysqlServerChecks {
   }
 
   /** What a failover can lose, and a connection that does not check the server. */
-  static List<String> warnings(Database database, JdbcLogin login, MysqlDurability durability)
-      throws SQLException {
+  static List<String> warnings(
+      MysqlConnection database, JdbcLogin login, MysqlDurability durability) throws SQLException {
     List<String> found = new ArrayList<>();
     Map<String, String> variables = database.variables();
     assumedStorage(variables, durability).ifPresent(found::add);
@@ -100,7 +100,7 @@ final class MysqlServerChecks {
   }
 
   /* Without the right PROCESS, only MariaDB shows them. */
-  private static int replicas(Database database) throws SQLException {
+  private static int replicas(MysqlConnection database) throws SQLException {
     int[] count = new int[1];
     database.query(
         "SHOW GLOBAL STATUS WHERE Variable_name IN ('Slaves_connected',"

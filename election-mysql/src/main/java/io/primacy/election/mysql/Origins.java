@@ -19,14 +19,14 @@ final class Origins {
    * The origin of the next record. Not from information_schema: after a crash of MySQL, it returns
    * the last origin there, until a statement opens the table, as this one does.
    */
-  static long counter(Database database) throws SQLException {
+  static long counter(MysqlConnection database) throws SQLException {
     String[] definition = {""};
     try {
       database.query(
           "SHOW CREATE TABLE primacy_record",
           row -> definition[0] = String.valueOf(row.getString(2)));
     } catch (SQLException e) {
-      throw Tables.explain(e, database);
+      throw MysqlTables.explain(e, database);
     }
     Matcher counter = COUNTER.matcher(definition[0]);
     return counter.find() ? Long.parseLong(counter.group(1)) : 1;

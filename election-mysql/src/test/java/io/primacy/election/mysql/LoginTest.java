@@ -102,10 +102,10 @@ final class LoginTest {
   @Test
   void tablesThatTheUserMayNotReadAreNotTakenForMissing() throws SQLException {
     DataSource shop = pool("jdbc:mariadb://HOST/app?TLS");
-    try (Database owner = connect(new JdbcLogin(server.url(), new Properties()));
-        Database stranger = connect(login(shop))) {
+    try (MysqlConnection owner = connect(new JdbcLogin(server.url(), new Properties()));
+        MysqlConnection stranger = connect(login(shop))) {
       assertTrue(owner.lacksTables());
-      Tables.create(owner);
+      MysqlTables.create(owner);
       assertFalse(owner.lacksTables());
       assertFalse(stranger.lacksTables());
     }
@@ -126,11 +126,12 @@ final class LoginTest {
     return new ApplicationDataSource(source, Drivers.KIND).login();
   }
 
-  private static Servers servers() {
-    return new Servers(new ConnectionName("n1", "1"), MysqlDurability.AUTO, Duration.ofSeconds(60));
+  private static MysqlServerSql servers() {
+    return new MysqlServerSql(
+        new ConnectionName("n1", "1"), MysqlDurability.AUTO, Duration.ofSeconds(60));
   }
 
-  private static Database connect(JdbcLogin login) throws SQLException {
+  private static MysqlConnection connect(JdbcLogin login) throws SQLException {
     return servers().connect(login);
   }
 
@@ -138,7 +139,7 @@ final class LoginTest {
     List<JdbcLogin> logins = servers().servers(login(source));
     assertThat(logins).isNotEmpty();
     for (JdbcLogin login : logins) {
-      try (Database database = connect(login)) {
+      try (MysqlConnection database = connect(login)) {
         assertEquals("shop@% app", database.text("SELECT CONCAT(CURRENT_USER(), ' ', DATABASE())"));
       }
     }

@@ -31,7 +31,7 @@ final class ProblemsTest {
     assertEquals(
         "MySQL: Column 'path' cannot be null. The server changed, or only reads now. If a proxy sends"
             + " statements to several servers, set election.mysql.url to the database itself.",
-        Problems.explain(error).getMessage());
+        MysqlErrors.explain(error).getMessage());
   }
 
   @ParameterizedTest
@@ -44,7 +44,7 @@ final class ProblemsTest {
       options.setProperty("connectTimeout", "5000");
       JdbcLogin login = new JdbcLogin(start + server + "/app", options);
       String message =
-          Problems.explain(assertThrows(SQLException.class, () -> Drivers.open(login)))
+          MysqlErrors.explain(assertThrows(SQLException.class, () -> Drivers.open(login)))
               .getMessage();
       assertEquals(2, message.split(server, -1).length, message);
       assertEquals(2, message.split("Connection refused", -1).length, message);
@@ -59,11 +59,12 @@ final class ProblemsTest {
     assertEquals(
         "MySQL: Communications link failure: Read timed out. Check that the primary runs, and that"
             + " the URL of the database names it.",
-        Problems.explain(linkFailure(new SocketTimeoutException("Read timed out"))).getMessage());
+        MysqlErrors.explain(linkFailure(new SocketTimeoutException("Read timed out")))
+            .getMessage());
 
     Exception handshake = new SSLHandshakeException("Handshake failed");
     handshake.initCause(new CertPathValidatorException("No trust anchor"));
-    String message = Problems.explain(linkFailure(handshake)).getMessage();
+    String message = MysqlErrors.explain(linkFailure(handshake)).getMessage();
     assertThat(message).contains("link failure: No trust anchor. ");
     assertThat(message).contains("trustCertificateKeyStoreUrl");
     assertThat(message).doesNotContain("primary runs");
@@ -77,7 +78,7 @@ final class ProblemsTest {
         "SSL hostname verification failed : No subject alternative names present"
       })
   void theOptionsForACertificateThatIsNotTrustedAreNamed(String error) {
-    String message = Problems.explain(new SQLException(error, "08006")).getMessage();
+    String message = MysqlErrors.explain(new SQLException(error, "08006")).getMessage();
     assertThat(message).contains("serverSslCert");
     assertThat(message).contains("verify-ca");
     assertThat(message).doesNotContain("primary runs");
@@ -92,7 +93,7 @@ final class ProblemsTest {
         "MySQL: Access denied for user 'shop'@'%' to database 'ap'. Check the name of the database"
             + " in its URL. If it is right, let an administrator grant SELECT, INSERT, UPDATE and"
             + " CREATE in it.",
-        Problems.explain(error).getMessage());
+        MysqlErrors.explain(error).getMessage());
   }
 
   @Test

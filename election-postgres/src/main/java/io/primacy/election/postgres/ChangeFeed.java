@@ -40,27 +40,28 @@ final class ChangeFeed {
    */
   private static final int FEW = 100;
 
-  private final Connections source;
+  private final ConnectionSource source;
   private final RequestMonitor requests;
   private final Watchers watchers;
   private final Duration callTimeout;
-  private final Renewals renewals;
+  private final SessionRenewals renewals;
   private final Duration compareEvery;
   private final Duration compareSessionsEvery;
   private final boolean isClientOnly;
   private final Thread thread;
-  private final Backoff pause = new Backoff(Problems::isWrongLogin);
+  private final Backoff pause = new Backoff(PostgresProblems::isWrongLogin);
   private final Map<String, Long> known = new HashMap<>(); // Confined to the thread.
-  private final Queue<CompletableFuture<List<String>>> questions = new ArrayBlockingQueue<>(10);
+  private final Queue<CompletableFuture<List<String>>> durabilityChecks =
+      new ArrayBlockingQueue<>(10);
 
   private volatile boolean closed;
-  private volatile @Nullable Database database;
+  private volatile @Nullable PostgresConnection database;
 
   ChangeFeed(
       BackendContext context,
-      Connections source,
+      ConnectionSource source,
       RequestMonitor requests,
-      Renewals renewals,
+      SessionRenewals renewals,
       Watchers watchers,
       Function<Runnable, Thread> threads) {
     this.source = source;
@@ -84,21 +85,20 @@ final class ChangeFeed {
     LockSupport.unpark(thread);
   }
 
-  /** Asks for {@link Problems#durability}. */
+  /** Asks for {@link PostgresProblems#durability}. */
   CompletableFuture<List<String>> durability() {
-    CompletableFuture<List<String>> question = new CompletableFuture<>();
-    if (!questions.offer(question)) {
-      question.completeExceptionally(
-          new BackendException("PostgreSQL did not answer earlier ones"));
+    CompletableFuture<List<String>> check = new CompletableFuture<>();
+    if (!durabilityChecks.offer(check)) {
+      check.completeExceptionally(new BackendException("PostgreSQL did not answer earlier ones"));
     }
     wake();
-    return question;
+    return check;
   }
 
   /** Ends the connection. Its thread ends soon after. */
   void close() {
     closed = true;
-    Database open = database;
+    PostgresConnection open = database;
     if (open != null) {
       open.abort();
     }
@@ -119,7 +119,7 @@ final class ChangeFeed {
         LockSupport.parkNanos(RECONNECT_NANOS);
         continue;
       }
-      try (Database fresh = source.open("changes")) {
+      try (PostgresConnection fresh = source.open("changes")) {
         database = fresh;
         follow(fresh);
       } catch (SQLException | RuntimeException e) {
@@ -135,11 +135,11 @@ final class ChangeFeed {
   private boolean isNeeded() {
     return !isClientOnly
         || !watchers.paths().isEmpty()
-        || !questions.isEmpty()
+        || !durabilityChecks.isEmpty()
         || requests.isStuck();
   }
 
-  private void follow(Database fresh) throws SQLException {
+  private void follow(PostgresConnection fresh) throws SQLException {
     long start = System.nanoTime();
     long nextComparison = start;
     long nextOfSessions = start;
@@ -160,14 +160,14 @@ final class ChangeFeed {
         fresh.notified(wait).forEach(this::changed);
       }
       requests.abortIfLost(fresh);
-      CompletableFuture<List<String>> question = questions.poll();
-      if (question != null) {
-        question.complete(Problems.durability(fresh, source.isManaged()));
+      CompletableFuture<List<String>> check = durabilityChecks.poll();
+      if (check != null) {
+        check.complete(PostgresProblems.durability(fresh, source.isManaged()));
       }
     }
   }
 
-  private void compareVersions(Database fresh, boolean all) throws SQLException {
+  private void compareVersions(PostgresConnection fresh, boolean all) throws SQLException {
     if (all || !fresh.isListening()) {
       fresh.listen(); // Before the comparison, so that no change is missed in between.
     }

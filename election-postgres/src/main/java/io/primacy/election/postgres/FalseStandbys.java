@@ -34,7 +34,7 @@ final class FalseStandbys {
   private FalseStandbys() {}
 
   /** The names of the clients that are connected, and of those that can connect. */
-  static List<String> names(Database database) throws SQLException {
+  static List<String> names(PostgresConnection database) throws SQLException {
     List<String> names = new ArrayList<>();
     database.query(NAMES, row -> names.add(row.getString(1)));
     return names;

@@ -34,42 +34,43 @@ final class PostgresBackend implements ElectionBackend {
   private final EventLoop loop;
   private final Calls calls;
   private final Watchers watchers = new Watchers();
-  private final Connections source;
-  private final Optional<SchemaQuestion> schemaQuestion;
+  private final ConnectionSource source;
+  private final Optional<SchemaLookup> schemaLookup;
   private final UnaryOperator<Set<String>> schemas;
-  private final StoreStatus status = new StoreStatus(Problems.TITLE);
+  private final StoreStatus status = new StoreStatus(PostgresProblems.TITLE);
   private final RequestMonitor requests;
   private final BlockingBackend records;
   private final ChangeFeed changes;
 
   /**
    * @param schemas turns the schema with which a connection begins into that of the application
-   * @param question asks for the schema instead, if the application has another database or login
+   * @param schemaQuery asks for the schema instead, if the application has another database or
+   *     login
    */
   PostgresBackend(
       BackendContext context,
-      Connections source,
+      ConnectionSource source,
       UnaryOperator<Set<String>> schemas,
-      Optional<SchemaQuestion.Question> question) {
+      Optional<SchemaLookup.Query> schemaQuery) {
     this.namespace = context.namespace();
     this.source = source;
     this.schemas = schemas;
-    this.schemaQuestion =
-        question.map(
-            asked ->
-                new SchemaQuestion(
-                    asked, work -> newThread("postgres-schema-" + context.node(), work)));
+    this.schemaLookup =
+        schemaQuery.map(
+            query ->
+                new SchemaLookup(
+                    query, work -> newThread("postgres-schema-" + context.node(), work)));
     this.loop = context.environment().newLoop("postgres-calls-" + context.node());
     this.calls = new Calls(context.callTimeout(), loop, status::text);
     this.requests = new RequestMonitor(status, context.callTimeout());
-    Renewals renewals = new Renewals(context);
+    SessionRenewals renewals = new SessionRenewals(context);
     PostgresDialect dialect = new PostgresDialect(source, requests, renewals);
     // It watches nothing, so at this interval it only forgets the versions that it has seen.
     Duration poll = context.lease();
-    Connector<Database> connector =
+    Connector<PostgresConnection> connector =
         new Connector<>(context, source.primary("requests"), dialect, status);
     this.records =
-        BlockingBackend.patient(context, Problems.TITLE, poll, connector, status::text)
+        BlockingBackend.patient(context, PostgresProblems.TITLE, poll, connector, status::text)
             .recoveredBy(connector.recovery(source.primary("recovery")));
     this.changes =
         new ChangeFeed(
@@ -142,14 +143,14 @@ final class PostgresBackend implements ElectionBackend {
 
   @Override
   public Set<String> applicationSchemas() {
-    return schemaQuestion
-        .flatMap(SchemaQuestion::answer)
+    return schemaLookup
+        .flatMap(SchemaLookup::answer)
         .orElseGet(() -> schemas.apply(source.schemasAtLogin()));
   }
 
   @Override
   public void close() {
-    schemaQuestion.ifPresent(SchemaQuestion::close);
+    schemaLookup.ifPresent(SchemaLookup::close);
     calls.close(
         "postgres-close",
         () -> {

@@ -7,28 +7,29 @@ import io.primacy.election.spi.BackendException;
 import java.sql.SQLException;
 
 /** The SQL and the error codes of PostgreSQL. */
-record PostgresDialect(Connections connections, RequestMonitor requests, Renewals renewals)
-    implements Dialect<Database> {
+record PostgresDialect(
+    ConnectionSource connections, RequestMonitor requests, SessionRenewals renewals)
+    implements Dialect<PostgresConnection> {
 
   @Override
-  public RecordSql records(Database database) throws SQLException {
+  public RecordSql records(PostgresConnection database) throws SQLException {
     connections.opened(database);
     requests.adopt(database);
-    return new Records(database, renewals);
+    return new PostgresRecordSql(database, renewals);
   }
 
   @Override
-  public HistorySql history(Database database) {
-    return new History(database, connections.isManaged());
+  public HistorySql history(PostgresConnection database) {
+    return new PostgresHistorySql(database, connections.isManaged());
   }
 
   @Override
   public boolean isWrongLogin(SQLException failure) {
-    return Problems.isWrongLogin(failure);
+    return PostgresProblems.isWrongLogin(failure);
   }
 
   @Override
   public BackendException explain(SQLException failure) {
-    return Problems.failure(failure);
+    return PostgresProblems.failure(failure);
   }
 }

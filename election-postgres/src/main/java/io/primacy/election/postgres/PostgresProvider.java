@@ -131,7 +131,7 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
 
   @Override
   public String title() {
-    return Problems.TITLE;
+    return PostgresProblems.TITLE;
   }
 
   @Override
@@ -164,9 +164,9 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
         question(settings, context));
   }
 
-  static Connections connections(BackendContext context, Supplier<JdbcLogin> login) {
+  static ConnectionSource connections(BackendContext context, Supplier<JdbcLogin> login) {
     Settings settings = context.settings();
-    return new Connections(
+    return new ConnectionSource(
         context, login, settings.get(SCHEMA), settings.get(DURABILITY) == Durability.MANAGED);
   }
 
@@ -183,7 +183,7 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
   }
 
   /* Necessary if Primacy does not log in like the application. */
-  private Optional<SchemaQuestion.Question> question(Settings settings, BackendContext context) {
+  private Optional<SchemaLookup.Query> question(Settings settings, BackendContext context) {
     if (context.clientOnly()) {
       return Optional.empty(); // A command belongs to no application.
     }

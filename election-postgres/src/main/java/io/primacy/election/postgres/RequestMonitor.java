@@ -25,7 +25,7 @@ final class RequestMonitor {
   private final StoreStatus status;
   private final Duration callTimeout;
   private volatile boolean closed;
-  private volatile @Nullable Database database;
+  private volatile @Nullable PostgresConnection database;
 
   RequestMonitor(StoreStatus status, Duration callTimeout) {
     this.status = status;
@@ -37,15 +37,15 @@ final class RequestMonitor {
    *
    * @throws BackendException if one is still left after the call timeout
    */
-  void adopt(Database fresh) throws SQLException {
+  void adopt(PostgresConnection fresh) throws SQLException {
     // If the last connection broke while its commit waited for a standby, the commit still waits.
     // Until it ends, this server has only one more connection. After the call timeout, the next
     // one may lead to another primary.
     long end = System.nanoTime() + callTimeout.toNanos();
     while (fresh.hasEarlierStatements(callTimeout.dividedBy(2))) {
-      status.report(Problems.WAITS_FOR_STANDBY);
+      status.report(PostgresProblems.WAITS_FOR_STANDBY);
       if (closed || System.nanoTime() - end > 0) {
-        throw new BackendException(Problems.WAITS_FOR_STANDBY);
+        throw new BackendException(PostgresProblems.WAITS_FOR_STANDBY);
       }
       LockSupport.parkNanos(RETRY_NANOS);
     }
@@ -64,14 +64,14 @@ final class RequestMonitor {
    *
    * @param other a connection to the primary
    */
-  void abortIfLost(Database other) throws SQLException {
-    Database mine = database;
+  void abortIfLost(PostgresConnection other) throws SQLException {
+    PostgresConnection mine = database;
     if (mine == null || !mine.isWaitingFor(callTimeout.dividedBy(2))) {
       return;
     }
     Optional<String> waitEvent = other.waitEventOf(mine);
     if (waitEvent.isPresent()) {
-      status.report(Problems.unfinished(waitEvent.get()));
+      status.report(PostgresProblems.unfinished(waitEvent.get()));
     } else if (mine.isWaitingFor(callTimeout)) {
       mine.abort();
     }
@@ -79,14 +79,14 @@ final class RequestMonitor {
 
   /** Whether the statement under way got no answer within the call timeout. */
   boolean isStuck() {
-    Database mine = database;
+    PostgresConnection mine = database;
     return mine != null && mine.isWaitingFor(callTimeout);
   }
 
   /** Ends the connection, and every later one. */
   void close() {
     closed = true;
-    Database open = database;
+    PostgresConnection open = database;
     if (open != null) {
       open.abort();
     }

@@ -42,7 +42,7 @@ final class ServerKey {
 
   private ServerKey() {}
 
-  static boolean isMissing(Database database) throws SQLException {
+  static boolean isMissing(PostgresConnection database) throws SQLException {
     return database.number(MISSING) > 0;
   }
 
@@ -51,7 +51,7 @@ final class ServerKey {
    *
    * @return whether the key exists now
    */
-  static boolean add(Database database) throws SQLException {
+  static boolean add(PostgresConnection database) throws SQLException {
     if (database.number(CAN_BE_ADDED) > 0) {
       try {
         database.execute(ADD.formatted(database.schema()));

@@ -295,8 +295,8 @@ final class ApplicationDatabaseTest {
       DriverManager.registerDriver(driver);
       try {
         ApplicationDatabase database = new ApplicationDatabase(pool);
-        Connections source = Nodes.source("n1", database::login);
-        try (Database connection = source.open("requests")) {
+        ConnectionSource source = Nodes.source("n1", database::login);
+        try (PostgresConnection connection = source.open("requests")) {
           assertEquals(1, connection.number("SELECT 1"));
           assertEquals(1, driver.open.get());
         }

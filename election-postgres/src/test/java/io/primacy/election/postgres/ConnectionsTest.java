@@ -95,7 +95,7 @@ final class ConnectionsTest {
   @Tag("service")
   void aTimeoutOfTheApplicationCancelsNoStatement() throws Exception {
     try (PostgresServer server = PostgresServer.start();
-        Database database =
+        PostgresConnection database =
             Nodes.source("n1", Nodes.url(server) + "?queryTimeout=1").open("requests")) {
       database.limitAnswers(Duration.ZERO);
       assertEquals(1, database.query("SELECT pg_sleep(2)", row -> {}));
@@ -134,7 +134,7 @@ final class ConnectionsTest {
         CyclicBarrier together = new CyclicBarrier(4);
         List<CompletableFuture<Void>> nodes = new ArrayList<>();
         for (int node = 0; node < 4; node++) {
-          Connections source = Nodes.source("n" + node, Nodes.url(server), "schema", schema);
+          ConnectionSource source = Nodes.source("n" + node, Nodes.url(server), "schema", schema);
           nodes.add(CompletableFuture.runAsync(() -> createTables(source, together), threads));
         }
         for (CompletableFuture<Void> node : nodes) {
@@ -145,10 +145,10 @@ final class ConnectionsTest {
     }
   }
 
-  private static void createTables(Connections source, CyclicBarrier together) {
-    try (Database database = source.open("requests")) {
+  private static void createTables(ConnectionSource source, CyclicBarrier together) {
+    try (PostgresConnection database = source.open("requests")) {
       together.await();
-      History history = new History(database, false);
+      PostgresHistorySql history = new PostgresHistorySql(database, false);
       if (history.find().isEmpty()) {
         assertEquals(0, history.create().highestStored());
       }

@@ -63,9 +63,9 @@ final class ForeignRoleTest {
   /* Otherwise, the node would wait for the answer to a request that no server executes. */
   @Test
   void aCopiedNameIsNotTakenForALostRequest() throws Exception {
-    Connections source = Nodes.source("n1", Nodes.url(server), "user", "node");
-    try (Database changes = source.open("changes")) {
-      Database requests = source.open("requests");
+    ConnectionSource source = Nodes.source("n1", Nodes.url(server), "user", "node");
+    try (PostgresConnection changes = source.open("changes")) {
+      PostgresConnection requests = source.open("requests");
       String name;
       try (requests) {
         name = nameOf("requests");

@@ -79,14 +79,14 @@ final class Nodes {
   }
 
   /** Opens the connections of a node without its threads. */
-  static Connections source(String node, String url, String... settings) {
+  static ConnectionSource source(String node, String url, String... settings) {
     BackendContext context = context(node, false, LEASE, Environment.system(), url, settings);
     return PostgresProvider.connections(
         context, () -> new PostgresProvider().login(context.settings()));
   }
 
   /** The same with another way to log in. */
-  static Connections source(String node, Supplier<JdbcLogin> login) {
+  static ConnectionSource source(String node, Supplier<JdbcLogin> login) {
     String unused = "jdbc:postgresql://unused/unused";
     return PostgresProvider.connections(
         context(node, false, LEASE, Environment.system(), unused), login);

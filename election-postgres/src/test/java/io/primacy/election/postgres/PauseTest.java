@@ -27,7 +27,7 @@ final class PauseTest {
   }
 
   private static long pauseSeconds(String state) {
-    return new Backoff(Problems::isWrongLogin)
+    return new Backoff(PostgresProblems::isWrongLogin)
         .begin(new SQLException("", state), true, 0)
         .toSeconds();
   }

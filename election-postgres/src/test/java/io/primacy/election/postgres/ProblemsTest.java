@@ -42,7 +42,7 @@ final class ProblemsTest {
         "2 (a, \"b\", c) | 3 | "
       })
   void aStandbyThatAllWritesDependOnIsReported(String names, int connected, String expected) {
-    String found = Problems.replication(names, connected).orElse("");
+    String found = PostgresProblems.replication(names, connected).orElse("");
     assertEquals(expected == null, found.isEmpty(), found);
     assertTrue(expected == null || found.contains(expected), found);
     assertTrue(found.isEmpty() || found.contains("ANY 1 (a, b)"), found);
@@ -78,7 +78,7 @@ final class ProblemsTest {
   })
   void aVersionThatConfirmsCommitsWithoutItsStandbyIsReported(
       String names, int number, String correct) {
-    String found = Problems.version(names, number).orElse("nothing");
+    String found = PostgresProblems.version(names, number).orElse("nothing");
     assertThat(found).contains(correct == null ? "nothing" : "to " + correct + " or");
   }
 

@@ -83,7 +83,7 @@ final class ClientListener implements AutoCloseable {
    */
   static ClientListener listen(
       Stack stack, String cluster, ClientService voter, ConnectionGuard guard) {
-    Endpoint own = Endpoint.ofClients(stack.self());
+    ClientEndpoint own = ClientEndpoint.ofClients(stack.self());
     String host = stack.settings().find(VoterSettings.BIND).orElse(own.host());
     try {
       ServerSocket socket = new ServerSocket();
@@ -328,10 +328,10 @@ final class ClientListener implements AutoCloseable {
         Wire.Memory memory,
         Consumer<String> writeRefused)
         throws IOException {
-      this.mayWrite = Tls.role(socket).compareTo(Tls.Role.WRITER) >= 0;
+      this.mayWrite = RaftTls.role(socket).compareTo(RaftTls.Role.WRITER) >= 0;
       this.writeRefused = writeRefused;
-      this.audit = new AuditLog(Tls.identity(socket), System::nanoTime);
-      this.author = Tls.subject(socket);
+      this.audit = new AuditLog(RaftTls.identity(socket), System::nanoTime);
+      this.author = RaftTls.subject(socket);
       this.connection = connection;
       this.voter = voter;
       this.memory = memory;
@@ -425,7 +425,7 @@ final class ClientListener implements AutoCloseable {
 
     private void read(long call, String path, long floor) throws IOException {
       take(path.length() + MEMORY_OF_A_CALL);
-      CompletableFuture<Records.Reading> reading = voter.read(path, floor);
+      CompletableFuture<ReplicatedRecords.Reading> reading = voter.read(path, floor);
       keep(reading, path.length() + MEMORY_OF_A_CALL);
       var unused =
           reading.thenAccept(

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 interface ClientService {
 
   /** Reads a record after the replica has reached a version. */
-  CompletableFuture<Records.Reading> read(String path, long floor);
+  CompletableFuture<ReplicatedRecords.Reading> read(String path, long floor);
 
   /** Writes a record. Such writes are refused earlier than those of this process. */
   CompletableFuture<WriteResult> writeForClient(Command write);

@@ -39,7 +39,7 @@ final class ConnectionGuard {
   private static final int PAUSE_MILLIS = 100;
 
   private final List<String> hosts;
-  private final Optional<Tls> tls;
+  private final Optional<RaftTls> tls;
   private final Duration limit;
   private final EventLoop loop;
   private final Set<InetAddress> members = ConcurrentHashMap.newKeySet();
@@ -76,7 +76,7 @@ final class ConnectionGuard {
    * @param loop closes a socket when its time is over
    */
   ConnectionGuard(
-      Collection<VoterAddress> members, Optional<Tls> tls, Duration limit, EventLoop loop) {
+      Collection<VoterAddress> members, Optional<RaftTls> tls, Duration limit, EventLoop loop) {
     this.hosts = members.stream().map(VoterAddress::host).distinct().toList();
     this.tls = tls;
     this.limit = limit;
@@ -192,7 +192,7 @@ final class ConnectionGuard {
 
   /** Closes a connection and logs the reason. */
   void refuse(Socket socket, Exception reason) {
-    refuse(socket, Tls.reason(reason));
+    refuse(socket, RaftTls.reason(reason));
   }
 
   private void refuse(Socket socket, String reason) {

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * announcement ends with the process, and a voter that returns with another version announces
  * another format. Nothing else is stored: the log itself shows whether a format is in use.
  *
- * <p>A new format needs a higher {@link #NEWEST}, and code in {@link Command} and {@link Records}
- * that writes what is new only from this format on. A new kind of command is a new format, too.
+ * <p>A new format needs a higher {@link #NEWEST}, and code in {@link Command} and {@link
+ * ReplicatedRecords} that writes what is new only from this format on. A new kind of command is a
+ * new format, too.
  */
 final class Formats {
 

@@ -19,7 +19,7 @@ final class LogApplier implements StateMachine {
   private static final Logger LOG = System.getLogger(LogApplier.class.getName());
   private static final byte[] NOTHING = new byte[0];
 
-  private final Records records;
+  private final ReplicatedRecords records;
   private final Listener listener;
   private volatile long next;
   private volatile boolean complete = true;
@@ -32,12 +32,12 @@ final class LogApplier implements StateMachine {
     void replaced();
   }
 
-  LogApplier(Records records, Listener listener) {
+  LogApplier(ReplicatedRecords records, Listener listener) {
     this.records = records;
     this.listener = listener;
   }
 
-  Records records() {
+  ReplicatedRecords records() {
     return records;
   }
 

@@ -55,7 +55,7 @@ public final class ParallelTcp extends TCP {
   private volatile @Nullable ExecutorService senders;
   private volatile Consumer<Throwable> threadFailed = error -> {};
   private volatile @Nullable ConnectionGuard guard;
-  private volatile Optional<Tls> keys = Optional.empty();
+  private volatile Optional<RaftTls> keys = Optional.empty();
 
   public ParallelTcp() {
     setMaxLength(LONGEST_MESSAGE);
@@ -76,7 +76,7 @@ public final class ParallelTcp extends TCP {
    *
    * @param shown the same TLS as that of the guard
    */
-  void guardWith(ConnectionGuard connections, Optional<Tls> shown) {
+  void guardWith(ConnectionGuard connections, Optional<RaftTls> shown) {
     keys = shown;
     guard = connections;
   }
@@ -224,7 +224,7 @@ public final class ParallelTcp extends TCP {
     }
     TcpServer server = srv;
     try {
-      Tls.requireVoter(socket);
+      RaftTls.requireVoter(socket);
       TcpConnection connection = new TcpConnection(socket, server);
       if (socket instanceof SSLSocket) {
         // As the library does for its own connections. Otherwise closing waits until a hung voter
@@ -429,7 +429,7 @@ public final class ParallelTcp extends TCP {
     void open(int handshakeMillis) throws Exception {
       sock.setSoTimeout(handshakeMillis);
       connect(peerAddress());
-      Tls.requireVoter(sock);
+      RaftTls.requireVoter(sock);
       sock.setSoTimeout(0);
     }
   }

@@ -153,7 +153,7 @@ final class PendingWrites {
    * not contain the result, the outcome is not known. The write is not repeated, because it would
    * then be refused although it was applied.
    */
-  void replaced(Records records) {
+  void replaced(ReplicatedRecords records) {
     Map<RequestId, Write> sent = new LinkedHashMap<>();
     synchronized (lock) {
       underWay.forEach(

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.primacy.election.StoreStatus;
 import io.primacy.election.raft.Command.RequestId;
 import io.primacy.election.raft.Command.WriteResult;
-import io.primacy.election.raft.Records.Authors;
+import io.primacy.election.raft.ReplicatedRecords.Authors;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.Calls;
@@ -35,14 +35,14 @@ final class RaftBackend implements EmbeddedBackend {
 
   private final String namespace;
   private final BackendContext context;
-  private final Optional<Tls> tls;
+  private final Optional<RaftTls> tls;
   private final long run;
   private final AtomicLong sequence = new AtomicLong();
   private final EventLoop loop;
   private final RecordStore store;
   private final Calls calls;
 
-  private RaftBackend(BackendContext context, Optional<Tls> tls, RecordStore store) {
+  private RaftBackend(BackendContext context, Optional<RaftTls> tls, RecordStore store) {
     this.namespace = context.namespace();
     this.context = context;
     this.tls = tls;
@@ -57,8 +57,8 @@ final class RaftBackend implements EmbeddedBackend {
    */
   static RaftBackend open(BackendContext context, int newest) {
     Optional<VoterAddress> self = RaftSettings.self(context);
-    Optional<Tls> tls =
-        Tls.of(context.settings(), self.isPresent() ? Tls.Role.VOTER : Tls.Role.READER);
+    Optional<RaftTls> tls =
+        RaftTls.of(context.settings(), self.isPresent() ? RaftTls.Role.VOTER : RaftTls.Role.READER);
     RecordStore store =
         self.isPresent()
             ? Voter.open(context, self.get(), tls, newest)
@@ -68,10 +68,11 @@ final class RaftBackend implements EmbeddedBackend {
 
   @Override
   public CompletionStage<Optional<StoredRecord>> read(RecordKey key) {
-    return read(path(key), Records.Reading::record);
+    return read(path(key), ReplicatedRecords.Reading::record);
   }
 
-  private <T> CompletableFuture<T> read(String path, Function<Records.Reading, T> result) {
+  private <T> CompletableFuture<T> read(
+      String path, Function<ReplicatedRecords.Reading, T> result) {
     return calls.follow(
         "read " + path,
         store.read(path),
@@ -131,7 +132,7 @@ final class RaftBackend implements EmbeddedBackend {
     tls.flatMap(used -> used.files().expiryWarning()).ifPresent(warnings::add);
     if (context.clientOnly() && RaftSettings.isNodeVoter(context)) {
       try {
-        var unused = Tls.of(context.settings(), Tls.Role.VOTER);
+        var unused = RaftTls.of(context.settings(), RaftTls.Role.VOTER);
       } catch (BackendException e) {
         warnings.add(
             e.getMessage()
@@ -144,7 +145,7 @@ final class RaftBackend implements EmbeddedBackend {
     if (!context.clientOnly()) {
       return CompletableFuture.completedFuture(warnings); // Voters log it when the store fills up.
     }
-    return read(StorageUsage.path(context.namespace()), Records.Reading::record)
+    return read(StorageUsage.path(context.namespace()), ReplicatedRecords.Reading::record)
         // The other warnings can be the reason why no voter answers, so they must not get lost.
         .exceptionally(unreachable -> Optional.empty())
         .thenApply(
@@ -156,7 +157,7 @@ final class RaftBackend implements EmbeddedBackend {
 
   @Override
   public CompletionStage<Optional<Set<String>>> listRecords(int limit) {
-    return Listing.all(page -> read(page, Records.Reading::record), limit);
+    return Listing.all(page -> read(page, ReplicatedRecords.Reading::record), limit);
   }
 
   @Override

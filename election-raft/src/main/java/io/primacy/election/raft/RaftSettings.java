@@ -23,13 +23,13 @@ final class RaftSettings {
   static final Setting<List<VoterAddress>> MEMBERS =
       VoterSettings.MEMBERS.checked(RaftSettings::requireSeparatePorts).optional();
 
-  static final Setting<List<Endpoint>> CONNECT =
+  static final Setting<List<ClientEndpoint>> CONNECT =
       Setting.of(
               "connect",
               "where a client reaches voters, as host:port,host:port; by default the port after that"
                   + " of each member",
               "write host:port, separated by commas",
-              raw -> split(raw).stream().map(Endpoint::parse).toList())
+              raw -> split(raw).stream().map(ClientEndpoint::parse).toList())
           .optional();
 
   static final Setting<String> LOG_DIR =
@@ -111,13 +111,13 @@ final class RaftSettings {
             .anyMatch(voter -> voter.id().equals(id));
   }
 
-  static List<Endpoint> endpoints(Settings settings) {
+  static List<ClientEndpoint> endpoints(Settings settings) {
     return settings
         .find(CONNECT)
         .orElseGet(
             () ->
                 settings.find(MEMBERS).orElse(List.of()).stream()
-                    .map(Endpoint::ofClients)
+                    .map(ClientEndpoint::ofClients)
                     .toList());
   }
 
@@ -129,7 +129,7 @@ final class RaftSettings {
     List<VoterAddress> members = settings.find(MEMBERS).orElse(List.of());
     Stream<String> named =
         members.isEmpty()
-            ? endpoints(settings).stream().map(Endpoint::toString)
+            ? endpoints(settings).stream().map(ClientEndpoint::toString)
             : members.stream().map(VoterAddress::where);
     return named.collect(Collectors.toCollection(TreeSet::new));
   }
@@ -152,7 +152,7 @@ final class RaftSettings {
 
   private static void requireSeparatePorts(List<VoterAddress> members) {
     for (VoterAddress voter : members) {
-      Endpoint clients = Endpoint.ofClients(voter);
+      ClientEndpoint clients = ClientEndpoint.ofClients(voter);
       for (VoterAddress other : members) {
         if (other.host().equalsIgnoreCase(clients.host()) && other.port() == clients.port()) {
           throw new IllegalArgumentException(

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 interface RecordStore {
 
   /** Reads a record as soon as that is possible. */
-  CompletableFuture<Records.Reading> read(String path);
+  CompletableFuture<ReplicatedRecords.Reading> read(String path);
 
   /** Writes a record. Fails if the outcome will never be known. */
   CompletableFuture<WriteResult> write(RequestId id, String path, long expected, byte[] value);

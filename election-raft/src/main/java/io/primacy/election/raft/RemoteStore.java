@@ -53,7 +53,7 @@ final class RemoteStore implements RecordStore {
   private long calls; // Guarded by lock.
   private @Nullable Wire wire; // Guarded by lock.
 
-  private record Read(String path, CompletableFuture<Records.Reading> answer) {}
+  private record Read(String path, CompletableFuture<ReplicatedRecords.Reading> answer) {}
 
   private static final class Write {
     private final byte[] frame;
@@ -67,7 +67,7 @@ final class RemoteStore implements RecordStore {
     }
   }
 
-  private RemoteStore(BackendContext context, Optional<Tls> tls) {
+  private RemoteStore(BackendContext context, Optional<RaftTls> tls) {
     this.loop = context.environment().newLoop("raft-keep-" + context.node());
     this.dialler =
         new VoterConnector(
@@ -81,15 +81,15 @@ final class RemoteStore implements RecordStore {
             this);
   }
 
-  static RemoteStore open(BackendContext context, Optional<Tls> tls) {
+  static RemoteStore open(BackendContext context, Optional<RaftTls> tls) {
     RemoteStore store = new RemoteStore(context, tls);
     store.dialler.start();
     return store;
   }
 
   @Override
-  public CompletableFuture<Records.Reading> read(String path) {
-    CompletableFuture<Records.Reading> answer = new CompletableFuture<>();
+  public CompletableFuture<ReplicatedRecords.Reading> read(String path) {
+    CompletableFuture<ReplicatedRecords.Reading> answer = new CompletableFuture<>();
     Read read = new Read(path, answer);
     long call;
     synchronized (lock) {
@@ -211,7 +211,7 @@ final class RemoteStore implements RecordStore {
       case READING -> {
         long call = in.readLong();
         raiseFloor(in.readLong());
-        complete(call, new Records.Reading(Frame.readRecord(in), floor.get()));
+        complete(call, new ReplicatedRecords.Reading(Frame.readRecord(in), floor.get()));
       }
       case APPLIED -> {
         RequestId id = new RequestId(in.readLong(), in.readLong());
@@ -250,7 +250,7 @@ final class RemoteStore implements RecordStore {
     }
   }
 
-  private void complete(long call, Records.Reading reading) {
+  private void complete(long call, ReplicatedRecords.Reading reading) {
     Read read;
     synchronized (lock) {
       read = reads.get(call);
@@ -311,9 +311,9 @@ final class RemoteStore implements RecordStore {
     /** A voter that is silent for this number of intervals is replaced by the next one. */
     private static final int PATIENCE = 3;
 
-    private final List<Endpoint> endpoints;
+    private final List<ClientEndpoint> endpoints;
     private final String cluster;
-    private final Optional<Tls> tls;
+    private final Optional<RaftTls> tls;
     private final TimeSource time;
     private final EventLoop loop;
     private final Duration interval;
@@ -324,20 +324,21 @@ final class RemoteStore implements RecordStore {
     private final CountDownLatch closed = new CountDownLatch(1);
 
     private volatile @Nullable Wire wire;
-    private volatile long heard;
+    private volatile long lastMessageAt;
     private volatile long openSince;
     private long leaseEnd; // This node has no valid lease after that. Confined to the thread.
     private volatile boolean greeted; // The voter refuses a client that sends PING before HELLO.
-    private final Map<Endpoint, String> notes = Collections.synchronizedMap(new LinkedHashMap<>());
+    private final Map<ClientEndpoint, String> notes =
+        Collections.synchronizedMap(new LinkedHashMap<>());
 
     /**
      * @param interval how often to ask a voter for its state
      * @param lease how long a session can be valid without a voter that serves
      */
     VoterConnector(
-        List<Endpoint> endpoints,
+        List<ClientEndpoint> endpoints,
         String cluster,
-        Optional<Tls> tls,
+        Optional<RaftTls> tls,
         TimeSource time,
         EventLoop loop,
         Duration interval,
@@ -364,7 +365,7 @@ final class RemoteStore implements RecordStore {
 
     String found() {
       Map<String, List<String>> sameResult = new LinkedHashMap<>();
-      for (Endpoint endpoint : endpoints) {
+      for (ClientEndpoint endpoint : endpoints) {
         sameResult
             .computeIfAbsent(
                 notes.getOrDefault(endpoint, "not asked yet"), note -> new ArrayList<>())
@@ -391,11 +392,11 @@ final class RemoteStore implements RecordStore {
     private void keepConnected() {
       boolean said = false;
       for (int next = 0; closed.getCount() > 0; next++) {
-        Endpoint endpoint = endpoints.get(next % endpoints.size());
+        ClientEndpoint endpoint = endpoints.get(next % endpoints.size());
         try {
           converse(endpoint);
         } catch (IOException e) {
-          note(endpoint, tls.map(used -> used.whyRefused(e)).orElseGet(() -> Tls.reason(e)));
+          note(endpoint, tls.map(used -> used.whyRefused(e)).orElseGet(() -> RaftTls.reason(e)));
         } catch (RuntimeException | Error e) { // Even a lack of memory can be temporary.
           note(endpoint, e.toString());
         }
@@ -410,12 +411,12 @@ final class RemoteStore implements RecordStore {
       }
     }
 
-    private void converse(Endpoint endpoint) throws IOException {
+    private void converse(ClientEndpoint endpoint) throws IOException {
       int timeout = (int) Math.max(50, TimeUnit.NANOSECONDS.toMillis(patience()));
       try (Socket connection = endpoint.connect(timeout)) {
         Socket socket = tls.isPresent() ? tls.get().over(connection) : connection;
         Wire to = new Wire(socket, connection, "raft-dial", Wire.Memory.UNLIMITED);
-        heard = time.nanoTime();
+        lastMessageAt = time.nanoTime();
         openSince = 0;
         greeted = false;
         wire = to;
@@ -424,8 +425,8 @@ final class RemoteStore implements RecordStore {
         }
         to.start();
         try {
-          Tls.connect(socket);
-          Tls.requireVoter(socket);
+          RaftTls.connect(socket);
+          RaftTls.requireVoter(socket);
           to.send(
               Frame.encode(
                   Frame.Kind.HELLO,
@@ -444,11 +445,11 @@ final class RemoteStore implements RecordStore {
     }
 
     /* Leaves a voter that does not answer reads; if it did before, only after some time. */
-    private void listen(Endpoint endpoint, Wire to) throws IOException {
+    private void listen(ClientEndpoint endpoint, Wire to) throws IOException {
       boolean connected = false;
       while (closed.getCount() > 0) {
         Frame frame = to.receive();
-        heard = time.nanoTime();
+        lastMessageAt = time.nanoTime();
         if (frame.kind() == Frame.Kind.REFUSED) {
           note(endpoint, "refuses, " + frame.content().readUTF());
           return;
@@ -459,14 +460,14 @@ final class RemoteStore implements RecordStore {
         }
         boolean open = frame.content().readBoolean();
         if (open) {
-          openSince = heard;
-          leaseEnd = heard + lease.toNanos();
+          openSince = lastMessageAt;
+          leaseEnd = lastMessageAt + lease.toNanos();
           note(endpoint, "serves");
           if (!connected) {
             connected = true;
             store.connected(to);
           }
-        } else if (!connected || heard - openSince > patience()) {
+        } else if (!connected || lastMessageAt - openSince > patience()) {
           note(endpoint, frame.content().readUTF());
           return;
         }
@@ -480,7 +481,7 @@ final class RemoteStore implements RecordStore {
       }
       Wire now = wire;
       if (now != null) {
-        if (time.nanoTime() - heard > patience()) {
+        if (time.nanoTime() - lastMessageAt > patience()) {
           now.close();
         } else if (greeted) {
           now.send(Frame.encode(Frame.Kind.PING, out -> {}));
@@ -488,7 +489,7 @@ final class RemoteStore implements RecordStore {
       }
     }
 
-    private void note(Endpoint endpoint, String what) {
+    private void note(ClientEndpoint endpoint, String what) {
       notes.put(endpoint, what);
     }
 

@@ -78,7 +78,7 @@ final class VerifyByPort extends VERIFY_SUSPECT2 {
     long begun = System.nanoTime();
     try {
       IpAddress at = (IpAddress) down_prot.down(new Event(Event.GET_PHYSICAL_ADDRESS, suspect));
-      if (at != null && isRefused(at, Endpoint.PORT_OFFSET) && isRefused(at, 0)) {
+      if (at != null && isRefused(at, ClientEndpoint.PORT_OFFSET) && isRefused(at, 0)) {
         log.debug("%s: the ports of %s are closed", local_addr, suspect);
       } else {
         long left = TimeUnit.MILLISECONDS.toNanos(timeout) - (System.nanoTime() - begun);

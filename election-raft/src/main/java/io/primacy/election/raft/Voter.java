@@ -53,9 +53,9 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
   private final DataDirectory directory;
   private final DurableLog log;
   private final Admission admission;
-  private final Records records;
+  private final ReplicatedRecords records;
   private final Watchers watchers = new Watchers();
-  private final Group group;
+  private final RaftGroup group;
   private final Barriers barriers;
   private final PendingWrites writes;
   private final PendingReads reads;
@@ -65,7 +65,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
 
   private final Object lock = new Object();
   private final List<Consumer<Boolean>> openListeners = new ArrayList<>(); // Guarded by lock.
-  private Optional<Group.Leader> leader = Optional.empty(); // Guarded by lock.
+  private Optional<RaftGroup.Leader> leader = Optional.empty(); // Guarded by lock.
   private boolean closed; // Guarded by lock.
   private @Nullable Long warned; // About the storage limit. Guarded by lock.
 
@@ -73,7 +73,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
       BackendContext context,
       VoterAddress self,
       DataDirectory directory,
-      Optional<Tls> tls,
+      Optional<RaftTls> tls,
       int newest)
       throws Exception {
     Settings settings = context.settings();
@@ -84,7 +84,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
     Stack stack = new Stack(self, settings.get(RaftSettings.MEMBERS), silence, settings);
     requireTls(stack, tls);
     settings.find(RaftSettings.CONFIG_FILE).ifPresent(StackFile::read);
-    this.records = new Records(newest);
+    this.records = new ReplicatedRecords(newest);
     this.reads = new PendingReads(records);
     LogApplier machine = new LogApplier(records, this);
     LogFile.recover(directory.log(), newest);
@@ -98,7 +98,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
         new ConnectionGuard(
             stack.members(), tls, settings.get(RaftSettings.HANDSHAKE_TIMEOUT), loop);
     this.group =
-        new Group(
+        new RaftGroup(
             stack,
             settings.get(VoterSettings.CLUSTER),
             machine,
@@ -113,7 +113,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
     this.clients = listen(stack, settings.get(VoterSettings.CLUSTER), guard);
   }
 
-  private static void requireTls(Stack stack, Optional<Tls> tls) {
+  private static void requireTls(Stack stack, Optional<RaftTls> tls) {
     InetAddress listening = stack.listening();
     if (tls.isEmpty()
         && !listening.isLoopbackAddress()
@@ -145,7 +145,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
    *
    * @param newest the newest {@linkplain Formats format} that it reads
    */
-  static Voter open(BackendContext context, VoterAddress self, Optional<Tls> tls, int newest) {
+  static Voter open(BackendContext context, VoterAddress self, Optional<RaftTls> tls, int newest) {
     LibraryLog.install();
     Settings settings = context.settings();
     DataDirectory.Owner owner =
@@ -177,15 +177,16 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
   }
 
   @Override
-  public CompletableFuture<Records.Reading> read(String path) {
+  public CompletableFuture<ReplicatedRecords.Reading> read(String path) {
     return read(path, 0);
   }
 
   @Override
-  public CompletableFuture<Records.Reading> read(String path, long floor) {
+  public CompletableFuture<ReplicatedRecords.Reading> read(String path, long floor) {
     if (StorageUsage.isPath(path)) {
       return CompletableFuture.completedFuture(
-          new Records.Reading(Optional.of(StorageUsage.record(storageUsed())), records.counter()));
+          new ReplicatedRecords.Reading(
+              Optional.of(StorageUsage.record(storageUsed())), records.counter()));
     }
     return reads.read(path, floor);
   }
@@ -302,7 +303,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
     return reads.isOpen();
   }
 
-  Group group() {
+  RaftGroup group() {
     return group;
   }
 
@@ -343,7 +344,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
   private void look() {
     boolean begin;
     synchronized (lock) {
-      Optional<Group.Leader> now = group.leader();
+      Optional<RaftGroup.Leader> now = group.leader();
       if (now.equals(leader) || closed) {
         return;
       }
@@ -402,16 +403,17 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
   /** Reads that wait until the replica is open. Thread-safe. */
   static final class PendingReads {
 
-    private final Records records;
+    private final ReplicatedRecords records;
 
     private final Object lock = new Object();
     private final Set<Read> waiting = new LinkedHashSet<>(); // Guarded by lock.
     private boolean open; // Guarded by lock.
     private boolean closed; // Guarded by lock.
 
-    private record Read(String path, long floor, CompletableFuture<Records.Reading> answer) {}
+    private record Read(
+        String path, long floor, CompletableFuture<ReplicatedRecords.Reading> answer) {}
 
-    PendingReads(Records records) {
+    PendingReads(ReplicatedRecords records) {
       this.records = records;
     }
 
@@ -420,8 +422,8 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
      *
      * @param floor the version that the replica must have reached
      */
-    CompletableFuture<Records.Reading> read(String path, long floor) {
-      CompletableFuture<Records.Reading> answer = new CompletableFuture<>();
+    CompletableFuture<ReplicatedRecords.Reading> read(String path, long floor) {
+      CompletableFuture<ReplicatedRecords.Reading> answer = new CompletableFuture<>();
       Read read = new Read(path, floor, answer);
       synchronized (lock) {
         if (!mayAnswer(read)) {

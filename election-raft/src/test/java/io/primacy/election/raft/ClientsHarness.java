@@ -129,6 +129,6 @@ final class ClientsHarness extends ClientsOfVoters {
 
   @Override
   protected List<Integer> clientPorts() {
-    return voters.ids().stream().map(id -> voters.port(id) + Endpoint.PORT_OFFSET).toList();
+    return voters.ids().stream().map(id -> voters.port(id) + ClientEndpoint.PORT_OFFSET).toList();
   }
 }

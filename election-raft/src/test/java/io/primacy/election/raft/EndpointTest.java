@@ -23,7 +23,7 @@ final class EndpointTest {
 
   @Test
   void aConnectionThatReachesItselfReachesNobody() throws Exception {
-    Endpoint nobody = new Endpoint("127.0.0.1", aPortThatIsGivenToClients());
+    ClientEndpoint nobody = new ClientEndpoint("127.0.0.1", aPortThatIsGivenToClients());
     int refused = 0;
     boolean itself = false;
     while (!itself && refused < ATTEMPTS) {
@@ -42,7 +42,7 @@ final class EndpointTest {
   @Test
   void aListenerIsReached() throws Exception {
     try (ServerSocket voter = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        Socket socket = new Endpoint("127.0.0.1", voter.getLocalPort()).connect(1000)) {
+        Socket socket = new ClientEndpoint("127.0.0.1", voter.getLocalPort()).connect(1000)) {
       assertNotEquals(socket.getLocalPort(), socket.getPort());
     }
   }

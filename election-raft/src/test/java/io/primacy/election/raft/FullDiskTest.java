@@ -201,7 +201,7 @@ final class FullDiskTest {
           @Override
           public void close() {}
         };
-    Logger logger = Logger.getLogger(Group.class.getName());
+    Logger logger = Logger.getLogger(RaftGroup.class.getName());
     try (TestVoters voters = TestVoters.started("n1", "n2", "w")) {
       String full = voters.awaitLeader();
       logger.addHandler(broken);

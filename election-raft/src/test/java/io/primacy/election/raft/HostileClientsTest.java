@@ -101,7 +101,7 @@ final class HostileClientsTest {
   void requestsThatNeverEndUseLimitedMemory() throws Exception {
     byte[] most = ByteBuffer.allocate(Integer.BYTES + 100_000).putInt(120_000).array();
     for (int i = 0; i < 900; i++) { // All together have more than the voter's memory.
-      Socket socket = connect(voters.port("n1") + Endpoint.PORT_OFFSET, 2 + i % 2);
+      Socket socket = connect(voters.port("n1") + ClientEndpoint.PORT_OFFSET, 2 + i % 2);
       socket.setSoTimeout(10_000);
       try {
         greet(socket);
@@ -214,7 +214,7 @@ final class HostileClientsTest {
   }
 
   private OutputStream greeted(String voter) throws IOException {
-    Socket socket = connect(voters.port(voter) + Endpoint.PORT_OFFSET);
+    Socket socket = connect(voters.port(voter) + ClientEndpoint.PORT_OFFSET);
     greet(socket);
     return socket.getOutputStream();
   }

@@ -128,7 +128,7 @@ final class MetadataTest {
     DurableLog log = open();
     log.append(1, entries(3));
     log.commitIndex(2);
-    Records records = new Records(Formats.NEWEST);
+    ReplicatedRecords records = new ReplicatedRecords(Formats.NEWEST);
     records.skip(10);
     ByteArrayDataOutputStream out = new ByteArrayDataOutputStream(64, true);
     out.writeInt(0); // The library's own part: no members.
@@ -137,7 +137,8 @@ final class MetadataTest {
     log.closeFiles();
 
     log = open();
-    LogApplier machine = new LogApplier(new Records(Formats.NEWEST), new SingleVoterTest.Silent());
+    LogApplier machine =
+        new LogApplier(new ReplicatedRecords(Formats.NEWEST), new SingleVoterTest.Silent());
     log.replayInto(machine);
 
     assertEquals(10, machine.records().index());

@@ -17,7 +17,7 @@ final class NamedVersionsTest {
   void hintsContainTheVersionOfTheWrite() throws Exception {
     try (TestVoters voters = TestVoters.started("a", "b", "w")) {
       voters.awaitLeader();
-      String connect = "127.0.0.1:" + (voters.port("b") + Endpoint.PORT_OFFSET);
+      String connect = "127.0.0.1:" + (voters.port("b") + ClientEndpoint.PORT_OFFSET);
       try (ElectionBackend client = TestVoters.open("client", Map.of("connect", connect))) {
         List<Long> atVoter = new CopyOnWriteArrayList<>();
         List<Long> atClient = new CopyOnWriteArrayList<>();

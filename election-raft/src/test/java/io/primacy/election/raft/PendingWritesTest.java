@@ -109,7 +109,7 @@ final class PendingWritesTest {
     CompletableFuture<WriteResult> answer = write();
     barriers.send();
 
-    writes.replaced(new Records(Formats.NEWEST));
+    writes.replaced(new ReplicatedRecords(Formats.NEWEST));
     writes.sendLost(1);
 
     CompletionException unknown = assertThrows(CompletionException.class, answer::join);
@@ -122,7 +122,7 @@ final class PendingWritesTest {
     reachable = false;
     CompletableFuture<WriteResult> answer = write();
 
-    writes.replaced(new Records(Formats.NEWEST));
+    writes.replaced(new ReplicatedRecords(Formats.NEWEST));
 
     assertFalse(answer.isDone());
   }

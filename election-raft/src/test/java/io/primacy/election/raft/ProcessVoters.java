@@ -35,7 +35,7 @@ final class ProcessVoters extends VoterProcesses {
   String connect(String... of) {
     List<String> some = of.length == 0 ? ids() : List.of(of);
     return some.stream()
-        .map(id -> "127.0.0.1:" + (port(id) + Endpoint.PORT_OFFSET))
+        .map(id -> "127.0.0.1:" + (port(id) + ClientEndpoint.PORT_OFFSET))
         .collect(Collectors.joining(","));
   }
 }

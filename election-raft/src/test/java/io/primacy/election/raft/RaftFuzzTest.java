@@ -59,7 +59,7 @@ final class RaftFuzzTest {
               if (isText && Command.isPath(read.path())) {
                 assertArrayEquals(bytes, read.encode(Formats.NEWEST));
               }
-              Records records = new Records(Formats.NEWEST);
+              ReplicatedRecords records = new ReplicatedRecords(Formats.NEWEST);
               records.apply(1, read);
               records.writeTo(new DataOutputStream(new ByteArrayOutputStream()));
             });
@@ -67,14 +67,14 @@ final class RaftFuzzTest {
 
   @Test
   void aSnapshotReplacesEverythingOrNothing() throws Exception {
-    Records full = new Records(Formats.NEWEST);
+    ReplicatedRecords full = new ReplicatedRecords(Formats.NEWEST);
     for (int i = 1; i <= 20; i++) {
       full.apply(i, Command.write(new RequestId(i % 5, i), PATH + i % 7, i / 8, VALUE));
     }
-    new Fuzzer(List.of(snapshot(full), snapshot(new Records(Formats.NEWEST))))
+    new Fuzzer(List.of(snapshot(full), snapshot(new ReplicatedRecords(Formats.NEWEST))))
         .run(
             bytes -> {
-              Records records = new Records(Formats.NEWEST);
+              ReplicatedRecords records = new ReplicatedRecords(Formats.NEWEST);
               records.apply(77, Command.write(new RequestId(1, 1), PATH, 0, VALUE));
               byte[] before = snapshot(records);
               try {
@@ -83,7 +83,7 @@ final class RaftFuzzTest {
                 assertArrayEquals(before, snapshot(records));
                 return;
               }
-              Records copy = new Records(Formats.NEWEST);
+              ReplicatedRecords copy = new ReplicatedRecords(Formats.NEWEST);
               byte[] written = snapshot(records);
               copy.readFrom(new DataInputStream(new ByteArrayInputStream(written)));
               assertArrayEquals(written, snapshot(copy));
@@ -212,7 +212,7 @@ final class RaftFuzzTest {
         ElectionBackend client = voters.client("n1")) {
       voters.awaitLeader();
       requireWrite(client);
-      int port = voters.port("n1") + Endpoint.PORT_OFFSET;
+      int port = voters.port("n1") + ClientEndpoint.PORT_OFFSET;
       int[] sent = {0};
       new Fuzzer(List.of(joined(hello, joined(requests.toArray(byte[][]::new)))))
           .run(bytes -> talk(port, bytes));
@@ -298,7 +298,7 @@ final class RaftFuzzTest {
     }
   }
 
-  private static byte[] snapshot(Records records) throws IOException {
+  private static byte[] snapshot(ReplicatedRecords records) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     records.writeTo(new DataOutputStream(bytes));
     return bytes.toByteArray();

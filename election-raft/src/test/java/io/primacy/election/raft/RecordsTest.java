@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.raft.Command.RequestId;
 import io.primacy.election.raft.Command.WriteResult;
-import io.primacy.election.raft.Records.Authors;
+import io.primacy.election.raft.ReplicatedRecords.Authors;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 @Tag("service")
 final class RecordsTest {
 
-  private final Records records = new Records(Formats.NEWEST);
+  private final ReplicatedRecords records = new ReplicatedRecords(Formats.NEWEST);
   private long index;
 
   @Test
@@ -90,7 +90,7 @@ final class RecordsTest {
   void aSnapshotHoldsEverything() throws Exception {
     write(1, "a", 0, "x");
     write(2, "b", 0, "y");
-    Records copy = copy(records);
+    ReplicatedRecords copy = copy(records);
 
     assertEquals(records.index(), copy.index());
     assertEquals(records.read("a"), copy.read("a"));
@@ -102,7 +102,7 @@ final class RecordsTest {
   @Test
   void equalLogsMakeEqualStatesWhereverASnapshotIsTaken() throws Exception {
     Random random = new Random(42);
-    Records other = new Records(Formats.NEWEST);
+    ReplicatedRecords other = new ReplicatedRecords(Formats.NEWEST);
     for (int i = 1; i <= 2000; i++) {
       RequestId id = new RequestId(random.nextInt(300), random.nextInt(40));
       long expected = random.nextInt(4) == 0 ? 0 : random.nextInt(60);
@@ -200,7 +200,7 @@ final class RecordsTest {
     assertEquals(99, authors(records).size());
   }
 
-  private static Map<String, Set<String>> authors(Records records) {
+  private static Map<String, Set<String>> authors(ReplicatedRecords records) {
     return Authors.decode(records.read(Authors.place("a/b/c")).record());
   }
 
@@ -254,13 +254,13 @@ final class RecordsTest {
     return records.apply(++index, Command.write(id, path, expected, TestVoters.bytes(value)));
   }
 
-  private static Records copy(Records of) throws IOException {
-    Records copy = new Records(Formats.NEWEST);
+  private static ReplicatedRecords copy(ReplicatedRecords of) throws IOException {
+    ReplicatedRecords copy = new ReplicatedRecords(Formats.NEWEST);
     copy.readFrom(new DataInputStream(new ByteArrayInputStream(snapshot(of))));
     return copy;
   }
 
-  private static byte[] snapshot(Records of) {
+  private static byte[] snapshot(ReplicatedRecords of) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try {
       of.writeTo(new DataOutputStream(bytes));

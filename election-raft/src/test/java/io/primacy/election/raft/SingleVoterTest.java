@@ -313,7 +313,7 @@ final class SingleVoterTest {
   void aVoterThatWouldSkipCommandsGetsNone() throws Exception {
     DurableLog log = DurableLog.open(directory.resolve("a.log"), Formats.NEWEST);
     log.append(1, entries(1, 3));
-    LogApplier machine = new LogApplier(new Records(Formats.NEWEST), new Silent());
+    LogApplier machine = new LogApplier(new ReplicatedRecords(Formats.NEWEST), new Silent());
     SafeRaft raft = new SafeRaft(machine, log, () -> {});
     SafeElection election = new SafeElection(raft, Admission.in(directory), Duration.ofSeconds(1));
     try (JChannel channel = alone(raft, election)) {
@@ -363,7 +363,7 @@ final class SingleVoterTest {
   }
 
   private JChannel safe(DurableLog log, LogApplier.Listener listener) throws Exception {
-    LogApplier machine = new LogApplier(new Records(Formats.NEWEST), listener);
+    LogApplier machine = new LogApplier(new ReplicatedRecords(Formats.NEWEST), listener);
     SafeRaft raft = new SafeRaft(machine, log, () -> {});
     return alone(raft, new SafeElection(raft, Admission.in(directory), Duration.ofSeconds(1)));
   }
@@ -396,7 +396,7 @@ final class SingleVoterTest {
   private static Message snapshot() throws Exception {
     ByteArrayDataOutputStream out = new ByteArrayDataOutputStream(64, true);
     out.writeInt(0); // The library's own part: no members.
-    new Records(Formats.NEWEST).writeTo(out);
+    new ReplicatedRecords(Formats.NEWEST).writeTo(out);
     return new BytesMessage(null, out.buffer(), 0, out.position());
   }
 

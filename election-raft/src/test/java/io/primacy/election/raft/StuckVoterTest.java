@@ -53,7 +53,7 @@ final class StuckVoterTest {
   }
 
   private static String clientPort(TestVoters voters, String id) {
-    return "127.0.0.1:" + (voters.port(id) + Endpoint.PORT_OFFSET);
+    return "127.0.0.1:" + (voters.port(id) + ClientEndpoint.PORT_OFFSET);
   }
 
   private static boolean isWritten(ElectionBackend backend, String name) {

@@ -84,7 +84,7 @@ final class TlsTest {
       settings("voter").forEach(voters::with);
       voters.startAll();
       voters.awaitLeader();
-      try (TcpProxy slow = new TcpProxy(voters.port("n1") + Endpoint.PORT_OFFSET)) {
+      try (TcpProxy slow = new TcpProxy(voters.port("n1") + ClientEndpoint.PORT_OFFSET)) {
         slow.delay(Duration.ofMillis(400)); // For each part of the handshake. The interval is 1 s.
         Map<String, String> settings = settings("voter");
         settings.put("connect", slow.connect());
@@ -105,7 +105,7 @@ final class TlsTest {
       settings("voter").forEach(voters::with);
       voters.startAll();
       voters.awaitLeader();
-      try (Socket silent = new Endpoint("127.0.0.1", voters.port("n1") + 1).connect(2000)) {
+      try (Socket silent = new ClientEndpoint("127.0.0.1", voters.port("n1") + 1).connect(2000)) {
         await("the voter waits for it").until(ParallelTcpTest::isGreeting);
 
         voters.stop("n1");
@@ -138,7 +138,8 @@ final class TlsTest {
         assertThat(reason).endsWith("Use one with OU=primacy-writer.");
         awaitLog(log, "Refused a write from 127.0.0.1");
       }
-      try (Socket connection = new Endpoint("127.0.0.1", voters.port("n1") + 1).connect(2000)) {
+      try (Socket connection =
+          new ClientEndpoint("127.0.0.1", voters.port("n1") + 1).connect(2000)) {
         assertEquals(-1, over(connection, context("unknown")).getInputStream().read());
         awaitLog(log, "primacy-king");
       }
@@ -186,7 +187,8 @@ final class TlsTest {
     try (TestVoters voters = votersWith("voter")) {
       for (int i = 0; i < 501; i++) { // An address may have 500 connections.
         for (String id : voters.ids()) {
-          try (Socket connection = new Endpoint("127.0.0.1", voters.port(id) + 1).connect(2000)) {
+          try (Socket connection =
+              new ClientEndpoint("127.0.0.1", voters.port(id) + 1).connect(2000)) {
             assertEquals(-1, over(connection, unknown).getInputStream().read());
           } catch (SocketException | SSLException e) {
             // Refused as well.
@@ -203,10 +205,11 @@ final class TlsTest {
   void aConnectionCanBeClosedThoughTheOtherSideReadsNothing() throws Exception {
     makeKeys("voter", "CN=n1,OU=primacy-voter");
     trust("voter");
-    Tls tls = tls("voter");
+    RaftTls tls = tls("voter");
     ExecutorService other = Executors.newSingleThreadExecutor();
     try (ServerSocket listening = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        Socket connection = new Endpoint("127.0.0.1", listening.getLocalPort()).connect(2000)) {
+        Socket connection =
+            new ClientEndpoint("127.0.0.1", listening.getLocalPort()).connect(2000)) {
       Future<Socket> accepted = other.submit(() -> tls.accept(listening.accept()));
       Wire wire = new Wire(tls.over(connection), connection, "test", Wire.Memory.UNLIMITED);
       wire.start();
@@ -340,7 +343,7 @@ final class TlsTest {
   void aRenewedCertificateWithAnotherRoleIsNotUsed() throws Exception {
     makeKeys("voter", "CN=n1,OU=primacy-voter");
     trust("voter");
-    Tls tls = Tls.of(checked("voter"), Tls.Role.VOTER).orElseThrow();
+    RaftTls tls = RaftTls.of(checked("voter"), RaftTls.Role.VOTER).orElseThrow();
     Instant expiry = tls.files().expiry();
     try (RecordedLog log = new RecordedLog()) {
       makeKeys("voter", "CN=n1,OU=primacy-writer", 20);
@@ -540,16 +543,16 @@ final class TlsTest {
   }
 
   private void requireNoVoter(int port, String keys, RecordedLog log) throws Exception {
-    Tls tls = tls(keys);
-    try (Socket connection = new Endpoint("127.0.0.1", port).connect(2000)) {
+    RaftTls tls = tls(keys);
+    try (Socket connection = new ClientEndpoint("127.0.0.1", port).connect(2000)) {
       Socket socket = tls.over(connection);
       socket.getOutputStream().write(1);
       awaitLog(log, "OU=primacy-writer,O=Bank is not one of a voter");
     }
   }
 
-  private Tls tls(String keys) {
-    return Tls.of(checked(keys), Tls.Role.READER).orElseThrow();
+  private RaftTls tls(String keys) {
+    return RaftTls.of(checked(keys), RaftTls.Role.READER).orElseThrow();
   }
 
   private Settings checked(String keys) {

@@ -66,7 +66,7 @@ final class VerifyByPortTest {
 
   @Test
   void theCloseWaitsForListeners() throws Exception {
-    for (int offset : List.of(0, Endpoint.PORT_OFFSET)) {
+    for (int offset : List.of(0, ClientEndpoint.PORT_OFFSET)) {
       try (ServerSocket open = new ServerSocket(port + offset, 1, at.getIpAddress())) {
         suspectTo(new VerifyByPort());
 

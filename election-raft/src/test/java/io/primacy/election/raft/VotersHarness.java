@@ -45,7 +45,8 @@ final class VotersHarness implements BackendHarness {
     voters.awaitLeader();
     this.remote =
         NodeNetwork.to(
-            STANDING.stream().map(id -> voters.port(id) + Endpoint.PORT_OFFSET).toList(), lease());
+            STANDING.stream().map(id -> voters.port(id) + ClientEndpoint.PORT_OFFSET).toList(),
+            lease());
   }
 
   @Override

@@ -3,8 +3,8 @@ package io.primacy.election.zookeeper;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
-import io.primacy.election.zookeeper.RecordReader.CachedVersion;
-import io.primacy.election.zookeeper.RecordReader.Found;
+import io.primacy.election.zookeeper.ZnodeReader.CachedVersion;
+import io.primacy.election.zookeeper.ZnodeReader.Found;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -34,7 +34,7 @@ final class ConditionalWrite {
   private static final int NO_DATA_VERSION = Integer.MIN_VALUE;
 
   private final ZookeeperConnection connection;
-  private final RecordReader reader;
+  private final ZnodeReader reader;
   private final ZookeeperErrors errors;
   private final String root;
   private final LongSupplier nonces;
@@ -266,7 +266,7 @@ final class ConditionalWrite {
    */
   record Context(
       ZookeeperConnection connection,
-      RecordReader reader,
+      ZnodeReader reader,
       ZookeeperErrors errors,
       String root,
       LongSupplier nonces) {}

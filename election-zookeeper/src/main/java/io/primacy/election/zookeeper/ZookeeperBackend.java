@@ -26,7 +26,7 @@ final class ZookeeperBackend implements ElectionBackend {
   private final ZookeeperErrors errors;
   private final RecordWatches watches;
   private final ZookeeperConnection connection;
-  private final RecordReader reader;
+  private final ZnodeReader reader;
   private final ConditionalWrite.Context writes;
   private final NamespaceAccess access;
 
@@ -37,7 +37,7 @@ final class ZookeeperBackend implements ElectionBackend {
     this.watches = new RecordWatches(errors, loop);
     this.connection = new ZookeeperConnection(context, loop, errors, watches::connected);
     this.calls = new Calls(context.callTimeout(), loop, connection::describe);
-    this.reader = new RecordReader(connection, errors, loop, watches::exists);
+    this.reader = new ZnodeReader(connection, errors, loop, watches::exists);
     this.writes =
         new ConditionalWrite.Context(
             connection, reader, errors, layout.root(), context.environment()::nonce);
@@ -63,7 +63,7 @@ final class ZookeeperBackend implements ElectionBackend {
     reader.read(
         call,
         path,
-        found -> call.complete(found.map(RecordReader.Found::stored)),
+        found -> call.complete(found.map(ZnodeReader.Found::stored)),
         call::completeExceptionally);
     return call;
   }

@@ -56,7 +56,7 @@ final class ZookeeperConnection {
   private static final Duration CLOSING_CHECK = Duration.ofMillis(2);
 
   /** The time between two questions why there is no connection with TLS. */
-  private static final Duration TLS_QUESTION_EVERY = Duration.ofMinutes(1);
+  private static final Duration TLS_PROBE_INTERVAL = Duration.ofMinutes(1);
 
   private final String servers;
   private final Settings settings;
@@ -70,7 +70,7 @@ final class ZookeeperConnection {
   private final CuratorFramework curator;
   private final Attempts attempts;
   private final Duration connectionTimeout;
-  private final Optional<TlsQuestion> tlsQuestion; // Only with TLS.
+  private final Optional<TlsProbe> tlsProbe; // Only with TLS.
   private final CountDownLatch closing = new CountDownLatch(1);
 
   private final Object lock = new Object();
@@ -84,7 +84,7 @@ final class ZookeeperConnection {
   private boolean authenticationFailed; // Until one succeeds. Guarded by lock.
   private boolean closed; // Guarded by lock.
   private long lostAt; // Guarded by lock.
-  private long askAboutTlsFrom; // Guarded by lock.
+  private long nextTlsProbeAt; // Guarded by lock.
   private Optional<String> tlsProblem = Optional.empty(); // Guarded by lock.
 
   /**
@@ -107,12 +107,12 @@ final class ZookeeperConnection {
     this.onConnected = onConnected;
     this.lostAt = time.nanoTime();
     this.attempts = new Attempts(lease, lostAt);
-    this.askAboutTlsFrom = lostAt;
+    this.nextTlsProbeAt = lostAt;
     this.connectionTimeout = settings.get(ZookeeperSettings.CONNECTION_TIMEOUT);
     ZKClientConfig client = ZookeeperSettings.clientConfig(context);
-    this.tlsQuestion =
+    this.tlsProbe =
         settings.get(ZookeeperSettings.TLS)
-            ? Optional.of(new TlsQuestion(settings, client, context.callTimeout()))
+            ? Optional.of(new TlsProbe(settings, client, context.callTimeout()))
             : Optional.empty();
     CuratorFrameworkFactory.Builder builder =
         CuratorFrameworkFactory.builder()
@@ -159,22 +159,22 @@ final class ZookeeperConnection {
       throw new InternalError("A thread of ZooKeeper's client has ended with an error");
     }
     retryAuthentication();
-    askAboutTls();
+    probeTls();
     var unused = loop.schedule(lease.dividedBy(4), () -> watchClient(broken));
   }
 
   /* On a thread of its own, because it waits for the servers. */
-  private void askAboutTls() {
+  private void probeTls() {
     synchronized (lock) {
       long now = time.nanoTime();
       boolean isLate = sinceLost().compareTo(connectionTimeout) > 0;
-      if (tlsQuestion.isEmpty() || usable || !isLate || now - askAboutTlsFrom < 0) {
+      if (tlsProbe.isEmpty() || usable || !isLate || now - nextTlsProbeAt < 0) {
         return;
       }
-      askAboutTlsFrom = now + TLS_QUESTION_EVERY.toNanos();
+      nextTlsProbeAt = now + TLS_PROBE_INTERVAL.toNanos();
     }
-    TlsQuestion question = tlsQuestion.get();
-    Thread thread = new Thread(() -> noteTlsProblem(question.ask()), "zookeeper-tls");
+    TlsProbe probe = tlsProbe.get();
+    Thread thread = new Thread(() -> noteTlsProblem(probe.run()), "zookeeper-tls");
     thread.setDaemon(true);
     thread.start();
   }
@@ -382,7 +382,7 @@ final class ZookeeperConnection {
       everConnected = true;
       tlsProblem = Optional.empty();
       lostAt = time.nanoTime();
-      askAboutTlsFrom = lostAt;
+      nextTlsProbeAt = lostAt;
     } else if (before && !usable) {
       if (!authenticationFailed) {
         LOG.log(Level.WARNING, "Connection to " + servers + " lost (" + state + ")");

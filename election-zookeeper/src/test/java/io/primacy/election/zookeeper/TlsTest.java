@@ -163,9 +163,9 @@ final class TlsTest {
               "tls-truststore-password",
               PASSWORD);
       try {
-        return new TlsQuestion(
+        return new TlsProbe(
                 context.settings(), ZookeeperSettings.clientConfig(context), Nodes.CALL_TIMEOUT)
-            .ask()
+            .run()
             .orElse("no problem");
       } finally {
         accepting.join();

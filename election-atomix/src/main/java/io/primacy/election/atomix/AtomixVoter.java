@@ -1,0 +1,247 @@
+package io.primacy.election.atomix;
+
+import io.atomix.cluster.MemberId;
+import io.atomix.primitive.PrimitiveType;
+import io.atomix.primitive.PrimitiveTypeRegistry;
+import io.atomix.protocols.raft.RaftServer;
+import io.atomix.protocols.raft.impl.RaftContext;
+import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
+import io.atomix.protocols.raft.storage.RaftStorage;
+import io.atomix.protocols.raft.storage.system.MetaStore;
+import io.atomix.storage.StorageLevel;
+import io.atomix.utils.concurrent.ThreadModel;
+import io.primacy.election.atomix.LeaderWatch.ElectionStagger;
+import io.primacy.election.atomix.Network.StaticMembership;
+import io.primacy.election.atomix.Readmission.TermFile;
+import io.primacy.election.spi.BackendContext;
+import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.EventLoop;
+import io.primacy.election.spi.Settings;
+import io.primacy.election.spi.embedded.DataDirectory;
+import io.primacy.election.spi.embedded.VoterAddress;
+import io.primacy.election.spi.embedded.VoterSettings;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A voter of the Raft group that keeps the map. The library's usual API also creates a second group
+ * for management. That group has fixed timeouts, and a bug mixes up its contents when it is
+ * restored from a snapshot. This class uses the Raft server below that API, which does not need the
+ * second group.
+ */
+final class AtomixVoter implements AutoCloseable {
+
+  static final String GROUP = "election";
+
+  private static final Logger LOG = System.getLogger(AtomixVoter.class.getName());
+  private static final int THREADS = 4;
+  private static final int HEARTBEATS = 5;
+
+  private final DataDirectory directory;
+  private final Readmission readmission;
+  private final SafeMessages messages;
+  private final SafeRaftContext raft;
+  private final LeaderWatch watch;
+
+  private AtomixVoter(
+      DataDirectory directory,
+      Readmission readmission,
+      SafeMessages messages,
+      SafeRaftContext raft,
+      LeaderWatch watch) {
+    this.directory = directory;
+    this.readmission = readmission;
+    this.messages = messages;
+    this.raft = raft;
+    this.watch = watch;
+  }
+
+  /** Opens this voter's directory and checks its log. */
+  static DataDirectory directory(Settings settings, VoterAddress self) {
+    List<String> ids =
+        settings.get(VoterSettings.MEMBERS).stream().map(VoterAddress::id).sorted().toList();
+    DataDirectory.Owner owner =
+        new DataDirectory.Owner(
+            "atomix",
+            AtomixSettings.DATA_DIR.name(),
+            settings.get(VoterSettings.CLUSTER),
+            self.id(),
+            String.join(",", ids));
+    DataDirectory directory =
+        DataDirectory.open(
+            Path.of(settings.get(AtomixSettings.DATA_DIR)), owner, List.of(TermFile.NAME));
+    try {
+      Files.createDirectories(directory.log());
+      directory.restrictLog();
+      LogCheck.requireWhole(directory.log(), GROUP);
+      return directory;
+    } catch (IOException e) {
+      directory.close();
+      throw new BackendException(
+          "The directory " + directory.log() + " cannot be created: " + e, e);
+    } catch (RuntimeException e) {
+      directory.close();
+      throw e;
+    }
+  }
+
+  /** Starts the voter. Does not wait for the others. */
+  static AtomixVoter open(
+      BackendContext context,
+      VoterAddress self,
+      DataDirectory directory,
+      Network network,
+      EventLoop loop) {
+    Settings settings = context.settings();
+    Duration failure = AtomixSettings.failureTimeout(settings, context.lease());
+    RaftStorage storage = storage(settings, directory);
+    SnapshotCheck.requireReadable(storage);
+    TermFile termFile = new TermFile(directory.path());
+    VoteGuard voteGuard = new VoteGuard(storedTerm(storage, termFile));
+    Readmission readmission = new Readmission(network, termFile, voteGuard, loop);
+    MemberId id = MemberId.from(self.id());
+    List<MemberId> members = StaticMembership.ids(settings.get(VoterSettings.MEMBERS));
+    ElectionStagger stagger = new ElectionStagger(id, members, System.nanoTime());
+    SafeMessages messages =
+        new SafeMessages(GROUP, network.messenger(failure), id, voteGuard, readmission, stagger);
+    SafeRaftContext raft =
+        new SafeRaftContext(
+            GROUP,
+            id,
+            network.membership(),
+            messages,
+            storage,
+            new OnlyTheMap(),
+            ThreadModel.SHARED_THREAD_POOL.factory(
+                "atomix-" + self.id() + "-%d", THREADS, LoggerFactory.getLogger(AtomixVoter.class)),
+            readmission);
+    raft.setElectionTimeout(failure);
+    raft.setHeartbeatInterval(failure.dividedBy(HEARTBEATS));
+    raft.setSessionTimeout(settings.get(AtomixSettings.SESSION_TIMEOUT));
+    LeaderWatch watch = new LeaderWatch(network, loop, raft, readmission, stagger);
+    AtomixVoter voter = new AtomixVoter(directory, readmission, messages, raft, watch);
+    watch.begin();
+    readmission.begin(raft, () -> voter.takePart(members));
+    return voter;
+  }
+
+  RaftContext raft() {
+    return raft;
+  }
+
+  LeaderWatch watch() {
+    return watch;
+  }
+
+  /** Whether it may vote, because it has all entries that it may have acknowledged. */
+  boolean mayVote() {
+    return readmission.mayVote(raft);
+  }
+
+  /** Completes when its process may use the store, see {@link Readmission}. */
+  CompletionStage<Void> usable() {
+    return readmission.usable();
+  }
+
+  /** Describes the state of the voters in a sentence. */
+  String found() {
+    String why = raft.failure().isEmpty() ? readmission.found() : raft.failure();
+    if (!why.isEmpty()) {
+      return why;
+    }
+    return raft.getLeader() == null
+        ? "this voter knows no leader of the voters. A majority of them has to run and be reachable"
+        : "this voter follows " + raft.getLeader().memberId();
+  }
+
+  /** Can block for the failure timeout. */
+  @Override
+  public void close() {
+    readmission.close();
+    watch.close();
+    CountDownLatch stopped = new CountDownLatch(1);
+    raft.getThreadContext()
+        .execute(
+            () -> {
+              try {
+                raft.transition(RaftServer.Role.INACTIVE);
+                raft.getCluster().close();
+              } finally {
+                stopped.countDown();
+              }
+            });
+    try {
+      if (!stopped.await(raft.getElectionTimeout().toMillis(), TimeUnit.MILLISECONDS)) {
+        LOG.log(Level.DEBUG, "The voter did not step down in time; it is closed as it is");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    raft.close();
+    directory.close();
+  }
+
+  private void takePart(List<MemberId> members) {
+    messages.serve(raft);
+    var unused = raft.getCluster().bootstrap(members);
+  }
+
+  private static RaftStorage storage(Settings settings, DataDirectory directory) {
+    return RaftStorage.builder()
+        .withPrefix(GROUP)
+        .withDirectory(directory.log().toFile())
+        .withStorageLevel(StorageLevel.DISK)
+        .withMaxSegmentSize(settings.get(AtomixSettings.SEGMENT_SIZE))
+        .withMaxEntrySize(AtomixSettings.LARGEST_ENTRY)
+        .withFlushOnCommit(true)
+        .withDynamicCompaction(false)
+        .withNamespace(RaftNamespaces.RAFT_STORAGE)
+        .build();
+  }
+
+  /*
+   * The library's own file has no checksum, so it is replaced by the content of ours. The vote in
+   * it is not necessary, because this voter votes only in later terms.
+   */
+  private static long storedTerm(RaftStorage storage, TermFile file) {
+    Optional<Long> term = file.term();
+    try (MetaStore meta = storage.openMetaStore()) {
+      if (term.isEmpty()) {
+        return meta.loadTerm();
+      }
+      meta.storeTerm(term.get());
+      meta.storeVote(null);
+      return term.get();
+    }
+  }
+
+  /** Otherwise the library scans the class path, which is slow. */
+  private static final class OnlyTheMap implements PrimitiveTypeRegistry {
+
+    @SuppressWarnings("rawtypes") // The library's.
+    private static final PrimitiveType MAP = new KnownTypes.MapType();
+
+    @Override
+    @SuppressWarnings("rawtypes") // The library's.
+    public Collection<PrimitiveType> getPrimitiveTypes() {
+      return List.of(MAP);
+    }
+
+    @Override
+    @SuppressWarnings("rawtypes")
+    public PrimitiveType getPrimitiveType(String name) {
+      return MAP;
+    }
+  }
+}

@@ -1,0 +1,332 @@
+package io.primacy.election.atomix;
+
+import io.atomix.cluster.ClusterMembershipService;
+import io.atomix.cluster.MemberId;
+import io.atomix.primitive.PrimitiveTypeRegistry;
+import io.atomix.protocols.raft.RaftServer;
+import io.atomix.protocols.raft.impl.RaftContext;
+import io.atomix.protocols.raft.protocol.RaftServerProtocol;
+import io.atomix.protocols.raft.storage.RaftStorage;
+import io.atomix.protocols.raft.storage.log.RaftLogWriter;
+import io.atomix.protocols.raft.storage.log.entry.RaftLogEntry;
+import io.atomix.protocols.raft.storage.snapshot.Snapshot;
+import io.atomix.protocols.raft.storage.snapshot.SnapshotStore;
+import io.atomix.storage.StorageException;
+import io.atomix.storage.journal.Indexed;
+import io.atomix.storage.journal.JournalSegmentDescriptor;
+import io.atomix.storage.journal.SegmentedJournalWriter;
+import io.atomix.utils.concurrent.ThreadContextFactory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The library's Raft, which leaves the other voters when it cannot continue its log.
+ *
+ * <p>The library treats a partially stored entry as stored. When a write fails, a leader continues
+ * to lead but answers no command, and a follower reports nothing. Here the voter leaves the others,
+ * which elect another leader, and logs the reason. It removes the partial entry, so that it can be
+ * restarted when the disk has space again. It also leaves at a command or snapshot of a later
+ * version, which the library would skip. It stores neither.
+ *
+ * <p>The term is stored {@linkplain Readmission#remember with a checksum} before it is used.
+ */
+final class SafeRaftContext extends RaftContext {
+
+  private static final Logger LOG = System.getLogger(SafeRaftContext.class.getName());
+  private static final int ENTRY_HEAD = 2 * Integer.BYTES; // Length and checksum.
+
+  /* The library's position in the log. The names are those of Atomix 3.1.12, the last release. */
+  private static final VarHandle CURRENT;
+  private static final VarHandle CHANNEL;
+
+  static {
+    try {
+      Class<?> segment = Class.forName("io.atomix.storage.journal.MappableJournalSegmentWriter");
+      CURRENT = LogReaders.field(SegmentedJournalWriter.class, "currentWriter", segment);
+      CHANNEL = LogReaders.field(segment, "channel", FileChannel.class);
+    } catch (ClassNotFoundException e) {
+      throw new LinkageError("Atomix 3.1.12 is needed: its logs have segments", e);
+    }
+  }
+
+  private final Readmission readmission;
+  private final SnapshotStore snapshots;
+  private final Writer writer;
+  private final ExecutorService disk =
+      Executors.newSingleThreadExecutor(
+          task -> {
+            Thread thread = new Thread(task, "atomix-disk");
+            thread.setDaemon(true);
+            return thread;
+          });
+  private volatile String failure = "";
+  private volatile boolean closing;
+
+  SafeRaftContext(
+      String name,
+      MemberId self,
+      ClusterMembershipService members,
+      RaftServerProtocol protocol,
+      RaftStorage storage,
+      PrimitiveTypeRegistry primitives,
+      ThreadContextFactory threads,
+      Readmission readmission) {
+    super(name, self, members, protocol, storage, primitives, threads, true);
+    this.readmission = readmission;
+    this.snapshots = new ReadableSnapshots(storage);
+    this.writer = new Writer(LogReaders.journal(getLog()).writer());
+  }
+
+  /** Why this voter has left the others, as a sentence; empty while it takes part. */
+  String failure() {
+    return failure;
+  }
+
+  /* Instead of the library's own store, which accepts every snapshot. */
+  @Override
+  public SnapshotStore getSnapshotStore() {
+    return snapshots;
+  }
+
+  @Override
+  public RaftLogWriter getLogWriter() {
+    return writer;
+  }
+
+  @Override
+  public void setTerm(long term) {
+    if (term > getTerm()) {
+      use(
+          () -> {
+            readmission.remember(term);
+            super.setTerm(term);
+            return true;
+          });
+    }
+  }
+
+  @Override
+  public void setLastVotedFor(MemberId candidate) {
+    use(
+        () -> {
+          super.setLastVotedFor(candidate);
+          return true;
+        });
+  }
+
+  /*
+   * The library sets the leader before it writes, and a leader must step down when the disk is
+   * full.
+   */
+  @Override
+  public void setLeader(@Nullable MemberId leader) {
+    try {
+      super.setLeader(leader);
+    } catch (RuntimeException e) {
+      RuntimeException known = failed(e);
+      if (failure.isEmpty()) {
+        throw known;
+      }
+    }
+  }
+
+  /* Commits nothing after a failure; otherwise an answer that was already queued would count. */
+  @Override
+  public long setCommitIndex(long index) {
+    return use(() -> super.setCommitIndex(index));
+  }
+
+  /**
+   * Completes when all entries appended so far are on the disk. Meanwhile the library's thread
+   * continues, because a leader must send heartbeats. Must be called on that thread.
+   */
+  CompletableFuture<Boolean> sync() {
+    return use(writer::sync);
+  }
+
+  private boolean force(FileChannel file) {
+    try {
+      file.force(false);
+      return true;
+    } catch (IOException e) {
+      getThreadContext().execute(() -> failed(e));
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    closing = true;
+    super.close();
+    disk.shutdown();
+  }
+
+  /** Something that writes to the disk. */
+  private interface Use<T> {
+    T run() throws IOException;
+  }
+
+  private <T> T use(Use<T> use) {
+    if (!failure.isEmpty()) {
+      throw new StorageException(failure);
+    }
+    try {
+      return use.run();
+    } catch (IOException | RuntimeException e) {
+      throw failed(e);
+    }
+  }
+
+  /* On the library's thread. The role changes after the current task. */
+  private RuntimeException failed(Exception cause) {
+    Throwable root = cause;
+    for (Throwable next = cause; next != null; next = next.getCause()) {
+      root = next;
+    }
+    boolean byDisk = root instanceof IOException || root instanceof StorageException;
+    if (!byDisk || root instanceof StorageException.TooLarge) {
+      return cause instanceof RuntimeException known ? known : new StorageException(cause);
+    }
+    return leave(
+        "its log in "
+            + getStorage().directory()
+            + " could not be written ("
+            + root.getMessage()
+            + ")",
+        "Free or repair the disk, then restart this process");
+  }
+
+  private StorageException leave(String why, String remedy) {
+    if (failure.isEmpty()) {
+      failure =
+          "the voter %s cannot serve: %s, so it has left the other voters. %s"
+              .formatted(localMemberId(), why, remedy);
+      if (!closing) {
+        LOG.log(Level.ERROR, failure);
+      }
+      getThreadContext().execute(() -> transition(RaftServer.Role.INACTIVE));
+    }
+    return new StorageException(failure);
+  }
+
+  /** Stores only snapshots that this voter can read, and keeps the last one until then. */
+  private final class ReadableSnapshots extends SnapshotStore {
+
+    private boolean isOpen;
+
+    ReadableSnapshots(RaftStorage storage) {
+      super(storage); // Completes the stored snapshots, which must not be deleted.
+      isOpen = true;
+    }
+
+    @Override
+    protected synchronized void completeSnapshot(Snapshot snapshot) {
+      try {
+        if (isOpen) {
+          SnapshotCheck.read(snapshot);
+        }
+      } catch (RuntimeException e) {
+        snapshot.close();
+        snapshot.delete();
+        throw leave(
+            "the snapshot of entry " + snapshot.index() + " cannot be read (" + e + ")",
+            "Install the version of Primacy that the leader has; nothing was changed");
+      }
+      super.completeSnapshot(snapshot);
+    }
+  }
+
+  /** Writes to the log and checks that everything was written. */
+  private final class Writer extends RaftLogWriter {
+
+    private final SegmentedJournalWriter<RaftLogEntry> journal;
+    private @Nullable CompletableFuture<Boolean> synced; // Of all entries.
+
+    Writer(SegmentedJournalWriter<RaftLogEntry> journal) {
+      super(journal, getLog());
+      this.journal = journal;
+    }
+
+    @Override
+    public <T extends RaftLogEntry> Indexed<T> append(T entry) {
+      Optional<String> problem = KnownCommands.problem(entry);
+      if (problem.isPresent()) {
+        throw leave(
+            "entry " + getNextIndex() + " of the leader's log " + problem.get(),
+            "Install that version; nothing was changed");
+      }
+      synced = null;
+      return use(
+          () -> {
+            FileChannel before = channel();
+            long start = before.position();
+            Indexed<T> appended = super.append(entry);
+            FileChannel file = channel();
+            long from = file == before ? start : JournalSegmentDescriptor.BYTES;
+            long missing = from + ENTRY_HEAD + appended.size() - file.position();
+            if (missing != 0) {
+              remove(appended.index(), missing);
+            }
+            return appended;
+          });
+    }
+
+    /* Otherwise the next start would report the partial entry as damage. */
+    private void remove(long index, long missing) throws IOException {
+      IOException reason =
+          new IOException("of entry " + index + " " + missing + " bytes were not stored");
+      try {
+        var unused = channel().write(ByteBuffer.allocate(1)); // Fails for the same reason.
+      } catch (IOException e) {
+        reason = e;
+      }
+      super.truncate(index - 1);
+      throw reason;
+    }
+
+    @Override
+    public void reset(long index) {
+      synced = null;
+      use(
+          () -> {
+            super.reset(index);
+            return true;
+          });
+    }
+
+    @Override
+    public void truncate(long index) {
+      synced = null;
+      use(
+          () -> {
+            super.truncate(index);
+            return true;
+          });
+    }
+
+    /* The library itself syncs a file before it starts the next one. */
+    private CompletableFuture<Boolean> sync() {
+      CompletableFuture<Boolean> now = synced;
+      if (now == null) {
+        FileChannel file = channel();
+        now = CompletableFuture.supplyAsync(() -> force(file), disk);
+        synced = now;
+      }
+      return now;
+    }
+
+    private FileChannel channel() {
+      return (FileChannel) CHANNEL.get(CURRENT.get(journal));
+    }
+  }
+}

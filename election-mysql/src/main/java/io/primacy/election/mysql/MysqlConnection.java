@@ -1,0 +1,217 @@
+package io.primacy.election.mysql;
+
+import io.primacy.election.jdbc.SqlConnection;
+import io.primacy.election.spi.jdbc.ConnectionName;
+import io.primacy.election.spi.jdbc.JdbcLogin;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * One connection to the primary. Each statement is one transaction, so a client that stops at any
+ * moment leaves no lock behind. Confined to one thread, except {@link #close}.
+ */
+final class MysqlConnection implements SqlConnection {
+
+  /* Each exists on some servers only. */
+  private static final List<String> VARIABLES =
+      List.of(
+          "aurora_version",
+          "binlog_format",
+          "group_replication_consistency",
+          "group_replication_group_name",
+          "group_replication_single_primary_mode",
+          "innodb_flush_log_at_trx_commit",
+          "innodb_read_only",
+          "log_bin",
+          "max_statement_time",
+          "read_only",
+          "server_id",
+          "server_uuid",
+          "sync_binlog",
+          "version",
+          "wsrep_on",
+          "wsrep_sync_wait");
+
+  private static final List<String> OFF = List.of("0", "OFF", "");
+
+  private final Connection connection;
+  private final JdbcLogin login;
+  private final String node;
+  private final String comment;
+  private String here = "";
+  private boolean sawTables;
+
+  MysqlConnection(Connection connection, JdbcLogin login, ConnectionName name) {
+    this.login = login;
+    this.connection = connection;
+    this.node = "/* " + name.node() + " ";
+    this.comment = this.node + name.run() + " */ ";
+  }
+
+  JdbcLogin login() {
+    return login;
+  }
+
+  /**
+   * Whether the tables of this store certainly do not exist. A failed query would show that too,
+   * but MariaDB Connector/J logs each error as a warning.
+   */
+  boolean lacksTables() throws SQLException {
+    sawTables = sawTables || query("SHOW TABLES LIKE 'primacy_server'", row -> {}) > 0;
+    if (sawTables) {
+      return false;
+    }
+    try {
+      // The list omits tables that the user may not read. This fails then, and not if it is
+      // missing.
+      query("CHECKSUM TABLE primacy_server QUICK", row -> {});
+      return true;
+    } catch (SQLException e) {
+      if (MysqlErrors.isMissingRight(e)) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  /** The settings of the server, in lower case. Those that it does not have are missing. */
+  Map<String, String> variables() throws SQLException {
+    Map<String, String> found = new HashMap<>();
+    query(
+        "SHOW GLOBAL VARIABLES WHERE Variable_name IN (" + parameters(VARIABLES.size()) + ")",
+        row -> found.put(row.getString(1), String.valueOf(row.getString(2))),
+        VARIABLES.toArray());
+    return found;
+  }
+
+  static boolean isReadOnly(Map<String, String> variables) {
+    return isOn(variables, "read_only") || isOn(variables, "innodb_read_only");
+  }
+
+  static boolean isOn(Map<String, String> variables, String name) {
+    return !OFF.contains(variables.getOrDefault(name, ""));
+  }
+
+  /*
+   * The server or the user can have other defaults. A timeout, for example, would end the
+   * connection, or a commit that waits for a replica.
+   */
+  void prepareSession() throws SQLException {
+    connection.setAutoCommit(true);
+    Map<String, String> server = variables();
+    if (isReadOnly(server)) {
+      throw new SQLException("The server only reads", JdbcLogin.NO_PRIMARY);
+    }
+    StringBuilder settings =
+        new StringBuilder(
+            "SET SESSION autocommit = 1, sql_mode = 'STRICT_ALL_TABLES', sql_safe_updates = 0,"
+                + " innodb_lock_wait_timeout = 1, lock_wait_timeout = 1, wait_timeout = 86400");
+    Map.of(
+            "max_statement_time", "0",
+            "group_replication_consistency", "'BEFORE_ON_PRIMARY_FAILOVER'",
+            "wsrep_sync_wait", "1")
+        .forEach(
+            (name, value) -> {
+              if (server.containsKey(name)) {
+                settings.append(", ").append(name).append(" = ").append(value);
+              }
+            });
+    execute(settings.toString());
+    execute("SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED");
+    // The number can be text in later versions, and text is never equal to 0 here.
+    here =
+        "("
+            + (server.containsKey("server_uuid")
+                ? "@@server_uuid = '" + server.get("server_uuid") + "'"
+                : "@@server_id = " + server.get("server_id"))
+            + " AND CONCAT(@@GLOBAL.read_only) IN ('0', 'OFF')"
+            + " AND CONCAT(@@GLOBAL.innodb_read_only) IN ('0', 'OFF'))";
+  }
+
+  /**
+   * A condition: this is the server to which the connection was opened, and it accepts writes. A
+   * proxy can send each statement to another server, and an administrator can write to a replica.
+   */
+  String here() {
+    return here;
+  }
+
+  /**
+   * Whether the server still executes a statement of an earlier connection: of this process, or one
+   * of this node that takes long. A commit that waits for a replica goes on after its client has
+   * gone.
+   */
+  boolean hasEarlierStatements() throws SQLException {
+    boolean[] found = new boolean[1];
+    long own = number("SELECT CONNECTION_ID()");
+    query(
+        "SHOW PROCESSLIST",
+        row -> {
+          String statement = String.valueOf(row.getString("Info"));
+          found[0] |=
+              row.getLong("Id") != own
+                  && (statement.startsWith(comment.strip())
+                      || (statement.startsWith(node) && row.getLong("Time") > 1));
+        });
+    return found[0];
+  }
+
+  @Override
+  public void close() {
+    try {
+      connection.abort(Runnable::run); // To say goodbye to the server could block.
+    } catch (SQLException e) {
+      // The connection is unusable, which is all that matters.
+    }
+  }
+
+  /* ---- JDBC ---- */
+
+  /** Placeholders for a list. */
+  static String parameters(int count) {
+    return String.join(", ", java.util.Collections.nCopies(count, "?"));
+  }
+
+  @Override
+  public int query(String sql, RowReader reader, Object... parameters) throws SQLException {
+    int count = 0;
+    try (PreparedStatement statement = prepare(sql, Arrays.asList(parameters));
+        ResultSet rows = statement.executeQuery()) {
+      for (; rows.next(); count++) {
+        reader.read(rows);
+      }
+    }
+    return count;
+  }
+
+  @Override
+  public void execute(String sql) throws SQLException {
+    int unused = update(sql, List.of());
+  }
+
+  /** Executes a statement that changes rows, and returns their number. */
+  int update(String sql, List<Object> parameters) throws SQLException {
+    try (PreparedStatement statement = prepare(sql, parameters)) {
+      return statement.executeUpdate();
+    }
+  }
+
+  @SuppressWarnings("StatementSwitchToExpressionSwitch")
+  private PreparedStatement prepare(String sql, List<Object> parameters) throws SQLException {
+    PreparedStatement statement = connection.prepareStatement(comment + sql);
+    for (int i = 0; i < parameters.size(); i++) {
+      if (parameters.get(i) instanceof byte[] bytes) {
+        statement.setBytes(i + 1, bytes);
+      } else {
+        statement.setObject(i + 1, parameters.get(i));
+      }
+    }
+    return statement;
+  }
+}

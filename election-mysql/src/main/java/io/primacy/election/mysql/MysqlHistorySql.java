@@ -1,0 +1,160 @@
+package io.primacy.election.mysql;
+
+import io.primacy.election.jdbc.HistorySql;
+import io.primacy.election.jdbc.RecoverySql;
+import io.primacy.election.jdbc.ServerState;
+import io.primacy.election.spi.jdbc.MysqlDurability;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The SQL for the history of a server. The table {@code primacy_server} names the server, or the
+ * cluster, whose members have all commits.
+ */
+final class MysqlHistorySql implements HistorySql {
+
+  private final MysqlConnection database;
+  private final MysqlDurability durability;
+  private @Nullable ServerState last;
+
+  MysqlHistorySql(MysqlConnection database, MysqlDurability durability) {
+    this.database = database;
+    this.durability = durability;
+  }
+
+  @Override
+  public Optional<ServerState> find() throws SQLException {
+    Map<String, String> variables = database.variables();
+    MysqlServerChecks.requireOnePrimary(variables);
+    MysqlServerChecks.requireSynced(variables, durability);
+    Optional<String> owner = stored(database);
+    return owner.isEmpty() ? Optional.empty() : Optional.of(state(owner.get(), variables));
+  }
+
+  @Override
+  public ServerState create() throws SQLException {
+    MysqlTables.create(database);
+    return state(stored(database).orElse(""), database.variables());
+  }
+
+  private ServerState state(String owner, Map<String, String> variables) throws SQLException {
+    long lastVersion = Origins.counter(database) * Origins.PER_ORIGIN - 1;
+    boolean trustsStorage = durability.trustsStorage(variables);
+    List<String> names = trustsStorage ? List.of() : names(database, variables);
+    String difference =
+        trustsStorage ? "" : "its tables belong to " + owner + ", and this is " + names.get(0);
+    last =
+        new ServerState(
+            owner,
+            owner.equals(MysqlRecoverySql.MARK),
+            false,
+            names,
+            difference,
+            trustsStorage,
+            false,
+            lastVersion,
+            0);
+    return last;
+  }
+
+  @Override
+  public void claim() throws SQLException {
+    ServerState state = Objects.requireNonNull(last);
+    if (!state.trustsStorage() && !state.owner().equals(state.names().get(0))) {
+      int unused =
+          database.update(
+              "UPDATE primacy_server SET history = ? WHERE history = ? AND " + database.here(),
+              List.of(state.names().get(0), state.owner()));
+    }
+  }
+
+  /* The name of the server or cluster in the table; nothing if there is no table. */
+  static Optional<String> stored(MysqlConnection database) throws SQLException {
+    if (database.lacksTables()) {
+      return Optional.empty();
+    }
+    List<String> found = new ArrayList<>();
+    try {
+      database.query(
+          "SELECT format, history FROM primacy_server",
+          row -> {
+            ServerState.requireFormat(MysqlErrors.TITLE, row.getInt(1));
+            found.add(row.getString(2));
+          });
+    } catch (SQLException e) {
+      if (e.getErrorCode() != MysqlErrors.NO_TABLE) {
+        throw MysqlTables.explain(e, database);
+      }
+    }
+    return found.stream().findFirst();
+  }
+
+  /*
+   * What the server can be called; the first name is the best. The members of a cluster have all
+   * commits, but only while they belong to it: a former primary that was started alone has the same
+   * settings.
+   */
+  static List<String> names(MysqlConnection database, Map<String, String> variables)
+      throws SQLException {
+    List<String> names = new ArrayList<>();
+    if (MysqlConnection.isOn(variables, "wsrep_on")) {
+      String[] cluster = {"", ""};
+      database.query(
+          "SHOW GLOBAL STATUS WHERE Variable_name IN"
+              + " ('wsrep_cluster_state_uuid', 'wsrep_cluster_status')",
+          row -> cluster[row.getString(1).endsWith("uuid") ? 0 : 1] = row.getString(2));
+      if (cluster[1].equalsIgnoreCase("Primary")) {
+        names.add("cluster " + cluster[0]);
+      }
+    }
+    String group = variables.getOrDefault("group_replication_group_name", "");
+    if (!group.isEmpty() && isOnline(database)) {
+      names.add("group " + group);
+    }
+    names.add("server " + variables.getOrDefault("server_uuid", variables.get("server_id")));
+    return names;
+  }
+
+  private static boolean isOnline(MysqlConnection database) throws SQLException {
+    try {
+      return database.number(
+              "SELECT COUNT(*) FROM performance_schema.replication_group_members"
+                  + " WHERE MEMBER_ID = @@server_uuid AND MEMBER_STATE = 'ONLINE'")
+          > 0;
+    } catch (SQLException e) {
+      if (MysqlErrors.isMissingRight(e)) {
+        return false; // Then it counts as a single server.
+      }
+      throw e;
+    }
+  }
+
+  @Override
+  public boolean hasOneSequence() {
+    return false;
+  }
+
+  @Override
+  public String describeGap(long used, long reached) {
+    return "it has not created all records that this process has seen";
+  }
+
+  @Override
+  public String claimedOwner() {
+    ServerState state = Objects.requireNonNull(last);
+    if (!state.trustsStorage()) {
+      return state.names().get(0);
+    }
+    return state.isMarked() ? "" : state.owner();
+  }
+
+  @Override
+  public RecoverySql recovery() {
+    return new MysqlRecoverySql(database, this::claimedOwner);
+  }
+}

@@ -1,0 +1,222 @@
+package io.primacy.election.mysql;
+
+import io.primacy.election.core.store.RecordUpdate.Found;
+import io.primacy.election.jdbc.RecordSql;
+import io.primacy.election.jdbc.SqlConnection;
+import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.BlockingBackend.Write;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.jdbc.MysqlDurability;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Reads and writes records on one connection.
+ *
+ * <p>The version of a record is {@code origin * 1000000000 + writes}. Each new record draws a new
+ * origin, and each write adds 1, so versions do not repeat after a deletion, and no counter makes
+ * all nodes wait for each other.
+ */
+final class MysqlRecordSql implements RecordSql {
+
+  static final String VERSION = "origin * " + Origins.PER_ORIGIN + " + writes";
+
+  private static final int MAX_ATTEMPTS = 3;
+
+  private final MysqlConnection database;
+  private final MysqlDurability durability;
+  private long writer; // Identifies a statement that changes records.
+
+  /**
+   * @param writer a random number
+   */
+  MysqlRecordSql(MysqlConnection database, MysqlDurability durability, long writer) {
+    this.database = database;
+    this.durability = durability;
+    this.writer = writer;
+  }
+
+  @Override
+  public Found read(Collection<String> paths) throws SQLException {
+    Map<String, StoredRecord> records = new HashMap<>();
+    // People can write a record of any size with SQL.
+    select(
+        paths,
+        "LEFT(r.value, " + (StoredRecord.MAX_BYTES + 1) + ")",
+        row -> records.put(row.getString(1), new StoredRecord(row.getLong(2), row.getBytes(4))));
+    return new Found(records, false);
+  }
+
+  @Override
+  public Set<String> paths(int limit) throws SQLException {
+    Set<String> paths = new HashSet<>();
+    database.query(
+        "SELECT path FROM primacy_record LIMIT " + limit, row -> paths.add(row.getString(1)));
+    return paths;
+  }
+
+  @Override
+  public Map<String, Long> versions(Collection<String> paths) throws SQLException {
+    Map<String, Long> versions = new HashMap<>();
+    select(paths, "1", row -> versions.put(row.getString(1), row.getLong(2)));
+    return versions;
+  }
+
+  /* One row at least, so that the condition is always returned. */
+  private void select(Collection<String> paths, String value, SqlConnection.RowReader reader)
+      throws SQLException {
+    database.query(
+        "SELECT r.path, r."
+            + VERSION.replace("writes", "r.writes")
+            + ", s.here, "
+            + value
+            + " FROM (SELECT "
+            + database.here()
+            + " AS here) s LEFT JOIN primacy_record r ON r.path IN ("
+            + MysqlConnection.parameters(paths.size())
+            + ")",
+        row -> {
+          if (!row.getBoolean(3)) {
+            throw MysqlErrors.elsewhere();
+          }
+          if (row.getString(1) != null) {
+            reader.read(row);
+          }
+        },
+        paths.toArray());
+  }
+
+  @Override
+  public Map<String, Long> replace(List<Write> writes) throws SQLException {
+    writer++;
+    List<Object> parameters = new ArrayList<>(List.of(writer));
+    StringBuilder values = new StringBuilder();
+    StringBuilder records = new StringBuilder();
+    for (Write write : writes) {
+      values.append(" WHEN ? THEN ?");
+      parameters.addAll(List.of(write.path(), write.value()));
+      records.append(records.isEmpty() ? "" : " OR ").append("path = ? AND ");
+      records.append(VERSION).append(" = ?");
+    }
+    writes.forEach(write -> parameters.addAll(List.of(write.path(), write.expectedVersion())));
+    int count =
+        changed(
+            "UPDATE primacy_record FORCE INDEX (PRIMARY) SET writer = ?, value = CASE path"
+                + values
+                + " END, writes = writes + 1 WHERE "
+                + database.here()
+                + " AND ("
+                + records
+                + ")",
+            parameters);
+    Map<String, Long> versions = new HashMap<>();
+    if (count > 0) {
+      writes.forEach(write -> versions.put(write.path(), write.expectedVersion() + 1));
+    }
+    if (count > 0 && count < writes.size()) {
+      versions.keySet().retainAll(writtenNow(versions.keySet()));
+      if (versions.size() != count) {
+        throw new SQLException("Another node has already replaced a record that was written");
+      }
+    }
+    return versions;
+  }
+
+  private Collection<String> writtenNow(Collection<String> paths) throws SQLException {
+    List<Object> parameters = new ArrayList<>(List.of(writer));
+    parameters.addAll(paths);
+    List<String> written = new ArrayList<>();
+    database.query(
+        "SELECT path FROM primacy_record WHERE writer = ? AND path IN ("
+            + MysqlConnection.parameters(paths.size())
+            + ")",
+        row -> written.add(row.getString(1)),
+        parameters.toArray());
+    return written;
+  }
+
+  /* If one of several records exists, the statement creates none. */
+  @Override
+  public Map<String, Long> create(List<Write> writes) throws SQLException {
+    List<Write> missing = writes;
+    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+      try {
+        return insert(missing);
+      } catch (SQLException e) {
+        if (e.getErrorCode() != MysqlErrors.DUPLICATE) {
+          throw e;
+        }
+      }
+      List<String> existing = new ArrayList<>();
+      select(
+          missing.stream().map(Write::path).toList(), "1", row -> existing.add(row.getString(1)));
+      missing = missing.stream().filter(write -> !existing.contains(write.path())).toList();
+      if (missing.isEmpty()) {
+        return Map.of();
+      }
+    }
+    throw new SQLException("Records are created and deleted again and again");
+  }
+
+  /*
+   * The server rejects a path that is null. The number of rows is known before, so their origins
+   * follow each other.
+   */
+  private Map<String, Long> insert(List<Write> writes) throws SQLException {
+    writer++;
+    List<Object> parameters = new ArrayList<>();
+    StringBuilder rows = new StringBuilder();
+    for (Write write : writes) {
+      rows.append(rows.isEmpty() ? "" : ", ");
+      rows.append("(IF(").append(database.here()).append(", ?, NULL), ?, ?)");
+      parameters.addAll(List.of(write.path(), writer, write.value()));
+    }
+    int unused =
+        changed("INSERT INTO primacy_record (path, writer, value) VALUES " + rows, parameters);
+    Map<String, Long> versions = new HashMap<>();
+    database.query(
+        "SELECT LAST_INSERT_ID(), @@auto_increment_increment",
+        row -> {
+          long origin = row.getLong(1);
+          for (Write write : writes) {
+            versions.put(write.path(), origin * Origins.PER_ORIGIN);
+            origin += row.getLong(2);
+          }
+        });
+    return versions;
+  }
+
+  /* After some errors, a single statement had no effect. */
+  private int changed(String sql, List<Object> parameters) throws SQLException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return database.update(sql, parameters);
+      } catch (SQLException e) {
+        if (!MysqlErrors.hadNoEffect(e) || attempt == MAX_ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  @Override
+  public List<String> warnings() throws SQLException {
+    return MysqlServerChecks.warnings(database, database.login(), durability);
+  }
+
+  @Override
+  public BackendException explain(SQLException failure, boolean mayWrite) {
+    return MysqlTables.explain(failure, database);
+  }
+
+  @Override
+  public void close() {
+    database.close();
+  }
+}

@@ -1,0 +1,175 @@
+package io.primacy.election.mysql;
+
+import io.primacy.election.jdbc.RecoverySql;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.StoreRecovery.Rewrite;
+import io.primacy.election.spi.StoreRecovery.VersionClock;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * The SQL for a recovery. Primacy's own rows name their origin, so they use up none, and count
+ * their changes in {@code writes}.
+ */
+final class MysqlRecoverySql implements RecoverySql {
+
+  /** Stands in place of the server during a recovery. Earlier releases print it. */
+  static final String MARK = "a recovery that is under way";
+
+  /* A new record every 333 s, and below 2^53 until the year 2121. */
+  private static final long VERSIONS_PER_MILLI = 3000;
+
+  private static final String VALUE = "LEFT(value, " + (StoredRecord.MAX_BYTES + 1) + ")";
+
+  private final MysqlConnection database;
+  private final Supplier<String> owner;
+
+  /**
+   * @param owner what the table of the server is to name afterwards
+   */
+  MysqlRecoverySql(MysqlConnection database, Supplier<String> owner) {
+    this.database = database;
+    this.owner = owner;
+  }
+
+  @Override
+  public Row row(String path) throws SQLException {
+    List<Row> found = new ArrayList<>();
+    database.query(
+        "SELECT writes, " + VALUE + " FROM primacy_record WHERE path = ?",
+        row -> found.add(new Row(row.getLong(1), row.getBytes(2))),
+        path);
+    return found.isEmpty() ? Row.MISSING : found.get(0);
+  }
+
+  @Override
+  public void put(String path, byte[] value) throws SQLException {
+    if (!insert(path, Origins.PER_ORIGIN, value)) {
+      update("UPDATE primacy_record SET value = ? WHERE path = ?", List.of(value, path));
+    }
+  }
+
+  /* Returns false if the row exists. A failed statement would be a warning in the driver's log. */
+  private boolean insert(String path, long version, byte[] value) throws SQLException {
+    if (database.query("SELECT 1 FROM primacy_record WHERE path = ?", row -> {}, path) > 0) {
+      return false;
+    }
+    update(
+        "INSERT IGNORE INTO primacy_record (path, origin, writes, value)"
+            + " SELECT ?, ?, ?, ? FROM DUAL WHERE TRUE",
+        List.of(path, version / Origins.PER_ORIGIN, version % Origins.PER_ORIGIN, value));
+    return true;
+  }
+
+  @Override
+  public Map<String, Long> versions(int limit) throws SQLException {
+    Map<String, Long> versions = new HashMap<>();
+    database.query(
+        "SELECT path, "
+            + MysqlRecordSql.VERSION
+            + " FROM primacy_record WHERE INSTR(path, '/') > 0 LIMIT ?",
+        row -> versions.put(row.getString(1), row.getLong(2)),
+        limit);
+    return versions;
+  }
+
+  @Override
+  public Map<String, StoredRecord> read(Collection<String> paths) throws SQLException {
+    Map<String, StoredRecord> records = new HashMap<>();
+    database.query(
+        "SELECT path, %s, %s FROM primacy_record WHERE path IN (%s)"
+            .formatted(MysqlRecordSql.VERSION, VALUE, MysqlConnection.parameters(paths.size())),
+        row -> records.put(row.getString(1), new StoredRecord(row.getLong(2), row.getBytes(3))),
+        paths.toArray());
+    return records;
+  }
+
+  @Override
+  public VersionClock clock() throws SQLException {
+    long millis =
+        database.number(
+            "SELECT TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(6)) DIV 1000");
+    return new VersionClock(Instant.ofEpochMilli(millis), ZERO, VERSIONS_PER_MILLI);
+  }
+
+  @Override
+  public void save(long expectedVersion, byte[] progress) throws SQLException {
+    if (expectedVersion == 0) {
+      insert(PROGRESS, Origins.PER_ORIGIN, new byte[0]);
+    }
+    replaceProgress(expectedVersion, progress, MARK);
+  }
+
+  private void replaceProgress(long expectedVersion, byte[] progress, String history)
+      throws SQLException {
+    update(
+        "UPDATE primacy_record r, primacy_server s SET r.value = ?, r.writes = r.writes + 1,"
+            + " s.history = ? WHERE r.path = ? AND r.writes = ?",
+        List.of(progress, history, PROGRESS, expectedVersion));
+  }
+
+  @Override
+  public void rewrite(List<Rewrite> records, long newVersion) throws SQLException {
+    StringBuilder values = new StringBuilder(" WHEN '' THEN value");
+    List<String> conditions = new ArrayList<>();
+    List<Object> parameters = new ArrayList<>();
+    List<Object> expected = new ArrayList<>();
+    for (Rewrite record : records) {
+      if (record.version() == 0) {
+        insert(record.path(), newVersion, record.value().orElseThrow());
+        continue;
+      }
+      if (record.value().isPresent()) {
+        values.append(" WHEN ? THEN ?");
+        parameters.addAll(List.of(record.path(), record.value().get()));
+      }
+      conditions.add("path = ? AND " + MysqlRecordSql.VERSION + " = ?");
+      expected.addAll(List.of(record.path(), record.version()));
+    }
+    if (!conditions.isEmpty()) {
+      parameters.addAll(List.of(newVersion / Origins.PER_ORIGIN, newVersion % Origins.PER_ORIGIN));
+      parameters.addAll(expected);
+      update(
+          "UPDATE primacy_record FORCE INDEX (PRIMARY) SET value = CASE path"
+              + values
+              + " ELSE value END, origin = ?, writes = ? WHERE ("
+              + String.join(" OR ", conditions)
+              + ")",
+          parameters);
+    }
+  }
+
+  /*
+   * A higher origin in any row raises the counter for new ones, without the right to alter the
+   * table. One origin stays free, so each raised record has 10^9 writes left below the counter.
+   */
+  @Override
+  public void finish(long expectedVersion, long floor) throws SQLException {
+    long origin = (floor + 1) / Origins.PER_ORIGIN + 1;
+    update(
+        "UPDATE primacy_record SET origin = GREATEST(origin, ?) WHERE path = ? AND writes = ?",
+        List.of(origin, PROGRESS, expectedVersion));
+    if (Origins.counter(database) > origin) {
+      replaceProgress(expectedVersion, new byte[0], owner.get());
+    } else if (row(PROGRESS).version() == expectedVersion) {
+      throw new SQLException(
+          "The counter of primacy_record did not rise. Execute: ALTER TABLE primacy_record"
+              + (" AUTO_INCREMENT = " + (origin + 1)));
+    }
+  }
+
+  /* Each statement ends with a condition, to which this adds that the server is still the same. */
+  private void update(String sql, List<Object> parameters) throws SQLException {
+    try {
+      database.update(sql + " AND " + database.here(), parameters);
+    } catch (SQLException e) {
+      throw MysqlTables.explain(e, database);
+    }
+  }
+}

@@ -1,0 +1,144 @@
+package io.primacy.election.mysql;
+
+import io.primacy.election.jdbc.ServerIdentity;
+import io.primacy.election.jdbc.ServerIdentity.Mode;
+import io.primacy.election.jdbc.ServerSql;
+import io.primacy.election.jdbc.WritableServer;
+import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.jdbc.ConnectionName;
+import io.primacy.election.spi.jdbc.JdbcLogin;
+import io.primacy.election.spi.jdbc.MysqlDurability;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Logs in to servers of MySQL or MariaDB, and asks what distinguishes them. */
+final class MysqlServerSql implements ServerSql<MysqlConnection> {
+
+  private final ConnectionName name;
+  private final MysqlDurability durability;
+  private final Duration callTimeout;
+
+  MysqlServerSql(ConnectionName name, MysqlDurability durability, Duration callTimeout) {
+    this.name = name;
+    this.durability = durability;
+    this.callTimeout = callTimeout;
+  }
+
+  @Override
+  public String title() {
+    return MysqlErrors.TITLE;
+  }
+
+  @Override
+  public String remedyForRivals() {
+    return "Set read_only = ON on every replica, or list only the primary in the URL.";
+  }
+
+  @Override
+  public List<JdbcLogin> servers(JdbcLogin login) {
+    return logins(login, Drivers.primaries(login.url()));
+  }
+
+  @Override
+  public List<JdbcLogin> allServers(JdbcLogin login) {
+    return logins(login, Drivers.all(login.url()));
+  }
+
+  private List<JdbcLogin> logins(JdbcLogin login, List<String> urls) {
+    String limit = Long.toString(Math.max(100, callTimeout.toMillis() * 9 / 10));
+    login
+        .with("connectTimeout", limit)
+        .with("socketTimeout", limit)
+        .with("tcpKeepAlive", "true")
+        .with("autoReconnect", "false") // It would continue without a notice.
+        .with("useServerPrepStmts", "false"); // One message for each statement.
+    if (urls.isEmpty()) {
+      throw BackendException.refused(
+          "MySQL: each host in the URL of the database has the role of a replica. Add the primary,"
+              + " or set election.mysql.url to it.");
+    }
+    return urls.stream().map(url -> new JdbcLogin(url, login.options())).toList();
+  }
+
+  @Override
+  public String address(JdbcLogin server) {
+    return Drivers.address(server);
+  }
+
+  /* A read-only member of a cluster says nothing about the other members. */
+  @Override
+  public ServerIdentity identify(MysqlConnection database) throws SQLException {
+    Map<String, String> variables = database.variables();
+    List<String> names = MysqlHistorySql.names(database, variables);
+    String name = names.get(0);
+    String address = address(database.login());
+    boolean isReadOnly = MysqlConnection.isReadOnly(variables);
+    if (names.size() > 1) {
+      return new ServerIdentity(
+          address, name, name, name, isReadOnly ? Mode.UNCERTAIN : Mode.WRITABLE);
+    }
+    Map<String, String> installation = installation(database);
+    String id = name + installation;
+    // A server stays in its place with a new server_id. Only MySQL has a server_uuid.
+    installation.remove("server_id");
+    String place = variables.getOrDefault("server_uuid", "") + installation;
+    return new ServerIdentity(
+        address, id, name, place, isReadOnly ? Mode.READ_ONLY : Mode.WRITABLE);
+  }
+
+  @Override
+  public MysqlConnection connect(JdbcLogin server) throws SQLException {
+    return new MysqlConnection(Drivers.open(server), server, name);
+  }
+
+  @Override
+  public void prepare(MysqlConnection database) throws SQLException {
+    database.prepareSession();
+  }
+
+  @Override
+  public WritableServer<MysqlConnection> inspect(MysqlConnection database, JdbcLogin server)
+      throws SQLException {
+    Map<String, String> variables = database.variables();
+    List<String> names = MysqlHistorySql.names(database, variables);
+    boolean isManaged = durability.trustsStorage(variables); // The tables name no server then.
+    boolean isInCluster = names.size() > 1;
+    return new WritableServer<>(
+        database,
+        Drivers.address(server),
+        isInCluster ? names.get(0) : names.get(0) + installation(database),
+        ownsTables(database, names, isManaged),
+        Optional.empty());
+  }
+
+  /* Unrelated MariaDB servers share the server_id 1, and a cloned MySQL keeps its server_uuid. */
+  private static Map<String, String> installation(MysqlConnection database) throws SQLException {
+    Map<String, String> found = new TreeMap<>();
+    database.query(
+        "SHOW GLOBAL VARIABLES WHERE Variable_name IN"
+            + " ('hostname', 'port', 'datadir', 'server_id', 'server_uid')",
+        row -> found.put(row.getString(1), String.valueOf(row.getString(2))));
+    return found;
+  }
+
+  private static boolean ownsTables(MysqlConnection database, List<String> names, boolean isManaged)
+      throws SQLException {
+    if (database.lacksTables()) {
+      return false;
+    }
+    try {
+      return MysqlHistorySql.stored(database)
+          .filter(owner -> isManaged || owner.isEmpty() || names.contains(owner))
+          .isPresent();
+    } catch (BackendException e) {
+      if (e.getCause() instanceof SQLException cause && MysqlErrors.isOfConnection(cause)) {
+        throw cause; // Also the answer of a Galera member that has lost its cluster.
+      }
+      return true; // Other nodes may be able to read them. Using the server reports the problem.
+    }
+  }
+}

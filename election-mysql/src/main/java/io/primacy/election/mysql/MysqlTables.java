@@ -1,0 +1,75 @@
+package io.primacy.election.mysql;
+
+import io.primacy.election.jdbc.Dialect;
+import io.primacy.election.spi.BackendException;
+import java.sql.SQLException;
+
+/**
+ * The tables of this store. If a right is missing, the message contains the SQL for an
+ * administrator.
+ */
+final class MysqlTables {
+
+  private static final String[] CREATE = {
+    "CREATE TABLE IF NOT EXISTS primacy_record (path VARCHAR(362) CHARACTER SET ascii COLLATE"
+        + " ascii_bin NOT NULL PRIMARY KEY, origin BIGINT NOT NULL AUTO_INCREMENT, writes BIGINT"
+        + " NOT NULL DEFAULT 0, writer BIGINT NOT NULL DEFAULT 0, value MEDIUMBLOB NOT NULL, KEY"
+        + " (origin)) ENGINE = InnoDB",
+    "CREATE TABLE IF NOT EXISTS primacy_server (id INT NOT NULL PRIMARY KEY, format INT NOT NULL,"
+        + " history VARCHAR(64) CHARACTER SET ascii COLLATE ascii_bin NOT NULL) ENGINE = InnoDB",
+    "INSERT INTO primacy_server SELECT 1, 1, '' FROM DUAL WHERE NOT EXISTS (SELECT 1 FROM"
+        + " primacy_server)"
+  };
+
+  private static final String GRANT =
+      "GRANT SELECT, INSERT, UPDATE ON primacy_record TO %1$s; GRANT SELECT, UPDATE ON"
+          + " primacy_server TO %1$s;";
+
+  private MysqlTables() {}
+
+  /**
+   * Creates the missing tables.
+   *
+   * @throws BackendException if the user may not do so
+   */
+  static void create(MysqlConnection database) throws SQLException {
+    for (String statement : CREATE) {
+      try {
+        database.execute(statement);
+      } catch (SQLException e) {
+        if (e.getErrorCode() != MysqlErrors.DUPLICATE) { // Another node was faster.
+          throw explain(e, database);
+        }
+      }
+    }
+  }
+
+  /** Creates the tables, and gives the user of this connection the rights of a node. */
+  static String forAdministrator(MysqlConnection database) throws SQLException {
+    String user = database.text("SELECT CURRENT_USER()");
+    int host = user.lastIndexOf('@');
+    String name = "'" + user.substring(0, host) + "'@'" + user.substring(host + 1) + "'";
+    return "USE `"
+        + database.text("SELECT DATABASE()")
+        + "`; "
+        + String.join("; ", CREATE)
+        + "; "
+        + GRANT.formatted(name)
+        + Dialect.END_OF_SQL;
+  }
+
+  /** Explains an error, with the SQL for an administrator if a right is missing. */
+  static BackendException explain(SQLException e, MysqlConnection database) {
+    BackendException explained = MysqlErrors.explain(e);
+    if (!MysqlErrors.isMissingRight(e)) {
+      return explained;
+    }
+    try {
+      return BackendException.refused(
+          explained.getMessage() + " Let an administrator execute:\n" + forAdministrator(database),
+          e);
+    } catch (SQLException ended) {
+      return explained;
+    }
+  }
+}

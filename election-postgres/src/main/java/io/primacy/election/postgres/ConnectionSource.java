@@ -1,0 +1,63 @@
+package io.primacy.election.postgres;
+
+import io.primacy.election.jdbc.Primary;
+import io.primacy.election.spi.BackendContext;
+import io.primacy.election.spi.jdbc.ConnectionName;
+import io.primacy.election.spi.jdbc.JdbcLogin;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Opens the connections of one backend. */
+final class ConnectionSource {
+
+  private final BackendContext context;
+  private final Supplier<JdbcLogin> login;
+  private final String schema;
+  private final boolean isManaged;
+  private final ConnectionName name;
+  private volatile Set<String> schemasAtLogin = Set.of();
+
+  /**
+   * @param login returns a new object with the URL, the credentials and the options for TLS
+   * @param schema contains the tables of Primacy
+   */
+  ConnectionSource(
+      BackendContext context, Supplier<JdbcLogin> login, String schema, boolean isManaged) {
+    this.context = context;
+    this.login = login;
+    this.schema = schema;
+    this.isManaged = isManaged;
+    this.name = ConnectionName.of(context);
+  }
+
+  /** Whether the storage below PostgreSQL keeps every commit, so that a failover loses none. */
+  boolean isManaged() {
+    return isManaged;
+  }
+
+  /**
+   * @param purpose distinguishes the connections of one backend for administrators
+   */
+  Primary<PostgresConnection> primary(String purpose) {
+    Duration limit = context.callTimeout();
+    return new Primary<>(
+        new PostgresServerSql(name, purpose, schema, isManaged, limit), login, limit);
+  }
+
+  PostgresConnection open(String purpose) throws SQLException {
+    PostgresConnection database = primary(purpose).open();
+    opened(database);
+    return database;
+  }
+
+  void opened(PostgresConnection database) {
+    schemasAtLogin = database.schemasAtLogin();
+  }
+
+  /** The schema with which the last connection began, see {@link ApplicationSchema#possible}. */
+  Set<String> schemasAtLogin() {
+    return schemasAtLogin;
+  }
+}

@@ -1,0 +1,359 @@
+package io.primacy.election.postgres;
+
+import io.primacy.election.jdbc.SqlConnection;
+import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.jdbc.JdbcLogin;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLWarning;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
+import org.postgresql.PGNotification;
+import org.postgresql.util.PSQLWarning;
+
+/**
+ * One connection to the primary. Confined to one thread, except {@link #abort} and {@link
+ * #isWaitingFor}.
+ *
+ * <p>Each statement is one message and one transaction. So a client that stops at any moment, or
+ * whose packets are lost, leaves no lock behind that keeps other nodes from writing. For the same
+ * reason, the answer to a write fits into the send buffer of the server (8 KB; a transaction has at
+ * most 100 writes with 40 bytes each): the server commits even if nobody reads the answer.
+ */
+final class PostgresConnection implements SqlConnection {
+
+  /** The SQL state of an error if the primary only reads. */
+  static final String ONLY_READS = "25006";
+
+  private static final String INVALID_PARAMETER_VALUE = "22023";
+  private static final String INSUFFICIENT_PRIVILEGE = "42501";
+  private static final String UNDEFINED_TABLE = "42P01";
+
+  private final Connection opened; // By the driver of the application.
+  private final Connection connection; // To the server, behind the other one.
+  private final String address;
+  private final String schema;
+  private final String group;
+  private final String name;
+
+  /*
+   * The role that has logged in, by its number. Every role can take any application_name, so a name
+   * counts only together with the role. Not changed after the connection is shared.
+   */
+  private long role;
+
+  private Set<String> schemasAtLogin = Set.of();
+  private String channel = ""; // To which this connection listens.
+  private @Nullable SQLWarning warning; // Of the last statement.
+  private volatile long sentAt; // When the statement under way was sent; 0 if there is none.
+
+  PostgresConnection(Connection opened, String address, String schema, String group, String name) {
+    this.address = address;
+    this.opened = opened;
+    this.connection = Login.direct(opened);
+    // In quotes, it can be a word of SQL, for example order.
+    this.schema = schema.equals("primacy") ? schema : '"' + schema + '"';
+    this.group = group;
+    this.name = name;
+  }
+
+  /*
+   * The role or the database can have other defaults. A statement timeout, for example, would cancel
+   * commits that wait for a standby. The server ends the session of a client that is gone.
+   */
+  void prepareSession(Duration callTimeout) throws SQLException {
+    long[] process = new long[1];
+    query(
+        "SELECT pid, usesysid, "
+            + ApplicationSchema.COLUMNS
+            + ", pg_is_in_recovery(), current_setting('transaction_read_only')"
+            + " FROM pg_stat_activity WHERE pid = pg_backend_pid()",
+        row -> {
+          if (row.getBoolean(6)) {
+            throw new SQLException("The server is a standby", JdbcLogin.NO_PRIMARY);
+          }
+          if (row.getString(7).equals("on")) {
+            throw new SQLException("default_transaction_read_only is on", ONLY_READS);
+          }
+          process[0] = row.getLong(1);
+          role = row.getLong(2);
+          schemasAtLogin =
+              ApplicationSchema.possible(row.getString(3), row.getString(4), row.getString(5));
+        });
+    if (process[0] != connection.unwrap(PGConnection.class).getBackendPID()) {
+      throw BackendException.refused(
+          "The URL leads to a connection pooler such as PgBouncer. Let Primacy connect to"
+              + " PostgreSQL itself: it keeps two connections, and must know which server commits"
+              + " its writes.");
+    }
+    query(
+        "SELECT set_config(s.name, v.value, false) FROM pg_settings s JOIN (VALUES"
+            + " ('synchronous_commit', 'on'), ('default_transaction_isolation', 'read committed'),"
+            + " ('statement_timeout', '0'), ('transaction_timeout', '0'), ('idle_session_timeout',"
+            + " '0'), ('client_min_messages', 'warning'), ('lock_timeout', ?),"
+            + " ('tcp_keepalives_idle', '60'), ('search_path', 'pg_catalog')) AS v(name, value) ON"
+            + " v.name = s.name",
+        row -> {},
+        Long.toString(callTimeout.toMillis() / 2));
+    try {
+      query(
+          "SELECT set_config(name, '1s', false) FROM pg_settings"
+              + " WHERE name = 'client_connection_check_interval'",
+          row -> {});
+    } catch (SQLException e) {
+      if (!INVALID_PARAMETER_VALUE.equals(e.getSQLState())) {
+        throw e;
+      }
+      // Servers on Windows cannot check this. They notice a lost client when they answer it.
+    }
+  }
+
+  /** The schema with which this connection began, see {@link ApplicationSchema#possible}. */
+  Set<String> schemasAtLogin() {
+    return schemasAtLogin;
+  }
+
+  /** The host and the port in the URL. */
+  String address() {
+    return address;
+  }
+
+  /** The schema, as SQL contains it. */
+  String schema() {
+    return schema;
+  }
+
+  /** The role of this connection, as SQL contains it. */
+  String user() throws SQLException {
+    return text("SELECT quote_ident(current_user)");
+  }
+
+  /** Lets each statement wait for an answer for at most this time; zero stands for no limit. */
+  void limitAnswers(Duration limit) throws SQLException {
+    connection.setNetworkTimeout(Runnable::run, (int) limit.toMillis());
+  }
+
+  /* ---- Records ---- */
+
+  /*
+   * Every role can send notifications to a channel whose name it knows: false ones, or so many that
+   * they fill the memory of the listeners. So the name depends on a secret in the table. Earlier
+   * versions listen to the channel that is named after the schema, and it is only for them.
+   */
+  static final String CHANNEL =
+      "SELECT 'primacy_' || left(encode(sha256(value), 'hex'), 40) FROM %1$s.record"
+          + " WHERE path = 'channel'";
+
+  /** The versions of the records that exist at these paths. */
+  Map<String, Long> versions(Collection<String> paths) throws SQLException {
+    Map<String, Long> versions = new HashMap<>();
+    try {
+      query(
+          "SELECT path, version FROM %s.record WHERE path = ANY(?)",
+          row -> versions.put(row.getString(1), row.getLong(2)),
+          (Object) paths.toArray(String[]::new));
+    } catch (SQLException e) {
+      if (!UNDEFINED_TABLE.equals(e.getSQLState())) {
+        throw e;
+      }
+      // No node has created the tables yet, and a command does not.
+    }
+    return versions;
+  }
+
+  /**
+   * Returns when a synchronous standby has everything that was visible on this server before.
+   * Readers also see a commit that never reached a standby, if its wait was cancelled or the server
+   * restarted meanwhile. After a failover, it is lost.
+   */
+  void awaitReplication() throws SQLException {
+    query("SELECT pg_logical_emit_message(true, 'primacy', '')", row -> {});
+    requireReplicated();
+  }
+
+  /*
+   * If an administrator cancels the wait for a standby, PostgreSQL commits and only warns. The text
+   * of a warning depends on the language of the server, the function that sent it does not.
+   */
+  void requireReplicated() throws SQLException {
+    for (SQLWarning each = warning; each != null; each = each.getNextWarning()) {
+      String function =
+          each instanceof PSQLWarning sent ? sent.getServerErrorMessage().getRoutine() : null;
+      if (function == null || function.startsWith("SyncRep")) {
+        throw each;
+      }
+    }
+  }
+
+  /* ---- Notifications ---- */
+
+  /** Whether {@link #listen} has found the channel. */
+  boolean isListening() {
+    return !channel.isEmpty();
+  }
+
+  /**
+   * Listens to the channel for changes, which the first notification creates. An administrator who
+   * deletes all records also deletes the channel, and then there is another one.
+   */
+  void listen() throws SQLException {
+    String[] found = {""};
+    try {
+      query(CHANNEL, row -> found[0] = row.getString(1));
+    } catch (SQLException e) {
+      if (!UNDEFINED_TABLE.equals(e.getSQLState())
+          && !INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
+        throw e;
+      }
+      // There is nothing to listen to. Requests create the tables, or report what is missing.
+    }
+    if (!found[0].equals(channel)) {
+      execute("UNLISTEN *" + (found[0].isEmpty() ? "" : "; LISTEN " + found[0]));
+      channel = found[0];
+    }
+  }
+
+  /** The paths and versions that were notified; waits for the first at most this time. */
+  Map<String, Long> notified(Duration limit) throws SQLException {
+    Map<String, Long> changes = new HashMap<>();
+    PGNotification[] notifications =
+        connection.unwrap(PGConnection.class).getNotifications((int) Math.max(1, limit.toMillis()));
+    for (PGNotification notification :
+        notifications == null ? new PGNotification[0] : notifications) {
+      String[] change = notification.getParameter().split(" ", 2);
+      if (change.length == 2 && change[1].matches("\\d{1,18}")) {
+        changes.merge(change[0], Long.parseLong(change[1]), Math::max);
+      }
+    }
+    return changes;
+  }
+
+  /* ---- Statements without an answer ---- */
+
+  /** Whether the statement under way got no answer within this time. */
+  boolean isWaitingFor(Duration time) {
+    long sent = sentAt;
+    return sent != 0 && System.nanoTime() - sent > time.toNanos();
+  }
+
+  /**
+   * What the statement of the other connection waits for, as {@code pg_stat_activity} names it;
+   * empty if the server of this connection executes none.
+   */
+  Optional<String> waitEventOf(PostgresConnection other) throws SQLException {
+    List<String> events = new ArrayList<>();
+    query(
+        "SELECT coalesce(wait_event, 'CPU') FROM pg_stat_activity"
+            + " WHERE usesysid = ?::oid AND application_name = ?"
+            + " AND wait_event IS DISTINCT FROM 'ClientRead'"
+            + " AND wait_event IS DISTINCT FROM 'ClientWrite'",
+        row -> events.add(row.getString(1)),
+        other.role,
+        other.name);
+    return events.stream().findFirst();
+  }
+
+  /**
+   * Ends earlier connections of this backend that wait for their client, which is gone.
+   *
+   * @param patience how long a commit may normally wait for a standby
+   * @return whether statements of earlier connections are left: of this backend, or commits of any
+   *     process of this node or application that wait for a standby for longer than normal
+   */
+  boolean hasEarlierStatements(Duration patience) throws SQLException {
+    return query(
+            "SELECT CASE WHEN wait_event IN ('ClientRead', 'ClientWrite')"
+                + " THEN pg_terminate_backend(pid) END"
+                + " FROM pg_stat_activity WHERE pid <> pg_backend_pid() AND usesysid = ?::oid"
+                + " AND (application_name = ?"
+                + " OR starts_with(application_name, ?) AND wait_event = 'SyncRep'"
+                + " AND query_start < clock_timestamp() - ? * interval '1 ms')",
+            row -> {},
+            role,
+            name,
+            group,
+            patience.toMillis())
+        > 0;
+  }
+
+  /** Ends the connection at once, from any thread. A statement under way fails. */
+  void abort() {
+    try {
+      connection.abort(Runnable::run);
+    } catch (SQLException e) {
+      // The connection is unusable, which is all that matters.
+    }
+  }
+
+  @Override
+  public void close() {
+    abort(); // To say goodbye to the server could block.
+    if (opened != connection) {
+      try {
+        opened.close(); // Its driver can keep something for it, for example a container.
+      } catch (SQLException e) {
+        // The connection behind it has ended.
+      }
+    }
+  }
+
+  /* ---- JDBC ---- */
+
+  /**
+   * Executes a statement that returns rows, in a transaction of its own.
+   *
+   * @param sql with %s or %1$s for the schema
+   * @return the number of rows
+   */
+  @Override
+  public int query(String sql, RowReader reader, Object... parameters) throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(sql.formatted(schema))) {
+      for (int i = 0; i < parameters.length; i++) {
+        set(statement, i + 1, parameters[i]);
+      }
+      sentAt = System.nanoTime() | 1;
+      int count = 0;
+      try (ResultSet rows = statement.executeQuery()) {
+        for (; rows.next(); count++) {
+          reader.read(rows);
+        }
+      }
+      warning = statement.getWarnings();
+      return count;
+    } finally {
+      sentAt = 0;
+    }
+  }
+
+  private void set(PreparedStatement statement, int index, Object value) throws SQLException {
+    if (value instanceof String[] texts) {
+      statement.setArray(index, connection.createArrayOf("text", texts));
+    } else if (value instanceof Long[] numbers) {
+      statement.setArray(index, connection.createArrayOf("int8", numbers));
+    } else {
+      statement.setObject(index, value);
+    }
+  }
+
+  /** Executes statements without a result, together in one transaction. */
+  @Override
+  public void execute(String sql) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      sentAt = System.nanoTime() | 1;
+      statement.execute(sql);
+    } finally {
+      sentAt = 0;
+    }
+  }
+}

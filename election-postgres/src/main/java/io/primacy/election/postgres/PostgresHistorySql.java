@@ -1,0 +1,229 @@
+package io.primacy.election.postgres;
+
+import io.primacy.election.jdbc.Dialect;
+import io.primacy.election.jdbc.HistorySql;
+import io.primacy.election.jdbc.RecoverySql;
+import io.primacy.election.jdbc.ServerState;
+import io.primacy.election.spi.BackendException;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The SQL for the history of a server. The table {@code server} names the system and the timeline
+ * on which the tables were last used, and says whether commits waited for a standby there.
+ */
+final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.ServerTable {
+
+  private static final String UNDEFINED_TABLE = "42P01";
+  private static final String NO_REPLICA_IDENTITY = "55000"; // Among others.
+
+  private static final String HAS_CHANGED =
+      "SELECT 1 FROM %s.server"
+          + " WHERE system = ? OR (current_setting('synchronous_standby_names') <> '') <> ?";
+
+  static final String SYSTEM_AND_TIMELINE =
+      "SELECT system_identifier,"
+          + " ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint"
+          + " FROM pg_control_system()";
+
+  private final PostgresConnection database;
+  private final boolean isManaged;
+  private @Nullable State last;
+  private boolean lacksKey; // Whether the table has no primary key yet.
+
+  /**
+   * @param isManaged whether the storage below PostgreSQL keeps every commit, so that a failover
+   *     loses none
+   */
+  PostgresHistorySql(PostgresConnection database, boolean isManaged) {
+    this.database = database;
+    this.isManaged = isManaged;
+  }
+
+  /**
+   * What the tables and the server say.
+   *
+   * @param system identifies the server and its standbys, as stored in the table; 0 if an
+   *     administrator accepted the next server
+   * @param timeline changes when a standby is promoted or a backup is restored
+   * @param wasReplicated whether commits waited for a standby
+   */
+  private record State(
+      int format,
+      long system,
+      long timeline,
+      boolean wasReplicated,
+      long actualSystem,
+      long actualTimeline,
+      boolean isReplicated,
+      long lastVersion,
+      long highestVersion) {
+
+    boolean isSameServer() {
+      return system == actualSystem && timeline == actualTimeline;
+    }
+  }
+
+  @Override
+  public Optional<ServerState> find() throws SQLException {
+    try {
+      return Optional.of(read());
+    } catch (SQLException e) {
+      if (!UNDEFINED_TABLE.equals(e.getSQLState())) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public ServerState create() throws SQLException {
+    PostgresTables.create(database);
+    return read();
+  }
+
+  @Override
+  public void requireCreator() throws SQLException {
+    PostgresTables.requireOwner(database);
+  }
+
+  private ServerState read() throws SQLException {
+    State state = state();
+    ServerState.requireFormat(PostgresProblems.TITLE, state.format);
+    last = state;
+    lacksKey = ServerKey.isMissing(database);
+    String owner = state.system == 0 ? "" : name(state.system, state.timeline);
+    String own = name(state.actualSystem, state.actualTimeline);
+    boolean isCopy = state.system != state.actualSystem;
+    return new ServerState(
+        owner,
+        state.system == PostgresRecoverySql.MARK,
+        !isCopy && state.timeline != state.actualTimeline,
+        // A standby that commits waited for has all of them when it is promoted.
+        !isCopy && state.wasReplicated ? List.of(own, owner) : List.of(own),
+        isCopy
+            ? "its tables were copied from another server"
+            : "it was promoted or restored, and commits did not wait for a standby before",
+        isManaged,
+        state.isReplicated,
+        state.lastVersion,
+        state.highestVersion);
+  }
+
+  private static String name(long system, long timeline) {
+    return "system " + system + " on timeline " + timeline;
+  }
+
+  /* While a connection lasts, only the mark and the standbys can change, and the missing key. */
+  @Override
+  public boolean mayHaveChanged(boolean mayWrite) throws SQLException {
+    return (lacksKey && mayWrite)
+        || database.query(HAS_CHANGED, row -> {}, PostgresRecoverySql.MARK, last().isReplicated)
+            > 0;
+  }
+
+  @Override
+  public void claim() throws SQLException {
+    State state = Objects.requireNonNull(last);
+    if (lacksKey) {
+      lacksKey = !ServerKey.add(database);
+    }
+    if (!isManaged && (!state.isSameServer() || state.wasReplicated != state.isReplicated)) {
+      // This commit also waits for a standby. So everything before it is replicated from now on.
+      update(
+          "UPDATE %s.server SET system = ?, timeline = ?, replicated = ? WHERE system <> ?"
+              + " RETURNING 1",
+          state.actualSystem, state.actualTimeline, state.isReplicated, PostgresRecoverySql.MARK);
+    }
+  }
+
+  @Override
+  public void update(String sql, Object... parameters) throws SQLException {
+    if (lacksKey) {
+      lacksKey = !ServerKey.add(database);
+    }
+    try {
+      database.query(sql, row -> {}, parameters);
+    } catch (SQLException e) {
+      if (lacksKey && NO_REPLICA_IDENTITY.equals(e.getSQLState())) {
+        throw BackendException.refused(ServerKey.problem(database.schema()), e);
+      }
+      throw e;
+    }
+  }
+
+  private State state() throws SQLException {
+    // Not every managed service supports these functions.
+    String server = isManaged ? "SELECT 0::bigint, 0::bigint" : SYSTEM_AND_TIMELINE;
+    List<State> states = new ArrayList<>();
+    database.query(
+        "SELECT s.format, s.system, s.timeline, s.replicated, a.system, a.timeline,"
+            + " current_setting('synchronous_standby_names') <> '', v.last_value,"
+            + " (SELECT coalesce(max(version), 0) FROM %1$s.record)"
+            + " FROM %1$s.server s, %1$s.version v, ("
+            + server
+            + ") AS a(system, timeline)",
+        row ->
+            states.add(
+                new State(
+                    row.getInt(1),
+                    row.getLong(2),
+                    row.getLong(3),
+                    row.getBoolean(4),
+                    row.getLong(5),
+                    row.getLong(6),
+                    row.getBoolean(7),
+                    row.getLong(8),
+                    row.getLong(9))));
+    if (states.size() != 1) {
+      throw BackendException.refused(
+          "The table %1$s.server in PostgreSQL must have one row. Execute: DELETE FROM %1$s.server; INSERT INTO %1$s.server VALUES (1, 0, 0, false);"
+                  .formatted(database.schema())
+              + Dialect.END_OF_SQL);
+    }
+    return states.get(0);
+  }
+
+  @Override
+  public boolean hasOneSequence() {
+    return true;
+  }
+
+  @Override
+  public void awaitReplication() throws SQLException {
+    database.awaitReplication();
+  }
+
+  @Override
+  public String describeGap(long used, long reached) {
+    return "version " + used + " was used, and the server has only reached " + reached;
+  }
+
+  @Override
+  public String claimedOwner() {
+    State state = last();
+    long system = isManaged ? state.system : state.actualSystem;
+    long timeline = isManaged ? state.timeline : state.actualTimeline;
+    return system == 0 ? "" : name(system, timeline);
+  }
+
+  @Override
+  public RecoverySql recovery() {
+    return new PostgresRecoverySql(database, this);
+  }
+
+  @Override
+  public PostgresRecoverySql.Owner present() {
+    State state = last();
+    return new PostgresRecoverySql.Owner(
+        state.actualSystem, state.actualTimeline, state.isReplicated);
+  }
+
+  private State last() {
+    return Objects.requireNonNull(last);
+  }
+}

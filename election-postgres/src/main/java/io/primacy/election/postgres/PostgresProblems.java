@@ -1,0 +1,190 @@
+package io.primacy.election.postgres;
+
+import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.embedded.TlsFiles;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Explains errors of PostgreSQL, and finds settings of a server with which it can lose commits. */
+final class PostgresProblems {
+
+  static final String TITLE = "PostgreSQL";
+
+  static final String WAITS_FOR_STANDBY =
+      "PostgreSQL has not finished an earlier write. It probably waits for a synchronous standby:"
+          + " check pg_stat_replication";
+
+  private static final String ANY_OF_TWO =
+      "Run two standbys, and set synchronous_standby_names = 'ANY 1 (a, b)' with their names.";
+
+  private static final String STANDBYS =
+      " (SELECT count(*) FROM pg_stat_replication r WHERE state IS DISTINCT FROM 'backup' AND NOT "
+          + FalseStandbys.IS_CONNECTED
+          + ")";
+
+  /* The last minor versions that can confirm commits without a standby after their start. */
+  private static final Map<Integer, Integer> CONFIRM_EARLY = Map.of(14, 17, 15, 12, 16, 8, 17, 4);
+
+  private PostgresProblems() {}
+
+  /** Why a statement that the server is still executing has no answer. */
+  static String unfinished(String waitEvent) {
+    return waitEvent.equals("SyncRep")
+        ? WAITS_FOR_STANDBY
+        : "PostgreSQL is still executing a statement, which waits for "
+            + waitEvent
+            + ": check pg_stat_activity, and the load and the disks of the server";
+  }
+
+  /** One sentence that says what PostgreSQL answered, and one that says what to do. */
+  static String explain(SQLException e) {
+    String message = String.valueOf(e.getMessage()).strip().lines().findFirst().orElse("");
+    return ("PostgreSQL: " + message + (message.endsWith(".") ? " " : ". ") + remedy(e)).strip();
+  }
+
+  /** The same as an exception, which is a refusal if a person must change something first. */
+  static BackendException failure(SQLException e) {
+    return isRefusal(e)
+        ? BackendException.refused(explain(e), e)
+        : new BackendException(explain(e), e);
+  }
+
+  static boolean isWrongLogin(SQLException e) {
+    return String.valueOf(e.getSQLState()).startsWith("28");
+  }
+
+  private static boolean isRefusal(SQLException e) {
+    return switch (String.valueOf(e.getSQLState())) {
+      case "28P01", "28000", "3D000", "3F000", "42501", "42P01", "25006", "53100" -> true;
+      default -> false;
+    };
+  }
+
+  private static String remedy(SQLException e) {
+    if (String.valueOf(e.getMessage()).contains("no password was provided")) {
+      return "Set the password of the role.";
+    }
+    if (String.valueOf(e.getMessage()).contains("pg_hba.conf")) {
+      return "Permit the address of this machine in pg_hba.conf.";
+    }
+    if (String.valueOf(e.getMessage()).contains("alert: certificate_")) {
+      return "Renew the certificate of this process (sslcert in the URL).";
+    }
+    Optional<String> expired = TlsFiles.expired(e);
+    if (expired.isPresent()) {
+      return "The server cannot be trusted: " + expired.get() + ". Renew it there.";
+    }
+    return switch (String.valueOf(e.getSQLState())) {
+      case "28P01", "28000" -> "Check the user and the password.";
+      case "3D000" -> "Check the name of the database in its URL.";
+      case PostgresConnection.ONLY_READS ->
+          "The primary only reads. Find out whether an administrator or a full disk caused this,"
+              + " then set default_transaction_read_only = off for the server, the database and the"
+              + " role.";
+      case "53100" -> "The disk of the database is full. Free some space.";
+      case "53300" ->
+          "The database accepts no further connection. Increase max_connections, or the CONNECTION"
+              + " LIMIT of the role or the database.";
+      case "55P03" -> "Another transaction locks the tables of Primacy. Look for it in pg_locks.";
+      case "08001", "08004", "08006" ->
+          "Check that the primary runs, and that the URL of the database names it.";
+      default -> "";
+    };
+  }
+
+  /**
+   * Settings of the server with which a failure can lose commits, or stop them.
+   *
+   * @param isManaged whether the storage below PostgreSQL replicates commits
+   */
+  static List<String> durability(PostgresConnection database, boolean isManaged)
+      throws SQLException {
+    List<String> found = new ArrayList<>();
+    String[] setting = {""}; // Not examined if the storage replicates commits.
+    database.query(
+        "SELECT current_setting('fsync') = 'off' OR current_setting('full_page_writes') = 'off',"
+            + " (SELECT reset_val FROM pg_settings WHERE name = 'synchronous_commit'),"
+            + " current_setting('synchronous_standby_names'),"
+            + STANDBYS
+            + ", current_setting('server_version_num')::int",
+        row -> {
+          if (row.getBoolean(1)) {
+            found.add(
+                "PostgreSQL runs with fsync or full_page_writes off: if its machine crashes, it"
+                    + " loses commits, and two nodes can lead. Turn both on.");
+          }
+          String names = row.getString(3);
+          String forApplication = row.getString(2);
+          if (forApplication.equals("off")
+              || (forApplication.equals("local") && !names.isBlank())) {
+            found.add(
+                "The default of synchronous_commit is "
+                    + forApplication
+                    + ": a failure of the primary can lose the last commits of the application."
+                    + " Those of Primacy are safe, because it uses its own setting. Set"
+                    + " synchronous_commit = on.");
+          }
+          if (!isManaged) {
+            replication(names, row.getInt(4)).ifPresent(found::add);
+            version(names, row.getInt(5)).ifPresent(found::add);
+            setting[0] = names;
+          }
+        });
+    FalseStandbys.problem(setting[0], FalseStandbys.names(database)).ifPresent(found::add);
+    if (ServerKey.isMissing(database)) {
+      found.add(ServerKey.problem(database.schema()));
+    }
+    return found;
+  }
+
+  /**
+   * What a failover can lose, or which standby all writes depend on.
+   *
+   * @param names the setting synchronous_standby_names
+   * @param connected the number of standbys, synchronous or not
+   */
+  static Optional<String> replication(String names, int connected) {
+    if (names.isBlank()) {
+      return connected == 0
+          ? Optional.empty()
+          : Optional.of(
+              "PostgreSQL has standbys, and commits do not wait for any: a failover can lose the"
+                  + " last commits, so nodes must recover the store after it, which takes one"
+                  + " lease and can need 'primacy accept'. "
+                  + ANY_OF_TWO);
+    }
+    StandbyNames standbys = StandbyNames.parse(names);
+    int needed = standbys.needed();
+    int usable = standbys.matchesAll() ? connected : Math.min(connected, standbys.names().size());
+    return usable > needed
+        ? Optional.empty()
+        : Optional.of(
+            "Commits of PostgreSQL wait for "
+                + needed
+                + " of "
+                + usable
+                + " synchronous standbys: if one fails, all writes stop, also those of the"
+                + " application. "
+                + ANY_OF_TWO);
+  }
+
+  /**
+   * Whether the server can confirm commits without its standby.
+   *
+   * @param names the setting synchronous_standby_names
+   * @param number the version as PostgreSQL numbers it: 170004 is 17.4
+   */
+  static Optional<String> version(String names, int number) {
+    int major = number / 10_000;
+    int minor = number % 10_000;
+    int last = CONFIRM_EARLY.getOrDefault(major, -1);
+    return names.isBlank() || minor > last
+        ? Optional.empty()
+        : Optional.of(
+            "PostgreSQL %1$d.%2$d can confirm commits without its synchronous standby shortly after it has started, and a failover can lose them. Update it to %1$d.%3$d or later."
+                .formatted(major, minor, last + 1));
+  }
+}

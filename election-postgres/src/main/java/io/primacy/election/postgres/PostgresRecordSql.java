@@ -1,0 +1,183 @@
+package io.primacy.election.postgres;
+
+import io.primacy.election.core.store.RecordUpdate.Found;
+import io.primacy.election.jdbc.RecordSql;
+import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.BlockingBackend.Write;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The SQL for records, on one connection. */
+final class PostgresRecordSql implements RecordSql {
+
+  private static final Logger LOG = System.getLogger(PostgresRecordSql.class.getName());
+
+  /* Shorter than the hexadecimal digits of PostgreSQL. Its function encode adds line breaks. */
+  private static final Base64.Encoder TO_BASE64 = Base64.getEncoder();
+
+  private static final Base64.Decoder FROM_BASE64 = Base64.getMimeDecoder();
+
+  /*
+   * Prepared, so that requests are short and are not planned each time. People can write a record of
+   * any size with SQL; the server sends only as much as shows that it is too large.
+   */
+  private static final String STATEMENTS =
+      """
+      PREPARE read_records(text[]) AS
+        SELECT path p, version v, encode(substr(value, 1, %2$d), 'base64') b,
+          current_setting('synchronous_standby_names') <> '' r
+        FROM %1$s.record WHERE path = ANY($1);
+      PREPARE replace_records(text[], int8[], text[]) AS
+        WITH locked AS MATERIALIZED (
+          SELECT i.* FROM unnest($1, $2, $3) WITH ORDINALITY AS i(path, expected, value, number)
+            JOIN %1$s.record r ON r.path = i.path AND r.version = i.expected
+            FOR UPDATE OF r SKIP LOCKED)
+        UPDATE %1$s.record r
+          SET value = decode(l.value, 'base64'), version = nextval('%1$s.version')
+          FROM locked l WHERE r.path = l.path AND r.version = l.expected
+          RETURNING l.number, r.version;
+      PREPARE create_records(text[], int8[], text[]) AS
+        WITH input AS MATERIALIZED (
+          SELECT * FROM unnest($1, $2, $3) WITH ORDINALITY AS i(path, expected, value, number)
+            ORDER BY path),
+        created AS (
+          INSERT INTO %1$s.record (path, version, value)
+            SELECT path, nextval('%1$s.version'), decode(value, 'base64') FROM input
+            ON CONFLICT DO NOTHING RETURNING path, version)
+        SELECT number, version FROM created JOIN input USING (path);
+      PREPARE announce_changes(text[]) AS
+        WITH created AS (
+          INSERT INTO %1$s.record (path, version, value)
+            SELECT 'channel', 0, convert_to(gen_random_uuid()::text, 'UTF8')
+            WHERE NOT EXISTS (SELECT FROM %1$s.record WHERE path = 'channel')
+            ON CONFLICT DO NOTHING)
+        SELECT set_config('synchronous_commit', 'off', true),
+          pg_notify(btrim('%1$s', '"'), change),
+          pg_notify(coalesce((%3$s), btrim('%1$s', '"')), change)
+        FROM unnest($1) AS change;
+      """;
+
+  private final PostgresConnection database;
+  private final SessionRenewals renewals;
+  private boolean arePrepared;
+
+  PostgresRecordSql(PostgresConnection database, SessionRenewals renewals) {
+    this.database = database;
+    this.renewals = renewals;
+  }
+
+  /* Not before the first use, because the tables must exist. */
+  private void prepareStatements() throws SQLException {
+    if (!arePrepared) {
+      String schema = database.schema();
+      database.execute(
+          STATEMENTS.formatted(
+              schema, StoredRecord.MAX_BYTES + 1, PostgresConnection.CHANNEL.formatted(schema)));
+      arePrepared = true;
+    }
+  }
+
+  @Override
+  public Found read(Collection<String> paths) throws SQLException {
+    prepareStatements();
+    Map<String, StoredRecord> records = new HashMap<>();
+    Set<Boolean> replicated = new HashSet<>();
+    database.query(
+        "EXECUTE read_records(?)",
+        row -> {
+          records.put(
+              row.getString(1),
+              new StoredRecord(row.getLong(2), FROM_BASE64.decode(row.getString(3))));
+          replicated.add(row.getBoolean(4));
+        },
+        (Object) paths.toArray(String[]::new));
+    return new Found(records, replicated.contains(true));
+  }
+
+  @Override
+  public Set<String> paths(int limit) throws SQLException {
+    Set<String> paths = new HashSet<>();
+    database.query("SELECT path FROM %s.record LIMIT " + limit, row -> paths.add(row.getString(1)));
+    return paths;
+  }
+
+  @Override
+  public Map<String, Long> versions(Collection<String> paths) throws SQLException {
+    return database.versions(paths);
+  }
+
+  /* The new version is drawn while the record is locked, so it is higher than all before. */
+  @Override
+  public Map<String, Long> replace(List<Write> writes) throws SQLException {
+    return write("EXECUTE replace_records(?, ?, ?)", writes);
+  }
+
+  /* The order of the paths prevents a deadlock between nodes that create the same records. */
+  @Override
+  public Map<String, Long> create(List<Write> writes) throws SQLException {
+    return write("EXECUTE create_records(?, ?, ?)", writes);
+  }
+
+  private Map<String, Long> write(String sql, List<Write> writes) throws SQLException {
+    prepareStatements();
+    Map<String, Long> versions = new HashMap<>();
+    database.query(
+        sql,
+        row -> versions.put(writes.get(row.getInt(1) - 1).path(), row.getLong(2)),
+        writes.stream().map(Write::path).toArray(String[]::new),
+        writes.stream().map(Write::expectedVersion).toArray(Long[]::new),
+        writes.stream()
+            .map(write -> TO_BASE64.encodeToString(write.value()))
+            .toArray(String[]::new));
+    database.requireReplicated();
+    return versions;
+  }
+
+  /*
+   * This transaction waits neither for the disk nor for standbys: PostgreSQL commits transactions
+   * with notifications one after the other, in the whole server.
+   */
+  @Override
+  public void announce(List<Write> writes, Map<String, Long> versions) {
+    List<String> changes = new ArrayList<>();
+    for (Write write : writes) {
+      Long version = versions.get(write.path());
+      if (version != null && !renewals.noteCommitted(write, version)) {
+        changes.add(write.path() + " " + version);
+      }
+    }
+    if (changes.isEmpty()) {
+      return;
+    }
+    try {
+      database.query(
+          "EXECUTE announce_changes(?)", row -> {}, (Object) changes.toArray(String[]::new));
+    } catch (SQLException e) {
+      // The server's queue may be full, or another transaction with notifications may take long.
+      // The writes are committed all the same, and the comparison of versions finds them. If the
+      // connection is broken, the next call reports that.
+      LOG.log(Level.DEBUG, "Other nodes were not notified of a change", e);
+    }
+  }
+
+  @Override
+  public BackendException explain(SQLException failure, boolean mayWrite) {
+    return PostgresTables.explain(
+        failure, database, mayWrite ? PostgresTables.Use.WRITE : PostgresTables.Use.READ);
+  }
+
+  @Override
+  public void close() {
+    database.close();
+  }
+}

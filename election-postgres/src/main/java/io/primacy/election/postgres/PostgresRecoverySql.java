@@ -1,0 +1,173 @@
+package io.primacy.election.postgres;
+
+import io.primacy.election.jdbc.Dialect;
+import io.primacy.election.jdbc.RecoverySql;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.StoreRecovery.Rewrite;
+import io.primacy.election.spi.StoreRecovery.VersionClock;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The SQL for a recovery. */
+final class PostgresRecoverySql implements RecoverySql {
+
+  /** Stands in place of the system during a recovery. Real identifiers begin with a time. */
+  static final long MARK = -1;
+
+  /* 100,000 writes a second, and below 2^53 for 2,800 years. */
+  private static final long VERSIONS_PER_MILLI = 100;
+
+  private static final String SELECT =
+      "SELECT path, version, substr(value, 1, "
+          + (StoredRecord.MAX_BYTES + 1)
+          + ") FROM %s.record WHERE path = ANY(?)";
+
+  private static final String REWRITE =
+      """
+      WITH input AS MATERIALIZED (
+        SELECT path, expected, decode(value, 'base64') AS value, ?::int8 AS version
+          FROM unnest(?::text[], ?::int8[], ?::text[]) AS i(path, expected, value)),
+      created AS (
+        INSERT INTO %1$s.record (path, version, value)
+          SELECT path, version, value FROM input WHERE expected = 0 ON CONFLICT DO NOTHING)
+      UPDATE %1$s.record r SET version = i.version, value = coalesce(i.value, r.value)
+        FROM input i WHERE r.path = i.path AND r.version = i.expected RETURNING 1
+      """;
+
+  private static final String PROGRESS_CHANGED =
+      "WITH changed AS (UPDATE %1$s.record SET value = ?, version = version + 1"
+          + (" WHERE path = '" + PROGRESS + "' AND version = ? RETURNING 1)");
+
+  /* Under the lock of the progress, so a process that was suspended cannot lower the sequence. */
+  private static final String RAISE_SEQUENCE =
+      ", raised AS (SELECT setval('%1$s.version', greatest(?, (SELECT last_value FROM %1$s.version),"
+          + " (SELECT max(version) FROM %1$s.record))) FROM changed)";
+
+  /** A row of the table {@code server}. */
+  record Owner(long system, long timeline, boolean isReplicated) {}
+
+  /** The table {@code server}. */
+  interface ServerTable {
+
+    /** The row that names the connected server, as it was last read. */
+    Owner present();
+
+    /** Executes a statement that changes the table. */
+    void update(String sql, Object... parameters) throws SQLException;
+  }
+
+  private final PostgresConnection database;
+  private final ServerTable server;
+
+  PostgresRecoverySql(PostgresConnection database, ServerTable server) {
+    this.database = database;
+    this.server = server;
+  }
+
+  @Override
+  public Row row(String path) throws SQLException {
+    List<Row> found = new ArrayList<>();
+    database.query(
+        SELECT,
+        row -> found.add(new Row(row.getLong(2), row.getBytes(3))),
+        (Object) new String[] {path});
+    return found.isEmpty() ? Row.MISSING : found.get(0);
+  }
+
+  @Override
+  public void put(String path, byte[] value) throws SQLException {
+    database.query(
+        "INSERT INTO %s.record (path, version, value) VALUES (?, 0, ?)"
+            + " ON CONFLICT (path) DO UPDATE SET value = excluded.value RETURNING 1",
+        row -> {}, path, value);
+  }
+
+  @Override
+  public Map<String, Long> versions(int limit) throws SQLException {
+    Map<String, Long> versions = new HashMap<>();
+    database.query(
+        "SELECT path, version FROM %s.record WHERE strpos(path, '/') > 0 AND version > 0 LIMIT ?",
+        row -> versions.put(row.getString(1), row.getLong(2)), limit);
+    return versions;
+  }
+
+  @Override
+  public Map<String, StoredRecord> read(Collection<String> paths) throws SQLException {
+    Map<String, StoredRecord> records = new HashMap<>();
+    database.query(
+        SELECT,
+        row -> records.put(row.getString(1), new StoredRecord(row.getLong(2), row.getBytes(3))),
+        (Object) paths.toArray(String[]::new));
+    return records;
+  }
+
+  @Override
+  public VersionClock clock() throws SQLException {
+    long millis = database.number("SELECT (extract(epoch FROM clock_timestamp()) * 1000)::int8");
+    return new VersionClock(Instant.ofEpochMilli(millis), ZERO, VERSIONS_PER_MILLI);
+  }
+
+  @Override
+  public Optional<String> missingPermission() throws SQLException {
+    if (database.number("SELECT has_sequence_privilege('%s.version', 'UPDATE')::int") > 0) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "This role may not raise the versions. Run 'primacy accept' as the owner of the schema, or"
+            + " let an administrator execute in this database:\n"
+            + "GRANT UPDATE ON SEQUENCE %s.version TO %s;"
+                .formatted(database.schema(), database.user())
+            + Dialect.END_OF_SQL);
+  }
+
+  @Override
+  public void save(long expectedVersion, byte[] progress) throws SQLException {
+    if (expectedVersion == 0) {
+      database.query(
+          "INSERT INTO %s.record (path, version, value) VALUES (?, 0, '')"
+              + " ON CONFLICT DO NOTHING RETURNING 1",
+          row -> {}, PROGRESS);
+    }
+    server.update(
+        PROGRESS_CHANGED + " UPDATE %1$s.server SET system = ? FROM changed RETURNING 1",
+        progress,
+        expectedVersion,
+        MARK);
+  }
+
+  @Override
+  public void rewrite(List<Rewrite> records, long newVersion) throws SQLException {
+    database.query(
+        REWRITE,
+        row -> {},
+        newVersion,
+        records.stream().map(Rewrite::path).toArray(String[]::new),
+        records.stream().map(Rewrite::version).toArray(Long[]::new),
+        records.stream()
+            .map(record -> record.value().map(Base64.getEncoder()::encodeToString).orElse(null))
+            .toArray(String[]::new));
+  }
+
+  @Override
+  public void finish(long expectedVersion, long floor) throws SQLException {
+    Owner found = server.present();
+    server.update(
+        PROGRESS_CHANGED
+            + RAISE_SEQUENCE
+            + " UPDATE %1$s.server SET system = ?, timeline = ?, replicated = ? FROM raised"
+            + " RETURNING 1",
+        new byte[0],
+        expectedVersion,
+        floor + 1,
+        found.system(),
+        found.timeline(),
+        found.isReplicated());
+  }
+}

@@ -1,0 +1,158 @@
+package io.primacy.election.postgres;
+
+import io.primacy.election.jdbc.ServerIdentity;
+import io.primacy.election.jdbc.ServerIdentity.Mode;
+import io.primacy.election.jdbc.ServerSql;
+import io.primacy.election.jdbc.WritableServer;
+import io.primacy.election.jdbc.WritableServer.Lineage;
+import io.primacy.election.spi.jdbc.ConnectionName;
+import io.primacy.election.spi.jdbc.JdbcLogin;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.postgresql.PGProperty;
+
+/** Logs in to servers of PostgreSQL, and asks what distinguishes them. */
+final class PostgresServerSql implements ServerSql<PostgresConnection> {
+
+  private static final String UNDEFINED_TABLE = "42P01";
+
+  /* To the microsecond. A server and its copies have the same system identifier. */
+  private static final String IDENTITY =
+      "SELECT extract(epoch FROM pg_postmaster_start_time()) || ' ' || current_setting('port')";
+
+  private static final String LINEAGE =
+      "SELECT system, timeline, current_setting('synchronous_standby_names') <> ''"
+          + " AND NOT EXISTS (SELECT FROM pg_stat_replication) FROM ("
+          + PostgresHistorySql.SYSTEM_AND_TIMELINE
+          + ") AS a(system, timeline)";
+
+  private final String group;
+  private final String name;
+  private final String schema;
+  private final boolean isManaged;
+  private final Duration callTimeout;
+
+  /**
+   * @param purpose distinguishes the connections of one backend for administrators
+   * @param isManaged whether the storage keeps every commit; the tables name no server then
+   * @param callTimeout how long each step waits for the server, or a second if that is longer
+   */
+  PostgresServerSql(
+      ConnectionName name, String purpose, String schema, boolean isManaged, Duration callTimeout) {
+    // In pg_stat_activity, which has at most 63 bytes for it.
+    this.group = name.node() + " " + purpose + " ";
+    this.name = group + name.run();
+    this.schema = schema;
+    this.isManaged = isManaged;
+    this.callTimeout = callTimeout;
+  }
+
+  @Override
+  public String title() {
+    return PostgresProblems.TITLE;
+  }
+
+  @Override
+  public String remedyForRivals() {
+    return "List only the primary and its physical standbys in the URL, and stop a former primary.";
+  }
+
+  @Override
+  public List<JdbcLogin> servers(JdbcLogin login) {
+    String seconds = Long.toString(Math.max(1, callTimeout.toSeconds()));
+    Map.of(
+            PGProperty.APPLICATION_NAME, name,
+            PGProperty.CONNECT_TIMEOUT, seconds,
+            PGProperty.SOCKET_TIMEOUT, seconds,
+            PGProperty.QUERY_TIMEOUT, "0", // It would cancel waiting commits.
+            PGProperty.TCP_KEEP_ALIVE, "true",
+            PGProperty.HOST_RECHECK_SECONDS, "0", // Any standby can become the primary.
+            PGProperty.ASSUME_MIN_SERVER_VERSION, "13", // Saves statements when connecting.
+            PGProperty.PREFER_QUERY_MODE, "simple") // One message for each statement.
+        .forEach((option, value) -> login.with(option.getName(), value));
+    return Login.servers(login);
+  }
+
+  @Override
+  public String address(JdbcLogin server) {
+    return Login.address(server);
+  }
+
+  /*
+   * A primary and its standbys have the same data, so only their addresses tell them apart. Both
+   * addresses count: a name can move to another server, and containers can share an inner address.
+   */
+  @Override
+  public ServerIdentity identify(PostgresConnection database) throws SQLException {
+    List<ServerIdentity> found = new ArrayList<>();
+    database.query(
+        IDENTITY
+            + ", concat(host(inet_server_addr()), ':', inet_server_port()), pg_is_in_recovery(),"
+            + " current_setting('transaction_read_only') = 'on'",
+        row -> {
+          String place = database.address() + " at " + row.getString(2);
+          // A default for transactions does not stop the connections that were open before.
+          Mode mode = row.getBoolean(4) ? Mode.UNCERTAIN : Mode.WRITABLE;
+          found.add(
+              new ServerIdentity(
+                  database.address(),
+                  row.getString(1),
+                  place,
+                  place,
+                  row.getBoolean(3) ? Mode.READ_ONLY : mode));
+        });
+    return found.get(0);
+  }
+
+  @Override
+  public PostgresConnection connect(JdbcLogin server) throws SQLException {
+    return new PostgresConnection(Login.open(server), address(server), schema, group, name);
+  }
+
+  @Override
+  public void prepare(PostgresConnection database) throws SQLException {
+    database.limitAnswers(callTimeout);
+    database.prepareSession(callTimeout);
+  }
+
+  @Override
+  public WritableServer<PostgresConnection> inspect(PostgresConnection database, JdbcLogin server)
+      throws SQLException {
+    String identity = database.text(IDENTITY);
+    Optional<Lineage> lineage = Optional.empty();
+    boolean ownsTables;
+    try {
+      lineage = isManaged ? lineage : Optional.of(lineage(database));
+      ownsTables = ownsTables(database, lineage);
+    } catch (SQLException e) {
+      if (String.valueOf(e.getSQLState()).startsWith("08")) {
+        throw e;
+      }
+      // Other nodes may be able to read the tables. Using the server reports the problem.
+      ownsTables = !UNDEFINED_TABLE.equals(e.getSQLState());
+    }
+    return new WritableServer<>(database, Login.address(server), identity, ownsTables, lineage);
+  }
+
+  private static Lineage lineage(PostgresConnection database) throws SQLException {
+    Lineage[] found = new Lineage[1];
+    database.query(
+        LINEAGE, row -> found[0] = new Lineage(row.getLong(1), row.getLong(2), row.getBoolean(3)));
+    return found[0];
+  }
+
+  private static boolean ownsTables(PostgresConnection database, Optional<Lineage> lineage)
+      throws SQLException {
+    String condition =
+        lineage
+            .map(
+                own ->
+                    "system = 0 OR system = " + own.system() + " AND timeline = " + own.timeline())
+            .orElse("true");
+    return database.number("SELECT count(*) FROM %s.server WHERE " + condition) > 0;
+  }
+}

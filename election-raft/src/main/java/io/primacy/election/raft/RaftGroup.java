@@ -1,0 +1,397 @@
+package io.primacy.election.raft;
+
+import io.primacy.election.spi.embedded.VoterAddress;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jgroups.Address;
+import org.jgroups.BytesMessage;
+import org.jgroups.JChannel;
+import org.jgroups.Message;
+import org.jgroups.Receiver;
+import org.jgroups.View;
+import org.jgroups.raft.Options;
+import org.jgroups.raft.util.Utils;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects this voter to the others. Tries to join until it succeeds, and sends commands to the
+ * leader.
+ */
+final class RaftGroup {
+
+  private static final Logger LOG = System.getLogger(RaftGroup.class.getName());
+
+  /** The same in all versions, so that they form one cluster. */
+  private static final String CLUSTER_SUFFIX = "/2";
+
+  private static final String STUCK = "the disk with its log does not answer";
+
+  /** Of the same task. Takes at least as long as the others wait for a silent voter. */
+  private static final int MOST_OBSERVATIONS = 3;
+
+  private final Stack stack;
+  private final String cluster;
+  private final LogApplier machine;
+  private final DurableLog log;
+  private final Admission admission;
+  private final ConnectionGuard guard;
+  private final Optional<RaftTls> tls;
+  private final Runnable leaderMayHaveChanged;
+  private final CountDownLatch closed = new CountDownLatch(1);
+  private final Thread joining;
+
+  private long lastTask; // Of the library's runner. Used by tend() only.
+  private int observations; // How often it was executing this task. Used by tend() only.
+  private volatile boolean stuck;
+  private volatile @Nullable Joined joined;
+  private volatile boolean failed;
+  private volatile String obstacle = "it is joining the others";
+
+  /** The leader of the voters, not of an election. */
+  record Leader(Address address, long term) {}
+
+  /** A connected channel, and the latch that ends it. */
+  private record Joined(
+      JChannel channel, SafeRaft raft, SafeElection election, CountDownLatch over) {}
+
+  /**
+   * @param leaderMayHaveChanged called often, on threads of the library
+   */
+  RaftGroup(
+      Stack stack,
+      String cluster,
+      LogApplier machine,
+      DurableLog log,
+      Admission admission,
+      ConnectionGuard guard,
+      Optional<RaftTls> tls,
+      Runnable leaderMayHaveChanged) {
+    this.stack = stack;
+    this.cluster = cluster;
+    this.machine = machine;
+    this.log = log;
+    this.admission = admission;
+    this.guard = guard;
+    this.tls = tls;
+    this.leaderMayHaveChanged = leaderMayHaveChanged;
+    this.joining = new Thread(this::keepJoined, "raft-join-" + stack.self().id());
+    this.joining.setDaemon(true);
+  }
+
+  void start() {
+    joining.start();
+  }
+
+  Optional<Leader> leader() {
+    Joined now = joined;
+    if (now == null || now.raft().hasFailed()) {
+      return Optional.empty();
+    }
+    Address address = now.raft().leader();
+    return address == null
+        ? Optional.empty()
+        : Optional.of(new Leader(address, now.raft().currentTerm()));
+  }
+
+  /** Sends a command to the leader. Returns false if it was certainly not sent. Can block. */
+  boolean submit(Command command) {
+    Joined now = joined;
+    Optional<Leader> leader = leader();
+    if (now == null || leader.isEmpty()) {
+      return false;
+    }
+    try {
+      byte[] encoded = command.encode(format(now.channel().getView()));
+      if (leader.get().address().equals(now.channel().getAddress())) {
+        append(now.raft(), encoded);
+      } else {
+        now.channel().send(new BytesMessage(leader.get().address(), encoded));
+      }
+      return true;
+    } catch (Exception e) {
+      LOG.log(Level.DEBUG, "A command did not get to the leader: " + e);
+      return false;
+    }
+  }
+
+  /* The format of a command that is sent or appended now. */
+  private int format(View connected) {
+    List<String> voters = stack.members().stream().map(VoterAddress::id).toList();
+    return Formats.next(
+        machine.records().format(), voters, Formats.announced(connected.getMembers()));
+  }
+
+  /**
+   * Makes sure that the voters have a leader that works and knows its role. Must be called twice in
+   * each failure timeout. Can block.
+   */
+  void tend() {
+    Joined now = joined;
+    if (now == null || !now.channel().isConnected() || failed) {
+      stuck = false;
+      return;
+    }
+    // Counts observations: the whole process may have been suspended.
+    long task = now.raft().task();
+    observations = task != 0 && task == lastTask ? observations + 1 : 0;
+    lastTask = task;
+    stuck = observations >= MOST_OBSERVATIONS;
+    if (now.raft().hasFailed()) {
+      joinAgain("it could not apply an entry of the log", null, now.over());
+    } else if (stuck && now.election().isNeeded()) {
+      joinAgain(STUCK, null, now.over());
+    } else {
+      now.election().tend();
+    }
+  }
+
+  /** Whether this voter does not apply entries at the moment, usually because of its disk. */
+  boolean isStuck() {
+    return stuck;
+  }
+
+  /**
+   * Leaves the other voters, because the log cannot be continued. If this voter stayed as the
+   * leader, the others would wait for it.
+   */
+  synchronized void fail(String why) {
+    if (failed || isClosed()) {
+      return;
+    }
+    obstacle = why;
+    failed = true;
+    Joined now = joined;
+    if (now != null) {
+      now.raft().fail();
+      leaderMayHaveChanged.run();
+      now.over().countDown();
+    }
+    // Last, because a log on the same disk can fail or block.
+    LOG.log(Level.ERROR, "The voter " + stack.self().id() + " cannot serve: " + obstacle);
+  }
+
+  /** Why this voter does not work, or which voters it sees. */
+  String found() {
+    Joined now = joined;
+    View view = now == null ? null : now.channel().getView();
+    String self = "the voter " + stack.self().id();
+    if (now == null || now.raft().hasFailed() || view == null) {
+      return self + " cannot serve: " + obstacle;
+    }
+    return self
+        + " sees "
+        + view.getMembers().stream().map(Utils::extractRaftId).sorted().toList()
+        + " of "
+        + stack.members()
+        + " and "
+        + (leader().isPresent() ? "a leader" : "no leader")
+        + (stuck ? "; " + STUCK : "")
+        + (admission.isAdmitted()
+            ? ""
+            : "; its log is new, so its vote counts only if the logs of most voters are new");
+  }
+
+  void close() {
+    closed.countDown();
+    joining.interrupt();
+    try {
+      joining.join();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Nullable JChannel channel() {
+    Joined now = joined;
+    return now == null ? null : now.channel();
+  }
+
+  private static void append(SafeRaft raft, byte[] command) {
+    var unused =
+        raft.setAsync(command, 0, command.length, Options.create(true))
+            .exceptionally(
+                error -> {
+                  LOG.log(Level.DEBUG, "A command was not committed by this leader: " + error);
+                  return null;
+                });
+  }
+
+  /* Joins the others, and joins again if this voter runs twice. */
+  private void keepJoined() {
+    boolean said = false;
+    while (!isClosed() && !failed) {
+      Inbox inbox = new Inbox();
+      try {
+        Joined now = join(inbox);
+        if (said) {
+          LOG.log(Level.INFO, "The voter " + stack.self().id() + " has joined the others");
+        }
+        said = false;
+        if (failed) {
+          inbox.over.countDown(); // The log has failed while joining.
+        }
+        inbox.over.await();
+        leave(now);
+        awaitEnd(now.raft());
+      } catch (InterruptedException e) {
+        // Closing; the loop ends.
+      } catch (Exception | Error e) { // Even a lack of memory can be temporary.
+        if (!failed) {
+          obstacle = reason(e);
+        }
+        if (!said && !isClosed()) {
+          said = true;
+          LOG.log(
+              Level.WARNING, "The voter " + stack.self().id() + ": " + obstacle + "; trying again");
+        }
+        pause();
+      }
+    }
+    leave(joined);
+  }
+
+  private Joined join(Inbox inbox) throws Exception {
+    if (!machine.isComplete()) {
+      log.replayInto(machine);
+      machine.markComplete();
+    }
+    SafeRaft raft = new SafeRaft(machine, log, leaderMayHaveChanged);
+    SafeElection election = new SafeElection(raft, admission, stack.silence().multipliedBy(2));
+    inbox.raft = raft;
+    JChannel channel = new JChannel(stack.protocols(raft, election));
+    try {
+      channel.name(stack.self().id());
+      channel.setDiscardOwnMessages(true);
+      channel.setReceiver(inbox);
+      if (channel.getProtocolStack().getTransport() instanceof ParallelTcp transport) {
+        // Without one of its threads, a channel may still send, but never receive again.
+        transport.whenThreadFails(
+            error -> joinAgain("a thread of JGroups has ended (" + error + ")", error, inbox.over));
+        transport.guardWith(guard, tls);
+      }
+      Joined now = new Joined(channel, raft, election, inbox.over);
+      joined = now;
+      channel.addAddressGenerator(() -> Formats.announcement(machine.records().newest()));
+      channel.connect(cluster + CLUSTER_SUFFIX);
+      leaderMayHaveChanged.run();
+      return now;
+    } catch (Exception | Error e) {
+      joined = null;
+      channel.close();
+      awaitEnd(raft);
+      throw e;
+    }
+  }
+
+  private void joinAgain(String why, @Nullable Throwable error, CountDownLatch over) {
+    if (over.getCount() > 0 && !isClosed()) {
+      obstacle = why + ", so it has left the others and joins them again";
+      over.countDown();
+      LOG.log(Level.ERROR, "The voter " + stack.self().id() + ": " + obstacle, error);
+    }
+  }
+
+  /* Two channels must not write to the log at the same time. */
+  private void awaitEnd(SafeRaft left) {
+    left.fail();
+    while (left.task() != 0 && !isClosed()) {
+      pause();
+    }
+  }
+
+  private void leave(@Nullable Joined now) {
+    joined = null;
+    if (now != null) {
+      now.channel().close();
+    }
+    leaderMayHaveChanged.run();
+  }
+
+  private boolean isClosed() {
+    return closed.getCount() == 0;
+  }
+
+  private void pause() {
+    try {
+      var unused =
+          closed.await(Math.max(20, stack.silence().toMillis() / 8), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      // Closing; the loop ends.
+    }
+  }
+
+  private String reason(Throwable error) {
+    for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+      if (cause instanceof SecurityException) {
+        return "another process is "
+            + stack.self().id()
+            + " already, or the other voters have not yet excluded a dead process of this name";
+      }
+      if (cause instanceof java.net.BindException) {
+        return "its port "
+            + stack.self().port()
+            + " is taken ("
+            + cause.getMessage()
+            + "). Stop what uses it, or correct election.raft.members";
+      }
+    }
+    return "it could not join: " + error;
+  }
+
+  /** Receives messages and views from the other voters. */
+  private final class Inbox implements Receiver {
+
+    private final CountDownLatch over = new CountDownLatch(1);
+    private volatile @Nullable SafeRaft raft;
+
+    @Override
+    public void receive(Message message) {
+      SafeRaft to = raft;
+      Joined now = joined;
+      if (!message.hasArray()) {
+        return; // Voters send commands only.
+      }
+      byte[] command = new byte[message.getLength()];
+      System.arraycopy(message.getArray(), message.getOffset(), command, 0, command.length);
+      if (to == null
+          || now == null
+          || !to.isLeader()
+          || !Command.isWhole(command, 0, command.length)) {
+        return;
+      }
+      if (Command.format(command, 0, command.length) > format(now.channel().getView())) {
+        LOG.log(Level.DEBUG, "A command has a format that not all voters read; it is sent again");
+        return;
+      }
+      try {
+        append(to, command);
+      } catch (IllegalStateException e) {
+        LOG.log(Level.DEBUG, "A command came to who leads no longer");
+      }
+    }
+
+    @Override
+    public void viewAccepted(View view) {
+      long selves =
+          view.getMembers().stream()
+              .filter(address -> Utils.extractRaftId(address).equals(stack.self().id()))
+              .count();
+      if (selves > 1) {
+        obstacle = "another process is " + stack.self().id() + " already";
+        LOG.log(
+            Level.ERROR,
+            "The voter "
+                + stack.self().id()
+                + " runs twice: "
+                + view
+                + ". Stop one of the two; this one leaves and tries to join again.");
+        over.countDown();
+      }
+      leaderMayHaveChanged.run();
+    }
+  }
+}

@@ -1,0 +1,271 @@
+package io.primacy.election.raft;
+
+import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.Settings;
+import io.primacy.election.spi.embedded.TlsFiles;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManagerFactory;
+
+/**
+ * TLS between voters and from clients. Both sides show a certificate. Its subject contains the role
+ * of its owner.
+ */
+final class RaftTls {
+
+  private static final int LONGEST_SUBJECT = 300;
+  private static final Pattern REFUSED_CERTIFICATE =
+      Pattern.compile("Received fatal alert: (\\w*certificate\\w*|unknown_ca)");
+
+  private final TlsFiles<SSLContext> files;
+
+  /** The rights of a certificate. Each role includes the previous ones. */
+  enum Role {
+    READER,
+    WRITER,
+    VOTER;
+
+    /** The organizational unit in the subject of a certificate. */
+    private String unit() {
+      return "primacy-" + text();
+    }
+
+    private String text() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  private RaftTls(TlsFiles<SSLContext> files) {
+    this.files = files;
+  }
+
+  /**
+   * TLS as the settings require it; empty for plain connections.
+   *
+   * @param required the role that the certificate of this process must have at least
+   * @throws BackendException if a file is missing or cannot be used, or the role is too low
+   */
+  static Optional<RaftTls> of(Settings settings, Role required) {
+    String file = settings.find(TlsFiles.KEYSTORE).orElse("");
+    return TlsFiles.open(
+            settings, "election.raft.", own -> requireRole(file, own, required), RaftTls::context)
+        .map(RaftTls::new);
+  }
+
+  /* Otherwise only the logs of the voters that refuse the certificate would name the reason. */
+  private static void requireRole(String file, X509Certificate own, Role required) {
+    String subject = own.getSubjectX500Principal().getName();
+    Optional<Role> role;
+    try {
+      role = find(subject);
+    } catch (IOException e) {
+      throw new BackendException("The certificate in " + file + " cannot be used: " + e, e);
+    }
+    if (role.isPresent() && role.get().compareTo(required) >= 0) {
+      return;
+    }
+    throw new BackendException(
+        "The certificate in "
+            + file
+            + " ("
+            + printable(subject)
+            + ") has "
+            + role.map(found -> "the role " + found.text()).orElse("no role")
+            + (required == Role.VOTER
+                ? ", but a voter needs the role voter"
+                : ", so voters refuse it")
+            + ". Use one with "
+            + Stream.of(Role.values())
+                .filter(each -> each.compareTo(required) >= 0)
+                .map(each -> "OU=" + each.unit())
+                .collect(Collectors.joining(" or "))
+            + "; docs/operate/security.md shows how to create it.");
+  }
+
+  private static SSLContext context(KeyManagerFactory keys, TrustManagerFactory trusted)
+      throws GeneralSecurityException {
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(keys.getKeyManagers(), trusted.getTrustManagers(), null);
+    return context;
+  }
+
+  TlsFiles<SSLContext> files() {
+    return files;
+  }
+
+  /** Uses TLS over a connection that this process has opened. */
+  Socket over(Socket plain) throws IOException {
+    String host = plain.getInetAddress().getHostAddress();
+    return files.context().getSocketFactory().createSocket(plain, host, plain.getPort(), true);
+  }
+
+  /** A socket for a connection that this process opens. */
+  Socket newSocket() throws IOException {
+    return files.context().getSocketFactory().createSocket();
+  }
+
+  /** Does the handshake on a connection that this process has opened. Does nothing without TLS. */
+  static void connect(Socket socket) throws IOException {
+    if (socket instanceof SSLSocket tls) {
+      try {
+        tls.startHandshake();
+      } catch (IOException e) {
+        if (e.getCause() instanceof EOFException || "Connection reset".equals(e.getMessage())) {
+          throw new IOException(
+              "it closed the connection during the TLS handshake. If it does not use TLS, set"
+                  + " election.raft.tls-keystore and tls-truststore there, too; otherwise its log"
+                  + " names the reason",
+              e);
+        }
+        throw e;
+      }
+    }
+  }
+
+  /**
+   * Why a connection failed that this process has opened. Without the reason, the other side
+   * refuses an expired certificate.
+   */
+  String whyRefused(Exception failure) {
+    return reason(failure)
+        + (files.expiry().isBefore(Instant.now())
+            ? files
+                .expiryWarning()
+                .map(warning -> ". " + warning.replaceFirst("\\.$", ""))
+                .orElse("")
+            : "");
+  }
+
+  /** Why a connection failed, as a clause about the other side. */
+  static String reason(Exception failure) {
+    String message = failure.getMessage() == null ? failure.toString() : failure.getMessage();
+    if (failure instanceof EOFException) {
+      return "it closed the connection. Its log names the reason";
+    }
+    if (!(failure instanceof SSLException)) {
+      return message;
+    }
+    Optional<String> expired = TlsFiles.expired(failure);
+    if (expired.isPresent()) {
+      return expired.get() + ". Replace it there, or correct the clock of this machine";
+    }
+    if (message.contains("unrecognized SSL message")) {
+      return "it does not use TLS, and this process does. Set election.raft.tls-keystore and"
+          + " tls-truststore there, too";
+    }
+    if (message.contains("Empty client certificate chain")) {
+      // A client sends its certificate only if a trusted authority has signed it.
+      return "it showed no certificate that is signed by an authority in tls-truststore";
+    }
+    if (message.contains("PKIX path building failed")) {
+      return "its certificate is not signed by an authority in tls-truststore";
+    }
+    Matcher refused = REFUSED_CERTIFICATE.matcher(message);
+    return refused.find()
+        ? "it refuses the certificate of this process ("
+            + refused.group(1)
+            + "), which must be valid and signed by an authority in the tls-truststore there"
+        : message;
+  }
+
+  /** Does the handshake on a connection that this process has accepted. */
+  Socket accept(Socket plain) throws IOException {
+    SSLSocket socket =
+        (SSLSocket)
+            files.context().getSocketFactory().createSocket(plain, (InputStream) null, true);
+    socket.setNeedClientAuth(true);
+    socket.startHandshake();
+    return socket;
+  }
+
+  /**
+   * The role in the certificate of the other side. Without TLS, every client has all rights.
+   *
+   * @throws IOException if the certificate names no role
+   */
+  static Role role(Socket socket) throws IOException {
+    if (!(socket instanceof SSLSocket tls)) {
+      return Role.VOTER;
+    }
+    String subject = tls.getSession().getPeerPrincipal().getName();
+    return find(subject)
+        .orElseThrow(
+            () ->
+                new IOException(
+                    "the certificate "
+                        + subject
+                        + " names no role. Use one with OU=primacy-reader, primacy-writer or"
+                        + " primacy-voter"));
+  }
+
+  private static Optional<Role> find(String subject) throws IOException {
+    List<String> units = units(subject);
+    return Stream.of(Role.values()).filter(role -> units.contains(role.unit())).findFirst();
+  }
+
+  /** The address of the other side and, with TLS, the subject of its certificate. */
+  static String identity(Socket socket) throws IOException {
+    String address = socket.getInetAddress().getHostAddress();
+    String subject = subject(socket);
+    return subject.isEmpty() ? address : subject + " at " + address;
+  }
+
+  /** The subject of the other side's certificate; empty without TLS. */
+  static String subject(Socket socket) throws IOException {
+    return socket instanceof SSLSocket tls ? subject(tls) : "";
+  }
+
+  private static String subject(SSLSocket socket) throws IOException {
+    return printable(socket.getSession().getPeerPrincipal().getName());
+  }
+
+  /* Shortened, and without line breaks, because messages and stored text contain it. */
+  private static String printable(String subject) {
+    return subject
+        .substring(0, Math.min(LONGEST_SUBJECT, subject.length()))
+        .replaceAll("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]", "?");
+  }
+
+  /**
+   * Checks that the other side is a voter.
+   *
+   * @throws IOException if its certificate has another role
+   */
+  static void requireVoter(Socket socket) throws IOException {
+    if (role(socket) != Role.VOTER) {
+      throw new IOException("the certificate " + subject(socket) + " is not one of a voter");
+    }
+  }
+
+  private static List<String> units(String subject) throws IOException {
+    try {
+      return new LdapName(subject)
+          .getRdns().stream()
+              .filter(part -> part.getType().equalsIgnoreCase("OU"))
+              .map(Rdn::getValue)
+              .map(String::valueOf)
+              .toList();
+    } catch (InvalidNameException e) {
+      throw new IOException("the subject of the certificate cannot be read: " + subject, e);
+    }
+  }
+}

@@ -1,0 +1,422 @@
+package io.primacy.election.raft;
+
+import io.primacy.election.raft.Command.RequestId;
+import io.primacy.election.raft.Command.WriteResult;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/**
+ * The replicated state: the records by path, and the counter that provides all versions. The same
+ * log always produces the same state. Thread-safe.
+ */
+final class ReplicatedRecords {
+
+  private static final int FIRST_WITH_AUTHORS = 2;
+
+  /** Longer paths do not fit into a snapshot. Valid ones have less than 400 characters. */
+  private static final int LONGEST_PATH = 1000;
+
+  /** The limit of {@link DataOutput#writeUTF}, in bytes. */
+  private static final int LONGEST_TEXT = 65_535;
+
+  /** The least that a record counts, so that it can grow when there is no room for new records. */
+  private static final int SMALLEST_SIZE = 1024;
+
+  private final int newest;
+
+  private Map<String, StoredRecord> records = new LinkedHashMap<>(); // Guarded by this.
+  private RecentWrites answers = new RecentWrites(); // Guarded by this.
+  private Authors authors = new Authors(); // Guarded by this.
+  private long size; // Guarded by this.
+  private long counter; // Guarded by this.
+  private long index; // Guarded by this.
+  private int format = Formats.UNANNOUNCED; // Guarded by this.
+
+  /**
+   * @param newest the newest {@linkplain Formats format} that this voter reads
+   */
+  ReplicatedRecords(int newest) {
+    this.newest = newest;
+  }
+
+  /**
+   * A record, and the highest version at the time of reading.
+   *
+   * @param counter a replica that has reached this version shows nothing older
+   */
+  record Reading(Optional<StoredRecord> record, long counter) {}
+
+  /** The last applied entry of the log. */
+  synchronized long index() {
+    return index;
+  }
+
+  /** The newest format that this voter reads. */
+  int newest() {
+    return newest;
+  }
+
+  /**
+   * The newest format of all applied commands, and of the next snapshot: all voters read it, and an
+   * earlier format could lack a part of the state.
+   */
+  synchronized int format() {
+    return format;
+  }
+
+  /** Notes the format of a command that is applied next. */
+  synchronized void use(int next) {
+    format = Math.max(format, next);
+  }
+
+  /** The highest version so far. */
+  synchronized long counter() {
+    return counter;
+  }
+
+  /** The memory that the records use; the estimate is never too low. */
+  synchronized long size() {
+    return size;
+  }
+
+  /** By how much a write would change {@link #size}. */
+  synchronized long growth(String path, byte[] value) {
+    StoredRecord found = records.get(path);
+    return size(path, value) - (found == null ? 0 : size(path, found.value()));
+  }
+
+  synchronized Reading read(String path) {
+    if (Listing.isPlace(path)) {
+      return new Reading(Optional.of(Listing.page(path, records.keySet())), counter);
+    }
+    return new Reading(
+        Authors.isPlace(path)
+            ? authors.read(path, counter)
+            : Optional.ofNullable(records.get(path)),
+        counter);
+  }
+
+  /** Applies the entry at an index of the log. */
+  synchronized WriteResult apply(long at, Command command) {
+    index = at;
+    if (command.kind() == Command.Kind.BARRIER) {
+      return new WriteResult(command.id(), "", 0, Optional.empty(), counter);
+    }
+    OptionalLong known = answers.find(command.id());
+    if (known.isPresent()) {
+      return applied(command.id(), command.path(), known.getAsLong());
+    }
+    StoredRecord found = records.get(command.path());
+    long version = 0;
+    if (command.path().length() <= LONGEST_PATH
+        && command.expected() == (found == null ? 0 : found.version())) {
+      version = ++counter;
+      size += growth(command.path(), command.value());
+      authors.note(command.path(), command.author(), Optional.ofNullable(found), command.value());
+      records.put(command.path(), new StoredRecord(version, command.value()));
+    }
+    answers.add(command.id(), version);
+    return applied(command.id(), command.path(), version);
+  }
+
+  /** Skips the entry at an index of the log. */
+  synchronized void skip(long at) {
+    index = at;
+  }
+
+  /** The result of a write, if it is still stored. */
+  synchronized Optional<WriteResult> answer(RequestId id, String path) {
+    OptionalLong version = answers.find(id);
+    return version.isEmpty()
+        ? Optional.empty()
+        : Optional.of(applied(id, path, version.getAsLong()));
+  }
+
+  synchronized void writeTo(DataOutput out) throws IOException {
+    out.writeInt(format);
+    out.writeLong(index);
+    out.writeLong(counter);
+    out.writeInt(records.size());
+    for (Map.Entry<String, StoredRecord> entry : records.entrySet()) {
+      out.writeUTF(entry.getKey());
+      out.writeLong(entry.getValue().version());
+      out.writeInt(entry.getValue().value().length);
+      out.write(entry.getValue().value());
+    }
+    answers.writeTo(out);
+    authors.writeTo(out);
+  }
+
+  /** Removes everything. */
+  synchronized void clear() {
+    records = new LinkedHashMap<>();
+    answers = new RecentWrites();
+    authors = new Authors();
+    size = 0;
+    counter = 0;
+    index = 0;
+    format = Formats.UNANNOUNCED;
+  }
+
+  /** Replaces the whole state by a snapshot. Changes nothing if the snapshot cannot be read. */
+  void readFrom(DataInput in) throws IOException {
+    int newFormat = in.readInt();
+    if (!Formats.isKnown(newFormat, newest)) {
+      throw new IOException(Formats.unknown("A snapshot", newFormat));
+    }
+    long newIndex = in.readLong();
+    long newCounter = in.readLong();
+    long newSize = 0;
+    Map<String, StoredRecord> newRecords = new LinkedHashMap<>();
+    for (int left = in.readInt(); left > 0; left--) {
+      String path = readText(in);
+      long version = in.readLong();
+      byte[] value = readValue(in);
+      if (version <= 0) {
+        throw new IOException("A snapshot has version " + version + " of the record " + path);
+      }
+      if (newRecords.put(path, new StoredRecord(version, value)) != null) {
+        throw new IOException("A snapshot has the record " + path + " twice");
+      }
+      newSize += size(path, value);
+    }
+    RecentWrites newAnswers = RecentWrites.readFrom(in);
+    Authors newAuthors = newFormat < FIRST_WITH_AUTHORS ? new Authors() : Authors.readFrom(in);
+    synchronized (this) {
+      records = newRecords;
+      size = newSize;
+      answers = newAnswers;
+      authors = newAuthors;
+      counter = newCounter;
+      index = newIndex;
+      format = Math.max(newFormat, Formats.UNANNOUNCED);
+    }
+  }
+
+  /* Damaged text can become too long to be written again, and then no further snapshot succeeds. */
+  private static String readText(DataInput in) throws IOException {
+    String text = in.readUTF();
+    int length = text.chars().map(c -> c > 0x7ff ? 3 : c > 0x7f || c == 0 ? 2 : 1).sum();
+    if (length > LONGEST_TEXT) {
+      throw new IOException("A snapshot has a text of " + length + " bytes");
+    }
+    return text;
+  }
+
+  /* Allocates in steps, so that a wrong length uses no more memory than the snapshot has bytes. */
+  private static byte[] readValue(DataInput in) throws IOException {
+    int length = in.readInt();
+    if (length < 0) {
+      throw new IOException("A snapshot has a record of " + length + " bytes");
+    }
+    byte[] value = new byte[Math.min(length, StoredRecord.MAX_BYTES)];
+    in.readFully(value);
+    while (value.length < length) {
+      int read = value.length;
+      value = Arrays.copyOf(value, (int) Math.min(length, 2L * read));
+      in.readFully(value, read, value.length - read);
+    }
+    return value;
+  }
+
+  private static long size(String path, byte[] value) {
+    return (long) path.length() + Math.max(SMALLEST_SIZE, value.length);
+  }
+
+  private synchronized WriteResult applied(RequestId id, String path, long version) {
+    Optional<StoredRecord> current =
+        version == 0 ? Optional.ofNullable(records.get(path)) : Optional.empty();
+    return new WriteResult(id, path, version, current, counter);
+  }
+
+  /**
+   * The versions of recent writes, so that a repeated command gets the same answer and is not
+   * applied again. Limited, and the same on every voter.
+   */
+  static final class RecentWrites {
+
+    /** After this number of clients, the one without writes for the longest time is forgotten. */
+    private static final int MOST_CLIENTS = 256;
+
+    private static final int MOST_OF_A_CLIENT = 16;
+
+    private final LinkedHashMap<Long, LinkedHashMap<Long, Long>> clients = new LinkedHashMap<>();
+
+    /** The version of a write, 0 if it was refused; empty if it is not stored. */
+    OptionalLong find(RequestId id) {
+      Map<Long, Long> ofClient = clients.get(id.client());
+      Long version = ofClient == null ? null : ofClient.get(id.sequence());
+      return version == null ? OptionalLong.empty() : OptionalLong.of(version);
+    }
+
+    void add(RequestId id, long version) {
+      LinkedHashMap<Long, Long> ofClient = clients.remove(id.client());
+      if (ofClient == null) {
+        ofClient = new LinkedHashMap<>();
+      }
+      ofClient.put(id.sequence(), version);
+      forgetFirst(ofClient, MOST_OF_A_CLIENT);
+      clients.put(id.client(), ofClient);
+      forgetFirst(clients, MOST_CLIENTS);
+    }
+
+    void writeTo(DataOutput out) throws IOException {
+      out.writeInt(clients.size());
+      for (Map.Entry<Long, LinkedHashMap<Long, Long>> client : clients.entrySet()) {
+        out.writeLong(client.getKey());
+        out.writeInt(client.getValue().size());
+        for (Map.Entry<Long, Long> answer : client.getValue().entrySet()) {
+          out.writeLong(answer.getKey());
+          out.writeLong(answer.getValue());
+        }
+      }
+    }
+
+    static RecentWrites readFrom(DataInput in) throws IOException {
+      RecentWrites answers = new RecentWrites();
+      for (int left = in.readInt(); left > 0; left--) {
+        long client = in.readLong();
+        for (int more = in.readInt(); more > 0; more--) {
+          answers.add(new RequestId(client, in.readLong()), in.readLong());
+        }
+      }
+      return answers;
+    }
+
+    private static <K, V> void forgetFirst(Map<K, V> map, int most) {
+      if (map.size() > most) {
+        map.remove(map.keySet().iterator().next());
+      }
+    }
+  }
+
+  /**
+   * Who wrote the lines of records that name a person, according to certificates. Bounded, and the
+   * same on every voter.
+   *
+   * <p>Lines that voters write for themselves are not noted: when a leader does what somebody asked
+   * for, it repeats that name.
+   */
+  static final class Authors {
+
+    private static final int MOST = 1000;
+    private static final int MOST_OF_A_RECORD = 100;
+    private static final int LONGEST = 4000; // In characters. What people state has less than 2000.
+
+    /** In the path of a record that does not exist, and is read to learn who wrote another one. */
+    private static final String PLACE = "/authors.";
+
+    /* The key "by", or one with an escaped character, which may be "by" as well. */
+    private static final Pattern NAMES_SOMEBODY = Pattern.compile(" (?:by|[^ =%]*+%[^ =]*+)=");
+
+    private final Set<Written> lines = new LinkedHashSet<>(); // The eldest first.
+
+    private record Written(String path, String author, String line) {}
+
+    /** Where to read who wrote a record. */
+    static String place(String path) {
+      return path.replaceFirst("/", PLACE);
+    }
+
+    static boolean isPlace(String path) {
+      return path.contains(PLACE);
+    }
+
+    /** Notes the author of those lines that a record did not have before. */
+    void note(String path, String author, Optional<StoredRecord> before, byte[] after) {
+      if (author.isEmpty()) {
+        return;
+      }
+      Set<String> known = before.map(record -> lines(record.value())).orElse(Set.of());
+      for (String line : lines(after)) {
+        if (!known.contains(line) && NAMES_SOMEBODY.matcher(line).find()) {
+          add(new Written(path, author, line.length() > LONGEST ? "" : line));
+        }
+      }
+    }
+
+    private void add(Written written) {
+      if (!lines.add(written)) {
+        return;
+      }
+      long same = lines.stream().filter(each -> each.path().equals(written.path())).count();
+      Iterator<Written> eldest = lines.iterator();
+      if (same > MOST_OF_A_RECORD) {
+        while (!eldest.next().path().equals(written.path())) {
+          // Belongs to another record.
+        }
+        eldest.remove();
+      } else if (lines.size() > MOST) {
+        eldest.next();
+        eldest.remove();
+      }
+    }
+
+    /** The authors of a record, as {@link #decode} reads them. */
+    Optional<StoredRecord> read(String place, long version) {
+      String path = place.replaceFirst(Pattern.quote(PLACE), "/");
+      StringBuilder text = new StringBuilder();
+      for (Written written : lines) {
+        if (written.path().equals(path)) {
+          text.append(written.author()).append('\n').append(written.line()).append('\n');
+        }
+      }
+      byte[] value = text.toString().getBytes(StandardCharsets.UTF_8);
+      // Part of it could give a line to somebody whose words were repeated.
+      return value.length == 0 || value.length > StoredRecord.MAX_BYTES
+          ? Optional.empty()
+          : Optional.of(new StoredRecord(version, value));
+    }
+
+    static Map<String, Set<String>> decode(Optional<StoredRecord> record) {
+      Map<String, Set<String>> authors = new TreeMap<>();
+      String[] texts =
+          record
+              .map(found -> new String(found.value(), StandardCharsets.UTF_8))
+              .orElse("")
+              .split("\n", -1);
+      for (int i = 0; i + 1 < texts.length; i += 2) {
+        authors.computeIfAbsent(texts[i + 1], line -> new TreeSet<>()).add(texts[i]);
+      }
+      return authors;
+    }
+
+    void writeTo(DataOutput out) throws IOException {
+      out.writeInt(lines.size());
+      for (Written written : lines) {
+        out.writeUTF(written.path());
+        out.writeUTF(written.author());
+        out.writeUTF(written.line());
+      }
+    }
+
+    static Authors readFrom(DataInput in) throws IOException {
+      Authors authors = new Authors();
+      for (int left = in.readInt(); left > 0; left--) {
+        authors.lines.add(new Written(readText(in), readText(in), readText(in)));
+      }
+      return authors;
+    }
+
+    private static Set<String> lines(byte[] value) {
+      Set<String> lines = new LinkedHashSet<>();
+      Collections.addAll(lines, new String(value, StandardCharsets.UTF_8).split("\n", -1));
+      return lines;
+    }
+  }
+}
