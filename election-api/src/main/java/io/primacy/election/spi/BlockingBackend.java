@@ -1,5 +1,7 @@
 package io.primacy.election.spi;
 
+import io.primacy.election.threads.ThreadNames;
+import io.primacy.election.threads.Threads;
 import io.primacy.election.spi.ElectionBackend.Hint;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
@@ -186,7 +188,7 @@ public final class BlockingBackend implements ElectionBackend {
     this.store = store;
     this.pollNanos = poll.toNanos();
     this.connector = connector;
-    this.loop = context.environment().newLoop("store-" + context.node());
+    this.loop = context.environment().newLoop(ThreadNames.storeLoop(context.node()));
     this.calls = new Calls(context.callTimeout(), loop, () -> named(state()));
     this.worker = new Worker("");
     worker.thread.start();
@@ -247,9 +249,7 @@ public final class BlockingBackend implements ElectionBackend {
     BackendException failure = new BackendException(named(old.problem + reason));
     unanswered.forEach(result -> result.completeExceptionally(failure));
     worker.thread.start();
-    Thread closer = new Thread(old::abort, "store-abort-" + context.node());
-    closer.setDaemon(true);
-    closer.start();
+    Thread closer = Threads.start(ThreadNames.storeAbort(context.node()), old::abort);
     abandoned.addAll(List.of(old.thread, closer));
     LOG.log(
         old.reason.isEmpty() ? Level.WARNING : Level.DEBUG, // Once in each outage.
@@ -343,7 +343,7 @@ public final class BlockingBackend implements ElectionBackend {
     closed = true;
     watchers.clear();
     LockSupport.unpark(worker.thread);
-    calls.close("store-close-" + context.node(), this::awaitWorker);
+    calls.close(ThreadNames.storeClose(context.node()), this::awaitWorker);
   }
 
   private void awaitWorker() {
@@ -386,7 +386,7 @@ public final class BlockingBackend implements ElectionBackend {
   /** A thread and its connection. */
   private final class Worker {
 
-    private final Thread thread = new Thread(this::work, "store-worker-" + context.node());
+    private final Thread thread = Threads.newEssential(ThreadNames.storeWorker(context.node()), this::work, error -> loop.execute(() -> endNode(error)));
     private volatile String problem = "no connection yet";
 
     /* Why this worker replaced another one. Empty after the first answer. */
@@ -408,8 +408,6 @@ public final class BlockingBackend implements ElectionBackend {
 
     Worker(String reason) {
       this.reason = reason;
-      thread.setDaemon(true);
-      thread.setUncaughtExceptionHandler((ended, error) -> loop.execute(() -> endNode(error)));
     }
 
     private boolean isNeeded() {

@@ -1,5 +1,6 @@
 package io.primacy.election.spi;
 
+import io.primacy.election.threads.Threads;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -91,8 +92,7 @@ public final class Calls {
       return;
     }
     open.forEach(Calls::endAsClosed);
-    Thread closer = new Thread(release, thread);
-    closer.setDaemon(true);
+    Thread closer = Threads.newDaemon(thread, release);
     try {
       closer.start();
       closer.join(Math.max(1, timeout.toMillis()));

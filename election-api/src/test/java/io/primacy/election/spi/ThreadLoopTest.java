@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.primacy.election.spi.SystemEnvironment.ThreadLoop;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;

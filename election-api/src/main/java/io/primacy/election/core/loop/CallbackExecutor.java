@@ -1,6 +1,8 @@
 package io.primacy.election.core.loop;
 
 import io.primacy.election.spi.EventLoop;
+import io.primacy.election.threads.ThreadNames;
+import io.primacy.election.threads.Threads;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -59,9 +61,7 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
           why);
     }
     try {
-      Thread thread = new Thread(task, name + "-rejected");
-      thread.setDaemon(true);
-      thread.start();
+      Threads.start(ThreadNames.rejectedCallback(name), task);
     } catch (OutOfMemoryError noThread) {
       if (closed) {
         task.run(); // The event loop has ended, so this is not its thread.

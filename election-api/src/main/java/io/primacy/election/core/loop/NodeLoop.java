@@ -4,9 +4,9 @@ import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.Registration;
 import io.primacy.election.spi.TimeSource;
+import io.primacy.election.threads.Threads;
 import java.time.Duration;
 import java.util.concurrent.Executor;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -150,7 +150,7 @@ public final class NodeLoop implements EventLoop {
         action.run();
         ended = true;
       } catch (RuntimeException | Error e) {
-        LockSupport.parkNanos(Serial.PAUSE_NANOS); // This thread has nothing else to do.
+        Threads.pauseForMemory(); // This thread has nothing else to do.
       }
     }
   }

@@ -1,19 +1,16 @@
 package io.primacy.election.core.loop;
 
+import io.primacy.election.threads.Threads;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Runs tasks one at a time and in order, on an executor that several of these share. Any thread can
  * submit tasks.
  */
 public final class Serial implements Executor {
-
-  /** The pause before another attempt if there is no memory. */
-  static final long PAUSE_NANOS = 20_000_000;
 
   private static final Logger LOG = System.getLogger(Serial.class.getName());
 
@@ -100,17 +97,13 @@ public final class Serial implements Executor {
         IN_USER_CODE.set(true);
         return nested;
       } catch (OutOfMemoryError e) {
-        LockSupport.parkNanos(PAUSE_NANOS);
+        Threads.pauseForMemory();
       }
     }
   }
 
   /** Logs what user code threw if there is memory for that. */
   public static void warn(String what, Throwable thrown) {
-    try {
-      LOG.log(Level.WARNING, what, thrown);
-    } catch (RuntimeException | Error ignored) {
-      // The next callback must run in any case.
-    }
+    Threads.tryToLog(LOG, Level.WARNING, what, thrown);
   }
 }

@@ -28,6 +28,7 @@ import io.primacy.election.core.store.StoreClient;
 import io.primacy.election.shards.ShardRules;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.Environment;
+import io.primacy.election.threads.ThreadNames;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -84,7 +85,7 @@ public final class Node implements Elections, NodeScope {
     this.loop = loop;
     this.backend = backend;
     Timing timing = config.timing();
-    String threads = "primacy-" + config.node() + "-user";
+    String threads = ThreadNames.callbacks(config.node());
     CallbackExecutor callbacks =
         new CallbackExecutor(environment.newCallbacks(threads), threads, loop, timing.renewEvery());
     Duration longestCall = config.backendContext(environment).callTimeout();
@@ -155,7 +156,7 @@ public final class Node implements Elections, NodeScope {
       Safety safety,
       Function<LeaseRules.State, LeaseRules.Choice> leases) {
     NodeLoop loop =
-        new NodeLoop(environment.newLoop("primacy-" + config.node()), environment.time());
+        new NodeLoop(environment.newLoop(ThreadNames.eventLoop(config.node())), environment.time());
     ElectionBackend backend = null;
     try {
       backend = openBackend(config, loop.reportingErrorsOf(environment));

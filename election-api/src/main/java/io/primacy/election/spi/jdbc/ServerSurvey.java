@@ -1,6 +1,8 @@
 package io.primacy.election.spi.jdbc;
 
 import io.primacy.election.spi.jdbc.ServerChoice.Candidate;
+import io.primacy.election.threads.ThreadNames;
+import io.primacy.election.threads.Threads;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,9 +36,7 @@ final class ServerSurvey<C extends Candidate<C>> implements AutoCloseable {
    */
   List<C> writable(Duration callTimeout) throws SQLException {
     for (JdbcLogin server : servers) {
-      Thread thread = new Thread(() -> ask(server), Thread.currentThread().getName() + "-connect");
-      thread.setDaemon(true);
-      thread.start();
+      Threads.start(ThreadNames.connect(Thread.currentThread()), () -> ask(server));
     }
     try {
       return answers(callTimeout.toNanos());

@@ -1,0 +1,200 @@
+package io.primacy.election.spi;
+
+import io.primacy.election.threads.ThreadNames;
+import io.primacy.election.threads.Threads;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayDeque;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Threads for user code: as few as keep up, one more for each task that does not return.
+ *
+ * <p>Two workers serve any number of elections. When no task was taken from the queue for {@link
+ * #PATIENCE_NANOS}, every worker is stuck in user code and the watcher starts one more, up to
+ * {@link #MOST_WORKERS}.
+ *
+ * <p>A leader must be told that its leadership has ended, also while the process can create no
+ * thread. Therefore the watcher exists from the beginning, the first two workers stay until the
+ * close, and the watcher runs the tasks itself when it cannot start another worker.
+ */
+final class CallbackThreads implements Executor, AutoCloseable {
+
+  private static final Logger LOG = System.getLogger(CallbackThreads.class.getName());
+
+  private static final int WORKERS = 2;
+
+  /** At this many callbacks that never return, later ones wait. */
+  private static final int MOST_WORKERS = 512;
+
+  private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long FOREVER = Long.MAX_VALUE;
+
+  private final String name;
+  private final TimeSource time;
+  private final ThreadFactory factory;
+
+  private final Object lock = new Object();
+  private final ArrayDeque<Runnable> queue = new ArrayDeque<>(); // Guarded by lock.
+  private int workers; // Guarded by lock.
+  private int idle; // Guarded by lock.
+  private int started; // Guarded by lock.
+  private long lastTaken; // Guarded by lock.
+  private boolean watched; // Guarded by lock.
+  private @Nullable Thread restingWatcher; // Guarded by lock.
+  private boolean closed; // Guarded by lock.
+  private boolean warned; // Guarded by lock.
+
+  CallbackThreads(String name, TimeSource time) {
+    this(name, time, Threads.PLATFORM);
+  }
+
+  CallbackThreads(String name, TimeSource time, ThreadFactory factory) {
+    this.name = name;
+    this.time = time;
+    this.factory = factory;
+    synchronized (lock) {
+      Threads.newDaemon(factory, ThreadNames.callbackWatcher(name), this::watch).start();
+      watched = true;
+    }
+  }
+
+  /**
+   * Runs a task later.
+   *
+   * @throws RejectedExecutionException after the close, if all threads have ended and no other can
+   *     be created
+   */
+  @Override
+  public void execute(Runnable task) {
+    synchronized (lock) {
+      if (queue.isEmpty()) {
+        lastTaken = time.nanoTime();
+      }
+      queue.add(task);
+      // The watcher may have exited after close().
+      watched = watched || start(ThreadNames.callbackWatcher(name), this::watch);
+      if (idle < queue.size() && workers < WORKERS) {
+        startWorker();
+      }
+      if (workers == 0 && !watched) {
+        queue.removeLast();
+        throw new RejectedExecutionException("The threads " + name + " have ended");
+      }
+      lock.notify(); // Each thread that wakes up in vain delays the one that works.
+      if (idle < queue.size()) {
+        wakeWatcher();
+      }
+    }
+  }
+
+  /**
+   * Lets threads end as soon as they have nothing to do. What was given still runs, and so does
+   * what follows from it: a contender that returns after the close is told that it does not lead.
+   */
+  @Override
+  public void close() {
+    synchronized (lock) {
+      closed = true;
+      lock.notifyAll();
+      wakeWatcher();
+    }
+  }
+
+  /* Called with the lock held. */
+  private void wakeWatcher() {
+    LockSupport.unpark(restingWatcher);
+    restingWatcher = null;
+  }
+
+  /* Called with the lock held. Returns whether there is one more. */
+  private boolean startWorker() {
+    boolean one = start(ThreadNames.callbackWorker(name, started + 1), this::work);
+    started += one ? 1 : 0;
+    workers += one ? 1 : 0;
+    return one;
+  }
+
+  /* Called with the lock held. Returns whether it was possible. */
+  private boolean start(String threadName, Runnable body) {
+    try {
+      Threads.newDaemon(factory, threadName, body).start();
+      warned = false;
+      return true;
+    } catch (RuntimeException | Error e) { // Out of memory is how Java reports a thread limit.
+      if (!warned) {
+        warned = true;
+        Threads.tryToLog(
+            LOG,
+            Level.WARNING,
+            "Cannot create another thread for callbacks; the existing ones run them",
+            e);
+      }
+      return false;
+    }
+  }
+
+  private void work() {
+    Threads.runAll(this::next, LOG, Level.WARNING, "A callback failed");
+  }
+
+  private void watch() {
+    Threads.runAll(this::overdue, LOG, Level.WARNING, "A callback failed");
+  }
+
+  /* A worker leaves by returning null here, and only here. */
+  private @Nullable Runnable next() {
+    synchronized (lock) {
+      while (queue.isEmpty()) {
+        if (closed || workers > WORKERS) {
+          workers--;
+          return null;
+        }
+        idle++;
+        await();
+        idle--;
+      }
+      lastTaken = time.nanoTime();
+      return queue.poll();
+    }
+  }
+
+  /* A task that no worker takes, and for which no other worker can be started; null at the end. */
+  private @Nullable Runnable overdue() {
+    while (true) {
+      boolean rests;
+      synchronized (lock) {
+        rests = queue.isEmpty();
+        restingWatcher = rests ? Thread.currentThread() : null;
+        if (rests && closed) {
+          watched = false;
+          return null;
+        }
+        boolean stuck = !rests && idle == 0 && time.nanoTime() - lastTaken >= PATIENCE_NANOS;
+        if (stuck && workers < MOST_WORKERS) {
+          lastTaken = time.nanoTime();
+          if (!startWorker()) {
+            return queue.poll();
+          }
+        }
+      }
+      // Waiting on the lock would steal notifications from the workers, and a latch needs memory.
+      LockSupport.parkNanos(this, rests ? FOREVER : PATIENCE_NANOS);
+      Thread.interrupted();
+    }
+  }
+
+  /* An interrupt means nothing to us. */
+  private void await() {
+    try {
+      TimeUnit.NANOSECONDS.timedWait(lock, FOREVER);
+    } catch (InterruptedException ignored) {
+      // The flag is cleared by the throw, and the loop around looks again.
+    }
+  }
+}
