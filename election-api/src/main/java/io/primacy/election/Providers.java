@@ -41,14 +41,15 @@ public final class Providers {
 
   private final List<ElectionProvider> found = new ArrayList<>();
   private final List<String> broken = new ArrayList<>();
-  private final Map<String, String> unfit = new HashMap<>(); // Built for another SPI, by name.
+  private final Map<String, String> incompatible =
+      new HashMap<>(); // Built for another SPI, by name.
   private final String place;
 
   private Providers(String place, Collection<ClassLoader> loaders) {
     this.place = place;
-    loaders.forEach(loader -> look(ServiceLoader.load(ElectionProvider.class, loader)));
-    found.removeIf(this::isNameless);
-    found.removeIf(this::isForAnotherSpi);
+    for (ClassLoader loader : loaders) {
+      load(ServiceLoader.load(ElectionProvider.class, loader));
+    }
     found.sort(Comparator.comparing(ElectionProvider::name));
   }
 
@@ -68,7 +69,7 @@ public final class Providers {
     return new Providers(requireNonNull(place, "place"), loaders);
   }
 
-  private void look(ServiceLoader<ElectionProvider> loader) {
+  private void load(ServiceLoader<ElectionProvider> loader) {
     Iterator<ElectionProvider> iterator = loader.iterator();
     // After a provider that fails to load, the iterator continues with the next one. The limit
     // applies to a loader that does not continue.
@@ -77,7 +78,7 @@ public final class Providers {
         if (!iterator.hasNext()) {
           break;
         }
-        found.add(iterator.next());
+        add(iterator.next());
       } catch (ServiceConfigurationError | LinkageError e) {
         failures++;
         broken.add(failure(e));
@@ -85,23 +86,24 @@ public final class Providers {
     }
   }
 
-  private boolean isNameless(ElectionProvider provider) {
+  private void add(ElectionProvider provider) {
+    String name;
     try {
-      return requireNonNull(provider.name(), "name").isEmpty();
+      name = requireNonNull(provider.name(), "name");
     } catch (RuntimeException | LinkageError e) {
       broken.add(provider.getClass().getName() + " has no name (" + e + ")");
-      return true;
+      return;
     }
-  }
-
-  private boolean isForAnotherSpi(ElectionProvider provider) {
+    if (name.isEmpty()) {
+      return;
+    }
     Optional<String> mismatch = SpiLinkage.mismatch(provider);
-    mismatch.ifPresent(
-        what -> {
-          broken.add(what);
-          unfit.put(provider.name(), what);
-        });
-    return mismatch.isPresent();
+    if (mismatch.isPresent()) {
+      broken.add(mismatch.get());
+      incompatible.put(name, mismatch.get());
+    } else {
+      found.add(provider);
+    }
   }
 
   private static String failure(Error error) {
@@ -145,7 +147,7 @@ public final class Providers {
     if (named.size() > 1) {
       throw new ConfigurationException(List.of(severalNamed(name, named)));
     }
-    String mismatch = unfit.get(name);
+    String mismatch = incompatible.get(name);
     throw new ConfigurationException(List.of(mismatch != null ? mismatch + "." : noneNamed(name)));
   }
 

@@ -74,7 +74,7 @@ final class LockTable implements ShardLocks {
       return false;
     }
     keys.forEach(key -> flows.put(key, flow));
-    keysByFlow.computeIfAbsent(flow, unused -> new HashSet<>()).addAll(keys);
+    keysByFlow.computeIfAbsent(flow, newFlow -> new HashSet<>()).addAll(keys);
     return true;
   }
 

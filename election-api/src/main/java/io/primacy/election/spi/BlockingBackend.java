@@ -1,11 +1,11 @@
 package io.primacy.election.spi;
 
-import io.primacy.election.threads.ThreadNames;
-import io.primacy.election.threads.Threads;
 import io.primacy.election.spi.ElectionBackend.Hint;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import io.primacy.election.threads.ThreadNames;
+import io.primacy.election.threads.Threads;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -20,11 +20,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -207,7 +209,7 @@ public final class BlockingBackend implements ElectionBackend {
   }
 
   private void checkWorkerLater() {
-    Registration unused = loop.schedule(context.callTimeout().dividedBy(CHECKS), this::checkWorker);
+    loop.schedule(context.callTimeout().dividedBy(CHECKS), this::checkWorker);
   }
 
   /*
@@ -342,7 +344,7 @@ public final class BlockingBackend implements ElectionBackend {
   public void close() {
     closed = true;
     watchers.clear();
-    LockSupport.unpark(worker.thread);
+    worker.wakeUp();
     calls.close(ThreadNames.storeClose(context.node()), this::awaitWorker);
   }
 
@@ -371,8 +373,8 @@ public final class BlockingBackend implements ElectionBackend {
       }
       waiting.put(result, call);
     }
-    CompletableFuture<?> unused = result.whenComplete((value, error) -> remove(waiting, result));
-    LockSupport.unpark(worker.thread);
+    result.whenComplete((value, error) -> remove(waiting, result));
+    worker.wakeUp();
     return result;
   }
 
@@ -386,7 +388,15 @@ public final class BlockingBackend implements ElectionBackend {
   /** A thread and its connection. */
   private final class Worker {
 
-    private final Thread thread = Threads.newEssential(ThreadNames.storeWorker(context.node()), this::work, error -> loop.execute(() -> endNode(error)));
+    private final Thread thread =
+        Threads.newEssential(
+            ThreadNames.storeWorker(context.node()),
+            this::work,
+            error -> loop.execute(() -> endNode(error)));
+
+    /** Holds at most one signal, which means that there is a new call or the backend closes. */
+    private final BlockingQueue<Boolean> wakeUps = new ArrayBlockingQueue<>(1);
+
     private volatile String problem = "no connection yet";
 
     /* Why this worker replaced another one. Empty after the first answer. */
@@ -496,7 +506,7 @@ public final class BlockingBackend implements ElectionBackend {
         if (delay <= 0) {
           return;
         }
-        park(now + delay); // New calls wake the thread, too.
+        awaitWakeUp(now + delay); // New calls wake the thread, too.
       }
     }
 
@@ -556,7 +566,7 @@ public final class BlockingBackend implements ElectionBackend {
                 result.complete(new WriteOutcome.Conflict(Optional.ofNullable(current.get(path)))));
         current.forEach((path, record) -> notice(path, record.version()));
         if (hasSkipped) {
-          park(System.nanoTime() + LOCKED_PAUSE.toNanos());
+          awaitWakeUp(System.nanoTime() + LOCKED_PAUSE.toNanos());
         }
       }
     }
@@ -643,7 +653,7 @@ public final class BlockingBackend implements ElectionBackend {
             reads.isEmpty() && writes.isEmpty() && warningCalls.isEmpty() && listings.isEmpty();
       }
       if (isIdle && isNeeded()) {
-        park(nextComparison);
+        awaitWakeUp(nextComparison);
       }
     }
 
@@ -671,13 +681,22 @@ public final class BlockingBackend implements ElectionBackend {
       while (isNeeded() && System.nanoTime() - end < 0 && (!awaitsRecovery || needsRecovery())) {
         // New calls wake the thread, too. The end of a recovery does not.
         long soon = System.nanoTime() + RECOVERY_POLL.toNanos();
-        park(awaitsRecovery && soon - end < 0 ? soon : end);
+        awaitWakeUp(awaitsRecovery && soon - end < 0 ? soon : end);
       }
     }
 
-    private void park(long end) {
-      LockSupport.parkNanos(this, end - System.nanoTime());
-      Thread.interrupted(); // Has no meaning for this thread.
+    void wakeUp() {
+      wakeUps.offer(true);
+    }
+
+    /** Waits for {@link #wakeUp}, at most until a time on the monotonic clock. */
+    private void awaitWakeUp(long end) {
+      try {
+        wakeUps.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+      } catch (InterruptedException e) {
+        // Only abort() interrupts this thread, and the callers then see that it is no longer
+        // needed.
+      }
     }
   }
 }

@@ -45,7 +45,7 @@ public final class Calls {
    */
   public <T> CompletableFuture<T> begin(String request, Function<BackendException, T> unanswered) {
     CompletableFuture<T> call = new CompletableFuture<>();
-    End unused = limit(call, request, unanswered);
+    limit(call, request, unanswered);
     return call;
   }
 
@@ -66,17 +66,16 @@ public final class Calls {
       Function<BackendException, T> unanswered) {
     CompletableFuture<T> call = new CompletableFuture<>();
     End end = limit(call, request, unanswered);
-    CompletableFuture<?> unused = call.whenComplete((value, error) -> source.cancel(false));
-    unused =
-        source.whenComplete(
-            (value, error) -> {
-              if (error == null) {
-                loop.execute(() -> complete(call, () -> result.apply(value)));
-              } else {
-                boolean refused = error instanceof BackendException e && e.isRefusal();
-                loop.execute(() -> end.because(String.valueOf(error.getMessage()), refused));
-              }
-            });
+    call.whenComplete((value, error) -> source.cancel(false));
+    source.whenComplete(
+        (value, error) -> {
+          if (error == null) {
+            loop.execute(() -> complete(call, () -> result.apply(value)));
+          } else {
+            boolean refused = error instanceof BackendException e && e.isRefusal();
+            loop.execute(() -> end.because(String.valueOf(error.getMessage()), refused));
+          }
+        });
     return call;
   }
 
@@ -121,12 +120,11 @@ public final class Calls {
             () ->
                 end.because(
                     "no answer within " + timeout.toMillis() + " ms; " + found.get(), false));
-    CompletableFuture<?> unused =
-        call.whenComplete(
-            (value, error) -> {
-              open.remove(end);
-              timer.close();
-            });
+    call.whenComplete(
+        (value, error) -> {
+          open.remove(end);
+          timer.close();
+        });
     if (closed.get()) {
       endAsClosed(end);
     }

@@ -121,7 +121,7 @@ final class HandoverCall implements RecordClient.Listener<ElectionRecord> {
   }
 
   @Override
-  public void found(long version, Optional<ElectionRecord> content) {
+  public void recordSeen(long version, Optional<ElectionRecord> content) {
     Optional<Answer> answer = content.flatMap(election -> election.answerTo(request.id()));
     if (answer.isEmpty()) {
       return; // Not answered yet, a stale read, or the record was deleted.
@@ -145,7 +145,7 @@ final class HandoverCall implements RecordClient.Listener<ElectionRecord> {
                   ? Optional.of(election.answered(HandoverOutcome.NO_ANSWER))
                   : Optional.empty(),
           election -> {
-            found(0, election);
+            recordSeen(0, election);
             if (ended) {
               return;
             }

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.core.loop.Timer;
 import io.primacy.election.core.record.SessionRecord;
-import io.primacy.election.core.record.UnreadableRecordException;
 import io.primacy.election.core.rules.Peer;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
@@ -148,17 +147,15 @@ final class NodeNames {
       if (record.isEmpty()) {
         return new Name(session.after(0, Optional.empty(), now), false);
       }
-      try {
-        long version = record.get().version();
-        SessionRecord content =
-            SessionRecord.FORMAT.refusingBlocked().decoder().decode(record.get().value());
-        boolean renewed = session.seen() && version != session.version();
-        return new Name(
-            session.after(version, Optional.of(content), now),
-            content.open() && (inUse || renewed));
-      } catch (UnreadableRecordException e) {
+      Optional<SessionRecord> content =
+          SessionRecord.FORMAT.refusingBlocked().decoder().tryDecode(record.get().value());
+      if (content.isEmpty()) {
         return new Name(Peer.UNSEEN, true);
       }
+      long version = record.get().version();
+      boolean renewed = session.seen() && version != session.version();
+      return new Name(
+          session.after(version, content, now), content.get().open() && (inUse || renewed));
     }
 
     boolean isClosed() {

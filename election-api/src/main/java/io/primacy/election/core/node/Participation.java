@@ -361,7 +361,7 @@ final class Participation
   // ---- What the store shows
 
   @Override
-  public void found(long version, Optional<ElectionRecord> content) {
+  public void recordSeen(long version, Optional<ElectionRecord> content) {
     content.ifPresent(this::warnIfRewound);
     content.ifPresent(this::warnIfKeptFromLeading);
     state = state.withRecord(version, content, context.now());

@@ -169,7 +169,7 @@ final class Peers {
     }
 
     @Override
-    public void found(long version, Optional<SessionRecord> content) {
+    public void recordSeen(long version, Optional<SessionRecord> content) {
       long now = context.now();
       // A node that was silent for its lease counts as dead, so its next renewal is news.
       boolean wasAlive =

@@ -7,8 +7,8 @@ import io.primacy.election.core.record.ElectionRecord;
 import io.primacy.election.core.record.ElectionRecord.Cause;
 import io.primacy.election.core.record.ElectionRecord.Transition;
 import io.primacy.election.core.record.Line;
+import io.primacy.election.core.record.RecordFormat;
 import io.primacy.election.core.record.SessionRecord;
-import io.primacy.election.core.record.UnreadableRecordException;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.RecordUpdate;
 import io.primacy.election.core.store.StoreFailures;
@@ -249,15 +249,8 @@ final class RecordRepair {
   }
 
   private boolean isUsable(byte[] value) {
-    try {
-      boolean isSession = key.kind().equals(SessionRecord.KIND);
-      (isSession ? SessionRecord.FORMAT : ElectionRecord.FORMAT)
-          .refusingBlocked()
-          .decoder()
-          .decode(value);
-      return true;
-    } catch (UnreadableRecordException e) {
-      return false;
-    }
+    boolean isSession = key.kind().equals(SessionRecord.KIND);
+    RecordFormat<?> format = isSession ? SessionRecord.FORMAT : ElectionRecord.FORMAT;
+    return format.refusingBlocked().decoder().tryDecode(value).isPresent();
   }
 }

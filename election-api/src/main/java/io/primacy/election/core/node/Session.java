@@ -381,7 +381,7 @@ final class Session implements RecordClient.Listener<SessionRecord> {
   // ---- Answers from the store
 
   @Override
-  public void found(long version, Optional<SessionRecord> content) {
+  public void recordSeen(long version, Optional<SessionRecord> content) {
     boolean changed = !seen.seen() || version != seen.version();
     seen = seen.after(version, content, context.now());
     if (changed) {

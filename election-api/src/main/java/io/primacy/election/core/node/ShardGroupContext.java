@@ -160,7 +160,7 @@ final class ShardGroupContext implements GroupContext {
     }
 
     @Override
-    public void found(long newVersion, Optional<byte[]> found) {
+    public void recordSeen(long newVersion, Optional<byte[]> found) {
       version = newVersion;
       content = found;
     }

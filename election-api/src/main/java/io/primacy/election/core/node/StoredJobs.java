@@ -216,7 +216,7 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
   }
 
   @Override
-  public void found(long version, Optional<JobsRecord> content) {
+  public void recordSeen(long version, Optional<JobsRecord> content) {
     publish(new Found<>(version, content));
   }
 

@@ -1,6 +1,7 @@
 package io.primacy.election.core.record;
 
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -15,6 +16,15 @@ public record RecordFormat<T>(
 
   public interface Decoder<T> {
     T decode(byte[] bytes) throws UnreadableRecordException;
+
+    /** The content, or empty if it is unreadable and the caller does not need to know why. */
+    default Optional<T> tryDecode(byte[] bytes) {
+      try {
+        return Optional.of(decode(bytes));
+      } catch (UnreadableRecordException e) {
+        return Optional.empty();
+      }
+    }
   }
 
   /** The same format, but a blocked record counts as unreadable. */

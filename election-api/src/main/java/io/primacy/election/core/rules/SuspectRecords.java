@@ -6,7 +6,6 @@ import io.primacy.election.core.record.ElectionRecord;
 import io.primacy.election.core.record.RecordFormat;
 import io.primacy.election.core.record.RecoveryRecord;
 import io.primacy.election.core.record.SessionRecord;
-import io.primacy.election.core.record.UnreadableRecordException;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.util.Map;
 import java.util.Optional;
@@ -49,11 +48,7 @@ public record SuspectRecords(
 
   /** A damaged record must not prevent a recovery: it is kept as it is, for {@code repair}. */
   static <T> Optional<T> decode(byte[] bytes, RecordFormat.Decoder<T> decoder) {
-    try {
-      return Optional.of(decoder.decode(bytes));
-    } catch (UnreadableRecordException e) {
-      return Optional.empty();
-    }
+    return decoder.tryDecode(bytes);
   }
 
   private static boolean isOfKind(String path, String kind) {

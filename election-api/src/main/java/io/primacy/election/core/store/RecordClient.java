@@ -30,8 +30,11 @@ public final class RecordClient<T> extends RecordReader {
 
   public interface Listener<T> {
 
-    /** The record as it was read or written, or as it prevented a write. */
-    void found(long version, Optional<T> content);
+    /**
+     * Passes the latest known state of the record: from a read, a successful write or a conflict.
+     * The listener remembers it here, and acts on it in {@link #decide}.
+     */
+    void recordSeen(long version, Optional<T> content);
 
     /** The outcome of a write is unknown. It expected this version and may still take effect. */
     void outcomeUnknown(long expectedVersion);
@@ -270,7 +273,7 @@ public final class RecordClient<T> extends RecordReader {
     }
     latest = version;
     content = found;
-    listener.found(version, found);
+    listener.recordSeen(version, found);
   }
 
   @Override

@@ -5,6 +5,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.net.URL;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -100,13 +101,13 @@ public final class ApplicationDataSource {
   public ApplicationDataSource(DataSource source, Kind kind) {
     this.source = source;
     this.kind = kind;
-    String unused = url(levels());
+    requireUrl(levels());
   }
 
   /** Reads everything again, because the application may change its password. */
   public JdbcLogin login() {
     List<DataSource> levels = levels();
-    JdbcLogin login = new JdbcLogin(url(levels), options(levels.get(levels.size() - 1)));
+    JdbcLogin login = new JdbcLogin(requireUrl(levels), options(levels.get(levels.size() - 1)));
     for (DataSource level : levels) {
       Properties credentials = credentials(settings(level));
       for (String name : credentials.stringPropertyNames()) {
@@ -206,7 +207,7 @@ public final class ApplicationDataSource {
     return found == null ? level : found;
   }
 
-  private String url(List<DataSource> levels) {
+  private String requireUrl(List<DataSource> levels) {
     String found = urlOf(levels.get(levels.size() - 1));
     String url = found == null ? null : WRAPPER.matcher(found).replaceFirst("");
     if (url == null || !kind.accepts.test(url)) {
@@ -257,8 +258,8 @@ public final class ApplicationDataSource {
   }
 
   /*
-   * The last resort, for a wrapper that has no getter and whose unwrap finds nothing. That includes
-   * each wrapper that passes unwrap on to Tomcat's pool, which always answers null.
+   * The last resort, for a wrapper without a getter around Tomcat's pool (see PoolsTest.tomcat). That
+   * pool answers every unwrap with null, so the wrapper's field is the only way to reach it.
    */
   private static @Nullable DataSource onlyFieldOf(DataSource outer) {
     Set<DataSource> found = Collections.newSetFromMap(new IdentityHashMap<>());

@@ -174,7 +174,7 @@ class RecordClientTest {
 
   private final class Seeing implements RecordClient.Listener<String> {
     @Override
-    public void found(long version, Optional<String> content) {
+    public void recordSeen(long version, Optional<String> content) {
       seen.add(content);
     }
 
