@@ -148,7 +148,8 @@ public interface StoreRecovery {
    * @param id differs from the one of each copy, and after each promotion
    * @param name identifies it in the sets below, once it has been replaced
    * @param previous the other servers on which the records were last used, as far as the records
-   *     and this process know; empty if that was this server
+   *     and this process know; empty if that was this server. The empty string stands for a server
+   *     whose name is unknown
    * @param readOnly the other servers that were just seen to accept no writes
    * @param writable the addresses of other servers that were just seen to accept writes
    * @param mayBeReplica whether it also accepted writes while the previous server was the primary,

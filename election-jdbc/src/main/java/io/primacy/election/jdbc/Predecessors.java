@@ -14,8 +14,8 @@ import java.util.Set;
 record Predecessors(
     ServerIdentity self, ServerState state, Optional<ServerNote> note, List<ServerIdentity> used) {
 
-  /** No server has this name, so none can be seen to be read-only in its place. */
-  static final String UNKNOWN = "an unknown server";
+  /** How {@code StoreRecovery.Servers} represents a server whose name is unknown. */
+  static final String UNKNOWN = "";
 
   /**
    * Their names; empty if there is none but this server.
@@ -30,7 +30,7 @@ record Predecessors(
         names.add(UNKNOWN);
       }
     } else if (currentNote().isEmpty()) {
-      names.add(state.owner().isEmpty() ? UNKNOWN : state.owner());
+      names.add(state.owner()); // Empty, and so unknown, if the tables name no owner.
     } else if (!isHere(currentNote().get().place())) {
       names.add(currentNote().get().name());
     }

@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * How far a recovery of the store has come, as stored. All processes that take part continue from
@@ -27,6 +28,9 @@ public record RecoveryProgress(
     long remembered,
     Optional<String> evidence,
     Optional<Floor> floor) {
+
+  /** No real server has this name, so this predecessor is never seen to be read-only. */
+  public static final String UNKNOWN_SERVER = "an unknown server";
 
   /**
    * What every version, epoch and incarnation is raised to.
@@ -101,5 +105,12 @@ public record RecoveryProgress(
         values.count("remembered"),
         evidence,
         floor);
+  }
+
+  /** The names to store for the previous servers that a backend reports. Empty means unknown. */
+  public static Set<String> storedNames(Set<String> reported) {
+    return reported.stream()
+        .map(name -> name.isEmpty() ? UNKNOWN_SERVER : name)
+        .collect(Collectors.toSet());
   }
 }

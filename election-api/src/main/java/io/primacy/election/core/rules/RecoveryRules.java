@@ -50,8 +50,6 @@ public record RecoveryRules(
   /** Progress with an older floor may come from a backup, and its tokens may have been granted. */
   private static final Duration FLOOR_LASTS = Duration.ofMinutes(5);
 
-  private static final String UNKNOWN_SERVER = "an unknown server";
-
   /** What to do next. */
   public sealed interface Decision {
 
@@ -135,9 +133,9 @@ public record RecoveryRules(
     if (safety.hasRival(servers)) {
       return new Decision.Blocked(Obstacle.RIVALS, servers.writable());
     }
-    Set<String> previous = new HashSet<>(servers.previous());
+    Set<String> previous = new HashSet<>(RecoveryProgress.storedNames(servers.previous()));
     if (found.progress().isPresent() && stored().isEmpty()) {
-      previous.add(UNKNOWN_SERVER);
+      previous.add(RecoveryProgress.UNKNOWN_SERVER);
     }
     stored().ifPresent(earlier -> previous.addAll(earlier.previous()));
     stored()

@@ -41,7 +41,7 @@ public class RecoverySafety {
    */
   public boolean isCurrent(RecoveryProgress progress, Findings found, long stored) {
     long expected = aboveRemembered(Math.max(stored, progress.remembered()), found.clock());
-    return progress.previous().containsAll(found.servers().previous())
+    return progress.previous().containsAll(RecoveryProgress.storedNames(found.servers().previous()))
         && found.remembered() <= expected;
   }
 
