@@ -51,14 +51,7 @@ class OtherSpiTest {
             "Tide",
             source("Tide", "tide", "").replace(failing, opening.formatted("TideBackend")),
             "TideBackend",
-            backend.formatted("TideBackend"),
-            // Its backend is named by another class, so that only open() shows it.
-            "Surf",
-            source("Surf", "surf", "").replace(failing, "return Surfer.open();"),
-            "Surfer",
-            "class Surfer { static SurfBackend open() { return new SurfBackend(); } }",
-            "SurfBackend",
-            backend.formatted("SurfBackend")));
+            backend.formatted("TideBackend")));
   }
 
   @BeforeEach
@@ -67,19 +60,33 @@ class OtherSpiTest {
   }
 
   @Test
-  void aStoreForAnotherSpiIsNotListedButReported() {
-    path.compiled(classes, "a", "Tide", "TideBackend").offering("b", LakeProvider.class.getName());
-    String reason =
-        "TideBackend was built for another version of Primacy's SPI: it needs"
-            + " io.primacy.election.spi.Cell"
-            + REMEDY;
+  void aProviderForAnotherSpiIsNotListedButReported(@TempDir Path older) throws IOException {
+    ServicePath.compile(
+        older,
+        Map.of(
+            "io/primacy/election/spi/ElectionProvider",
+            """
+            package io.primacy.election.spi;
+            public interface ElectionProvider { String name(); }
+            """,
+            "Ebb",
+            """
+            public class Ebb implements io.primacy.election.spi.ElectionProvider {
+              public String name() { return "ebb"; }
+            }
+            """));
+    path.compiled(older, "a", "Ebb").offering("b", LakeProvider.class.getName());
     path.in(
         () -> {
           Providers providers = Providers.onClassPath();
           assertEquals(List.of("lake"), providers.available().stream().map(p -> p.name()).toList());
-          assertEquals(List.of(reason), providers.broken());
+          assertThat(providers.broken()).hasSize(1);
+          String reason = providers.broken().get(0);
+          assertThat(reason)
+              .startsWith("Ebb was built for another version of Primacy's SPI: it has no method")
+              .endsWith(REMEDY);
           String refusal =
-              assertThrows(ConfigurationException.class, () -> providers.get("tide")).getMessage();
+              assertThrows(ConfigurationException.class, () -> providers.get("ebb")).getMessage();
           assertEquals(reason + ".", refusal);
           return null;
         });
@@ -87,17 +94,22 @@ class OtherSpiTest {
 
   @Test
   void aBackendForAnotherSpiIsRefusedWhenItIsOpened() {
-    path.compiled(classes, "a", "Surf", "Surfer", "SurfBackend");
+    path.compiled(classes, "a", "Tide", "TideBackend");
     path.in(
         () -> {
           ElectionsConfig config =
               ElectionsConfig.builder()
                   .node("n1")
-                  .provider(Providers.onClassPath().get("surf"))
+                  .provider(Providers.onClassPath().get("tide"))
                   .build();
           String refusal =
               assertThrows(BackendException.class, () -> Elections.open(config)).getMessage();
-          assertThat(refusal).endsWith(REMEDY + ".");
+          assertThat(refusal)
+              .isEqualTo(
+                  "TideBackend was built for another version of Primacy's SPI: it needs"
+                      + " io.primacy.election.spi.Cell"
+                      + REMEDY
+                      + ".");
           return null;
         });
   }
