@@ -16,7 +16,9 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import picocli.CommandLine.Help.Ansi;
 
 /**
@@ -26,6 +28,9 @@ import picocli.CommandLine.Help.Ansi;
 final class TckComparison {
 
   private static final String NOT_RUN = "NOT_RUN";
+
+  /** The stores in this repository that users cannot install. */
+  private static final Set<String> EXAMPLES = Set.of("etcd", "simulated", "sqlite");
 
   private final List<KitReport> reports;
   private final Map<String, String> titles = new LinkedHashMap<>();
@@ -103,63 +108,85 @@ final class TckComparison {
 
   /** The page docs/reference/compatibility.md. */
   String markdown() {
-    StringBuilder text = new StringBuilder();
-    text.append(
+    String stores =
         """
-        # Which store passes which rule
+        # Store compatibility
 
-        The compatibility kit tests each store with the %d rules of [spec.md](../internals/spec.md). A store does not
-        claim a rule if it does not declare the necessary capability, or if its tests cannot inject
-        the fault; its page names these rules. `./primacy tck-report` writes this page (`--markdown`) and
-        those of the stores (`--pages`), and the build fails if they differ from the reports of the kit.
+        The compatibility kit tests every store against the %d rules of the [specification](../internals/spec.md).
+        A rule is *not claimed* if the store does not declare the capability that it needs, or if the
+        store's test harness cannot inject the fault.
 
-        | Store | Status | Passed | Failed | Not claimed | Capabilities |
-        |---|---|---:|---:|---:|---|
+        `./primacy tck-report --markdown` generates this page, and the build fails if it contradicts
+        the kit's reports.
         """
-            .formatted(titles.size()));
-    reports.forEach(report -> text.append(row(report)));
-    return text.toString();
+                .formatted(titles.size())
+            + table(report -> !EXAMPLES.contains(report.provider()));
+    if (reports.stream().map(KitReport::provider).noneMatch(EXAMPLES::contains)) {
+      return stores;
+    }
+    return stores
+        + """
+
+        ## Examples
+
+        These are not part of Primacy's packages, and are not meant for production. They serve as
+        [examples for store authors](../internals/write-a-store.md), or, in the case of `simulated`, for tests.
+        """
+        + table(report -> EXAMPLES.contains(report.provider()));
+  }
+
+  private String table(Predicate<KitReport> included) {
+    return "\n| Store | Tested with | Result | Capabilities | Not claimed |\n|---|---|---|---|---|\n"
+        + reports.stream().filter(included).map(TckComparison::row).collect(joining());
   }
 
   /** The line of a store on the page docs/reference/compatibility.md. */
   static String row(KitReport report) {
-    return "| [%1$s](compatibility/%1$s.md) | %2$s | %3$d | %4$d | %5$d | %6$s |\n"
+    long failed = report.count("FAILED");
+    return "| %s | %s | %s: %d of %d%s | %s | %s |\n"
         .formatted(
             report.provider(),
+            String.join("<br>", testedWith(report)),
             report.status().toLowerCase(ROOT),
             report.count("PASSED"),
-            report.count("FAILED"),
-            report.count("NOT_CLAIMED"),
-            words(report.capabilities()));
+            report.rules().size(),
+            failed == 0 ? "" : " passed, " + failed + " failed",
+            words(report.capabilities()),
+            String.join("<br>", notClaimed(report)));
   }
 
-  /** The pages of the stores, {@code docs/reference/compatibility/<provider>.md}, by provider. */
+  /** A separate page for each store, by provider, for vendors who publish their results. */
   Map<String, String> pages() {
     Map<String, String> pages = new TreeMap<>();
     for (KitReport report : reports) {
       StringBuilder text = new StringBuilder();
       text.append("# Compatibility of %s\n\n".formatted(report.provider()));
-      text.append("* [results of all stores](../compatibility.md)\n");
-      report.about().forEach((name, value) -> text.append("* %s: %s\n".formatted(name, value)));
-      reasons(report)
-          .forEach(
-              (reason, names) ->
-                  text.append("* not claimed, because ")
-                      .append(reason)
-                      .append(": ")
-                      .append(
-                          names.entrySet().stream()
-                              .map(
-                                  name ->
-                                      "%s (%s)"
-                                          .formatted(
-                                              words(List.of(name.getKey())),
-                                              String.join(", ", name.getValue())))
-                              .collect(joining(", ")))
-                      .append('\n'));
+      testedWith(report).forEach(line -> text.append("* " + line + "\n"));
+      notClaimed(report).forEach(line -> text.append("* not claimed, because " + line + "\n"));
       pages.put(report.provider(), text.toString());
     }
     return pages;
+  }
+
+  /** The servers and libraries of a run. */
+  static List<String> testedWith(KitReport report) {
+    return report.about().entrySet().stream()
+        .map(entry -> entry.getKey() + ": " + entry.getValue())
+        .toList();
+  }
+
+  /** One line for each reason why rules are not claimed. */
+  static List<String> notClaimed(KitReport report) {
+    return reasons(report).entrySet().stream()
+        .map(reason -> reason.getKey() + ": " + withTheirRules(reason.getValue()))
+        .toList();
+  }
+
+  private static String withTheirRules(Map<String, List<String>> rulesByName) {
+    return rulesByName.entrySet().stream()
+        .map(
+            name -> words(List.of(name.getKey())) + " (" + String.join(", ", name.getValue()) + ")")
+        .collect(joining(", "));
   }
 
   /**

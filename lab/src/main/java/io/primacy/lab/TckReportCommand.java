@@ -45,8 +45,7 @@ final class TckReportCommand implements Callable<Integer> {
   @Option(
       names = "--pages",
       paramLabel = "DIR",
-      description =
-          "Write a page for each backend into this folder, as in docs/reference/compatibility.")
+      description = "Also write a separate page for each store into this folder.")
   private @Nullable Path pages;
 
   @Mixin private final Output output = new Output();

@@ -135,9 +135,23 @@ class TckReportCommandTest {
 
     Answer answer = run("tck-report", "--markdown", folder.toString());
 
-    assertThat(answer.out()).contains(" with the 2 rules of [spec.md](../internals/spec.md)");
     assertThat(answer.out())
-        .endsWith("| [lake](compatibility/lake.md) | passed | 1 | 0 | 1 | remote clients |\n");
+        .contains(" the 2 rules of the [specification](../internals/spec.md)")
+        .contains("\n| lake | ")
+        .endsWith(
+            " | passed: 1 of 2 | remote clients"
+                + " | the harness cannot inject: stop one server (CALL-8) |\n");
+  }
+
+  @Test
+  void thePageKeepsExamplesApartFromTheStoresThatShip() throws IOException {
+    report("etcd", "PASSED", PASSED);
+    report("postgres", "PASSED", PASSED);
+
+    Answer answer = run("tck-report", "--markdown", folder.toString());
+
+    assertThat(answer.out()).containsSubsequence("| postgres |", "## Examples", "| etcd |");
+    assertThat(answer.out()).containsOnlyOnce("| etcd |").containsOnlyOnce("| postgres |");
   }
 
   @Test

@@ -2,7 +2,6 @@ package io.primacy.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,8 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -37,23 +36,20 @@ class CompatibilityTest {
   private static final Pattern RULE = Pattern.compile("[A-Z]+-\\d+");
   private static final Pattern ROW =
       Pattern.compile(
-          "(?m)^\\| \\[(.+)]\\(compatibility/.*\\) \\| passed \\| (\\d+) \\| (\\d+) \\| (\\d+) \\|");
+          "(?m)^\\| (\\S+) \\|[^|]*\\| passed: (\\d+) of (\\d+) \\|[^|]*\\|([^|]*)\\|$");
 
   @Test
-  void thePagesListTheExistingRules() throws IOException {
+  void thePageListsTheExistingRules() throws IOException {
     Set<String> rules =
         found(RULE_OF_SPEC, Files.readString(ROOT.resolve("docs/internals/spec.md")));
+    List<MatchResult> rows = ROW.matcher(Files.readString(PAGE)).results().toList();
     assertThat(rules).isNotEmpty();
-    for (MatchResult row : ROW.matcher(Files.readString(PAGE)).results().toList()) {
-      int all = 0;
-      for (int column = 2; column <= row.groupCount(); column++) {
-        all += Integer.parseInt(row.group(column));
-      }
-      assertEquals(rules.size(), all, row.group());
-      Path page = ROOT.resolve("docs/reference/compatibility/" + row.group(1) + ".md");
-      Set<String> named = found(RULE, Files.readString(page));
-      assertEquals(Integer.parseInt(row.group(4)), named.size(), page::toString);
-      assertTrue(rules.containsAll(named), () -> page + " names a rule that does not exist");
+    assertThat(rows).isNotEmpty();
+    for (MatchResult row : rows) {
+      Set<String> notClaimed = found(RULE, row.group(4));
+      assertEquals(rules.size(), Integer.parseInt(row.group(3)), row.group());
+      assertEquals(rules.size(), Integer.parseInt(row.group(2)) + notClaimed.size(), row.group());
+      assertThat(notClaimed).as(row.group()).isSubsetOf(rules);
     }
   }
 
@@ -87,27 +83,17 @@ class CompatibilityTest {
         reports.add(TckComparison.KitReport.read(file));
       }
     }
-    TckComparison comparison = new TckComparison(reports);
-    for (Map.Entry<String, String> ofStore : comparison.pages().entrySet()) {
-      assertEquals(
-          ofStore.getValue(),
-          Files.readString(
-              ROOT.resolve("docs/reference/compatibility/" + ofStore.getKey() + ".md")),
-          "If the reports are right, run ./primacy tck-report --pages=docs/reference/compatibility");
-    }
-    String page = Files.readString(PAGE);
+    List<String> page = Files.readAllLines(PAGE);
     for (TckComparison.KitReport report : reports) {
-      if (report.status().equals("INCONCLUSIVE")) {
-        continue; // A run on a busy machine neither confirms nor contradicts the page.
-      }
-      assertThat(page)
-          .as(
-              () ->
-                  "docs/reference/compatibility.md differs from the report of "
-                      + report.provider()
-                      + ". If it is right, write this line: "
-                      + TckComparison.row(report))
-          .contains(TckComparison.row(report));
+      String row = TckComparison.row(report).strip();
+      // The result of a run on a busy machine neither confirms nor contradicts the page.
+      UnaryOperator<String> compared =
+          report.status().equals("INCONCLUSIVE")
+              ? line -> line.replaceFirst("\\| \\w+: \\d+ of \\d+[^|]*", "")
+              : UnaryOperator.identity();
+      assertThat(page.stream().map(compared))
+          .as("If the report is right, write this into docs/reference/compatibility.md: %s", row)
+          .contains(compared.apply(row));
     }
   }
 
