@@ -29,18 +29,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the example of the README and the commands of docs/develop/spring-boot.md. */
+/** Follows the quick start of the README: its database, its application and its commands. */
 @Tag("service")
 final class DocumentationTest {
-
-  private static final String HEADER =
-      """
-      package payments;
-      import io.primacy.spring.*;
-      import org.springframework.boot.SpringApplication;
-      import org.springframework.boot.autoconfigure.SpringBootApplication;
-      import org.springframework.scheduling.annotation.*;
-      """;
 
   /** Without the object mapper of another test, which starts slowly, and without a web server. */
   private static final String CLASS_PATH =
@@ -71,9 +62,9 @@ final class DocumentationTest {
   @Test
   void oneInstancePaysAndCommandsMoveThisToTheOther() throws Exception {
     String readme = Files.readString(Path.of("..", "README.md"));
-    String document = Files.readString(Path.of("..", "docs", "develop", "spring-boot.md"));
+    String quickStart = readme.substring(readme.indexOf("## Quick start"));
     Path source = directory.resolve("Payments.java");
-    Files.writeString(source, HEADER + block(readme, "java"));
+    Files.writeString(source, block(quickStart, "java"));
     int failed =
         ToolProvider.getSystemJavaCompiler()
             .run(
@@ -81,26 +72,29 @@ final class DocumentationTest {
     assertEquals(0, failed);
 
     try (PostgresServer server = PostgresServer.start()) {
-      String yaml = block(readme, "yaml");
-      assertEquals(3, yaml.lines().count());
+      String yaml = block(quickStart, "yaml");
       try (Connection connection = server.dataSource().getConnection();
           Statement statement = connection.createStatement()) {
-        statement.execute("CREATE ROLE payments LOGIN");
-        statement.execute("CREATE DATABASE payments OWNER payments");
+        for (String sql : block(quickStart, "sql").lines().toList()) {
+          statement.execute(sql);
+        }
       }
       Files.writeString(
           directory.resolve("application.yaml"),
           yaml.replace("localhost/", "localhost:" + server.port() + "/"));
 
       Matcher export =
-          Pattern.compile("export PRIMACY_URL=(\\S+) PRIMACY_USER=(\\S+)").matcher(document);
+          Pattern.compile("export PRIMACY_URL=(\\S+) PRIMACY_USER=(\\S+) PGPASSWORD=(\\S+)")
+              .matcher(quickStart);
       assertTrue(export.find(), "The page does not show how commands reach the database");
       store =
           Map.of(
               "PRIMACY_URL",
               export.group(1).replace("localhost/", "localhost:" + server.port() + "/"),
               "PRIMACY_USER",
-              export.group(2));
+              export.group(2),
+              "PGPASSWORD",
+              export.group(3));
 
       Path first = start("first");
       awaitPayments(first, 1);
@@ -113,7 +107,13 @@ final class DocumentationTest {
           .until(() -> command("status --json").contains("\"payments-2\""));
       assertEquals(0, payments(second));
 
-      command("handover payments payments-2 --reason maintenance --yes");
+      List<String> outputs =
+          Pattern.compile("(?m)^\\./primacy (.*?) +#")
+              .matcher(quickStart)
+              .results()
+              .map(line -> command(line.group(1)))
+              .toList();
+      assertThat(outputs).hasSize(3).last().asString().contains("maintenance");
       awaitPayments(second, 1);
 
       long before = payments(first);
@@ -160,12 +160,9 @@ final class DocumentationTest {
     Path output = directory.resolve(name + ".log");
     List<String> line = new ArrayList<>(JAVA);
     line.addAll(List.of("-cp", directory + File.pathSeparator + CLASS_PATH, "payments.Payments"));
-    processes.add(
-        new ProcessBuilder(line)
-            .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start());
+    ProcessBuilder start = new ProcessBuilder(line).directory(directory.toFile());
+    start.environment().put("PGPASSWORD", store.get("PGPASSWORD"));
+    processes.add(start.redirectErrorStream(true).redirectOutput(output.toFile()).start());
     return output;
   }
 

@@ -62,12 +62,14 @@ final class BenchSettings {
         });
   }
 
-  /** Writes the page of the folder, and after a full run the project's README. */
+  /** Writes the page of the folder, and after a full run the tables that quote it. */
   void writePages(ResultFolder folder) throws IOException {
     Report report = Measurements.report(folder.read());
     folder.writePage(report);
     if (out == null && !quick) {
       ResultFolder.replaceGenerated(root().resolve("README.md"), report.readme());
+      ResultFolder.replaceGenerated(
+          root().resolve("docs/start/alternatives.md"), report.alternatives());
     }
   }
 

@@ -84,6 +84,8 @@ class BenchTest {
           Files.readString(folder.resolve(file)), Files.readString(published.resolve(file)), file);
     }
     assertEquals(report.readme(), ResultFolder.generated(ROOT.resolve("README.md")));
+    assertEquals(
+        report.alternatives(), ResultFolder.generated(ROOT.resolve("docs/start/alternatives.md")));
   }
 
   /** Older versions stored other texts and more fields with the same figures. */

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A row of the table in the project's README, which compares Primacy with the best alternative that
- * was measured.
+ * A row of the table in docs/start/alternatives.md, which compares Primacy with the best
+ * alternative that was measured.
  *
  * @param measurement the name of the measurement
  */
@@ -17,23 +17,37 @@ record Claim(String title, String measurement, String quantity) {
 
   private static final String LATE_WRITES = "writes after another one led";
 
+  private static final Claim FAILOVER =
+      new Claim("Failover after a crash, PostgreSQL", "postgres", "kill -9");
+  private static final Claim HANDOVER =
+      new Claim("Planned handover, PostgreSQL", "postgres", "close");
+  private static final Claim TWO_LEADERS =
+      new Claim("Two leaders after a frozen one resumes, ZooKeeper", "belief", "frozen");
+  private static final Claim START =
+      new Claim("Start of a Spring Boot application", "start", "start");
+
+  /**
+   * The few rows of the project's README. They show what Primacy costs as well as what it gains.
+   */
+  static final List<Claim> HEADLINES = List.of(FAILOVER, HANDOVER, TWO_LEADERS, START);
+
   /** All rows in their order. */
   static final List<Claim> ALL =
       List.of(
-          new Claim("Failover after a crash, PostgreSQL", "postgres", "kill -9"),
+          FAILOVER,
           new Claim("Failover after a crash, ZooKeeper", "crash", "kill -9"),
-          new Claim("Planned handover, PostgreSQL", "postgres", "close"),
+          HANDOVER,
           new Claim("Planned handover, MariaDB", "mysql", "close"),
           new Claim("Planned handover, ZooKeeper", "handover", "close"),
           new Claim("The same, first one in a new JVM", "handover", "first handover"),
-          new Claim("Two leaders after a frozen one resumes, ZooKeeper", "belief", "frozen"),
+          TWO_LEADERS,
           new Claim("Its late writes without fencing, ZooKeeper", "frozen", LATE_WRITES),
           new Claim("The same, PostgreSQL", "postgres", "frozen, " + LATE_WRITES),
           new Claim(
               "Acquiring 1,000 new elections, per election", "elections", "acquire each of 1,000"),
           new Claim("Heap per election", "elections", "heap of each of 1,000"),
           new Claim("Asking \"am I the leader?\"", "calls", "time of a call"),
-          new Claim("Start of a Spring Boot application", "start", "start"));
+          START);
 
   /** The cells of the row; empty if one side was not measured. */
   Optional<List<String>> row(List<Section> sections) {

@@ -80,10 +80,19 @@ public final class Report {
 
   /** The table in the project's README. */
   public String readme() {
+    return table(Claim.HEADLINES);
+  }
+
+  /** The table in docs/start/alternatives.md. */
+  public String alternatives() {
+    return table(Claim.ALL);
+  }
+
+  private String table(List<Claim> claims) {
     StringBuilder text = new StringBuilder();
     text.append(row("", "Lease", "Primacy", "Other", "Compared with", "Better"));
     text.append("|---|---:|---:|---:|---|---|\n");
-    for (Claim claim : Claim.ALL) {
+    for (Claim claim : claims) {
       claim.row(sections).ifPresent(cells -> text.append(row(cells.toArray(String[]::new))));
     }
     return text.append("\n").toString();

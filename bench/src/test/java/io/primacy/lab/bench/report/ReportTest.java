@@ -149,23 +149,22 @@ class ReportTest {
   }
 
   @Test
-  void theReadmeComparesWithTheBestAlternativeAndNamesTheWinner() {
-    assertReadme("| 2 s | 6 ms | 3 ms | Fast | Fast |\n", ALL);
-    assertReadme("| 2 s | 6 ms | 5 ms | Equal | tie |\n", result(OURS, close("Equal", 4, 5, 5, 9)));
-    assertReadme(
-        "| 2 s | 6 ms | 9 ms | Slow | Primacy |\n", result(OURS, close("Slow", 8, 9, 9, 10)));
-    assertThat(report(result(OURS), CLOSE).readme())
+  void theTableComparesWithTheBestAlternativeAndNamesTheWinner() {
+    assertRow("| 2 s | 6 ms | 3 ms | Fast | Fast |\n", ALL);
+    assertRow("| 2 s | 6 ms | 5 ms | Equal | tie |\n", result(OURS, close("Equal", 4, 5, 5, 9)));
+    assertRow("| 2 s | 6 ms | 9 ms | Slow | Primacy |\n", result(OURS, close("Slow", 8, 9, 9, 10)));
+    assertThat(report(result(OURS), CLOSE).alternatives())
         .as("nothing to compare with")
         .doesNotContain("6 ms");
   }
 
-  private static void assertReadme(String row, Result result) {
-    String text = report(result, CLOSE).readme();
+  private static void assertRow(String row, Result result) {
+    String text = report(result, CLOSE).alternatives();
     assertThat(text).contains(row);
   }
 
   @Test
-  void theReadmeShowsTheMostWritesOfAFrozenLeader() {
+  void theTableShowsTheMostWritesOfAFrozenLeader() {
     String late = "writes after another one led";
     List<Figure> figures =
         List.of(
@@ -175,7 +174,7 @@ class ReportTest {
         report(
                 new Result("frozen", "", "", SETTING, figures),
                 Comparison.of("", late, Row.primacy(SESSION), Row.rival("LeaderLatch", LEASE)))
-            .readme();
+            .alternatives();
     assertThat(text).contains("| 0 to 1 write | 7 to 9 writes | LeaderLatch | Primacy |\n");
   }
 

@@ -12,15 +12,15 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class ReadmeTest {
+class ExecPageTest {
 
-  private static final Path README = Path.of("..", "README.md");
+  private static final Path PAGE = Path.of("..", "docs", "start", "exec.md");
   private static final Pattern HOCON = Pattern.compile("```hocon\n(.*?)```", Pattern.DOTALL);
 
   @Test
-  void theConfigurationInTheReadmeIsGood(@TempDir Path directory) throws IOException {
-    Matcher block = HOCON.matcher(Files.readString(README));
-    assertTrue(block.find(), "README.md shows no configuration");
+  void theConfigurationOfTheQuickStartIsValid(@TempDir Path directory) throws IOException {
+    Matcher block = HOCON.matcher(Files.readString(PAGE));
+    assertTrue(block.find(), "exec.md shows no configuration");
     Path file = Files.writeString(directory.resolve("node.conf"), block.group(1));
 
     NodeConfig config = NodeConfig.read(file);
