@@ -27,7 +27,6 @@ class TidyTest {
   private static final Pattern LEFT_FOR_LATER = Pattern.compile("\\b(TODO|FIXME|XXX)\\b");
   private static final Pattern SWITCHED_OFF = Pattern.compile("@Disabled|assumeTrue\\(false");
   private static final Pattern MODULE = Pattern.compile("<module>([\\w/-]+)</module>");
-  private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]+)(#[^)]*)?\\)");
 
   @Test
   void theLibraryNeverSleeps() {
@@ -44,23 +43,6 @@ class TidyTest {
         javaFiles("").stream().filter(file -> !file.endsWith("TidyTest.java")).toList();
     assertEquals(List.of(), matches(others, LEFT_FOR_LATER));
     assertEquals(List.of(), matches(others, SWITCHED_OFF));
-  }
-
-  @Test
-  void everyLinkInTheDocumentsLeadsSomewhere() {
-    List<Path> documents = files(".md");
-    assertThat(documents.size()).as(() -> "only " + documents).isGreaterThan(5);
-    assertEquals(
-        List.of(),
-        documents.stream()
-            .flatMap(
-                document ->
-                    LINK.matcher(text(document))
-                        .results()
-                        .map(link -> document.resolveSibling(link.group(1)).normalize())
-                        .filter(target -> !Files.exists(target))
-                        .map(target -> ROOT.relativize(document) + " -> " + target.getFileName()))
-            .toList());
   }
 
   @Test

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 record EachSetting(String key, String form, String word) {
 
   /** The settings that exist. A test compares this file with the build. */
-  private static final Path INVENTORY =
+  static final Path INVENTORY =
       Path.of("..", "tests", "system", "src", "test", "resources", "inventory", "settings.txt");
 
   private static final Pattern SETTING =
