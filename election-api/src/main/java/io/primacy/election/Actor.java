@@ -3,18 +3,18 @@ package io.primacy.election;
 import static java.util.Objects.requireNonNull;
 
 /**
- * The operator or program that requests a change, and the reason. Stored with the change for people
- * who read the history.
+ * The operator or program that requests a change, and the reason. Stored with the change for the
+ * history.
  *
  * @param name 1 to {@value #LONGEST_NAME} characters, for example {@code alice@db1}
  * @param reason 1 to {@value #LONGEST_REASON} characters
  */
 public record Actor(String name, String reason) {
 
-  /** In characters. */
+  /** The maximum length of a reason, in characters. */
   public static final int LONGEST_NAME = 60;
 
-  /** In characters. */
+  /** The maximum length of a reason, in characters. */
   public static final int LONGEST_REASON = 120;
 
   public Actor {

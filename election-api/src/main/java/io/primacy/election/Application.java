@@ -11,10 +11,10 @@ import java.util.TreeSet;
  * Identifies an application among others that use the same store. If two applications take part in
  * one election, only one of them works.
  *
- * @param name as people write it, for example {@code Customer Portal}
+ * @param name the display name, for example {@code Customer Portal}
  * @param schemas the database schema of its tables: applications with the same name can belong to
- *     different customers, with a schema each. Several if it depends on which one exists; empty if
- *     it is unknown
+ *     different customers, with a schema each. There are several if the choice depends on which one
+ *     exists, and none if it is unknown
  */
 public record Application(String name, Set<String> schemas) {
 
@@ -32,14 +32,14 @@ public record Application(String name, Set<String> schemas) {
     return !name.equals(other.name) || otherSchema;
   }
 
-  /** The application for people, for example {@code "portal" (schema "north")}. */
+  /** A description for messages, for example {@code "portal" (schema "north")}. */
   @Override
   public String toString() {
     List<String> known = schemas.stream().map(Application::quoted).toList();
     return quoted(name) + (known.isEmpty() ? "" : " (schema " + String.join(" or ", known) + ")");
   }
 
-  /* In one line, and without characters that control a terminal. */
+  /* Replaces line breaks and terminal control characters, so that the text is safe to log. */
   private static String quoted(String text) {
     return '"' + text.replaceAll("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]", "?") + '"';
   }

@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * How this node is a candidate in an election.
+ * The terms on which this node takes part in an election.
  *
  * @param priority {@value #LOWEST} to {@value #HIGHEST}; decides who leads next: the eligible
- *     candidate with the highest priority, and of several the one that joined first. A candidate
- *     with a higher priority replaces the present leader only if {@code failback} is configured on
- *     that leader
+ *     candidate with the highest priority, or on a tie the one that joined first. A candidate with
+ *     a higher priority replaces the present leader only if {@code failback} is configured on that
+ *     leader
  * @param eligible whether the node may lead at present; it stays a candidate in both cases
  * @param attributes published to all observers, for example an address; keys are names, values have
  *     up to 200 characters
@@ -100,7 +100,7 @@ public record Candidacy(
           && Character.isLowSurrogate(value.charAt(i + 1))) {
         i++;
       } else if (Character.isSurrogate(value.charAt(i))) {
-        // Stored, it would come back as another one.
+        // An unpaired surrogate would be read back from the store as a different character.
         throw new IllegalArgumentException(
             "Attribute '" + key + "' has half a character at " + i + ": write whole characters.");
       }
@@ -113,7 +113,7 @@ public record Candidacy(
    *
    * @param holdOff how long the candidate must have been eligible and alive without interruption;
    *     zero disables failback
-   * @param movesPerHour the largest number of failbacks of the election in an hour, measured on the
+   * @param movesPerHour the maximum number of failbacks per hour in this election, measured on the
    *     wall clocks of its leaders. If one of these clocks is wrong, there can be more, but never
    *     two within one hold-off
    */
@@ -125,7 +125,7 @@ public record Candidacy(
     /** No failback. */
     public static final Failback NEVER = new Failback(Duration.ZERO, 1);
 
-    /** The largest number of moves per hour. */
+    /** The upper limit for {@code movesPerHour}. */
     public static final int MOST_MOVES = 12;
 
     public Failback {

@@ -105,7 +105,7 @@ final class ConfigReader {
         true);
   }
 
-  /* A path, for example, can begin with a space. */
+  /* Warns instead of trimming silently, because a space can be part of a value such as a path. */
   private static void reportSpaces(
       String prefix, List<Setting<?>> declared, Settings read, Map<String, String> given) {
     for (Setting<?> setting : declared) {
@@ -126,7 +126,7 @@ final class ConfigReader {
         : Optional.ofNullable(givenIdentity).or(() -> general.find(APPLICATION));
   }
 
-  /** With the name of an application, that of the node is optional. */
+  /** The node name is optional if an application name is given. */
   private static List<Setting<?>> declarations(Map<String, String> given) {
     List<Setting<?>> declarations = new ArrayList<>(GeneralSettings.ALL);
     if (given.containsKey(APPLICATION.name())) {
@@ -136,9 +136,9 @@ final class ConfigReader {
   }
 
   /*
-   * Removes the settings of other providers, which are allowed beside those of the chosen one. If a
-   * setting begins with a misspelt name of a provider, this reports it. If no provider was chosen,
-   * that alone is reported: each of these settings could be right.
+   * Removes the settings of other providers, which may appear next to those of the chosen one, and
+   * reports misspelt provider names. If no provider was chosen, only that is reported, because any
+   * of these settings could be correct.
    */
   private void leaveOutProviders(Map<String, String> keys, @Nullable ElectionProvider chosen) {
     Set<String> general = new TreeSet<>();
@@ -164,7 +164,7 @@ final class ConfigReader {
     }
   }
 
-  /* The search takes a noticeable part of a start, and a given provider makes it unnecessary. */
+  /* Searches lazily: it slows down startup, and is not needed if the caller supplies a provider. */
   private Providers providers() {
     if (found == null) {
       found = search.get();
@@ -215,7 +215,10 @@ final class ConfigReader {
     }
   }
 
-  /** The same problem of a lease, for the setting that an adaptive one has instead. */
+  /**
+   * Restates a problem of {@code lease} for {@code longest-lease}, which replaces it if the lease
+   * is adaptive.
+   */
   static Problem ofLongestLease(Problem problem) {
     String lease = PREFIX + LEASE.name();
     String longest = PREFIX + LONGEST_LEASE.name();
@@ -223,14 +226,17 @@ final class ConfigReader {
         problem.key().replace(lease, longest), problem.sentence().replace(lease, longest));
   }
 
-  /* With the bounds of the program, the file sets no times at all. */
+  /* If the program sets the timing, the configuration file contains no timing settings at all. */
   private Optional<Duration> shortestLease(Settings general) {
     return givenTiming != null
         ? Optional.ofNullable(givenShortestLease)
         : Optional.of(general.get(SHORTEST_LEASE)).filter(s -> general.get(LEASE).equals(AUTO));
   }
 
-  /** The bounds of an adaptive lease must fit, and have no effect on a fixed one. */
+  /**
+   * Checks the bounds of an adaptive lease, and rejects them for a fixed lease, where they have no
+   * effect.
+   */
   private void requireBounds(boolean adapts, Settings general, Set<String> keys) {
     if (adapts) {
       Duration longest = general.get(LONGEST_LEASE);
@@ -264,7 +270,10 @@ final class ConfigReader {
     }
   }
 
-  /* Times that could not be read have their defaults here, and fit or do not fit by accident. */
+  /*
+   * Durations that could not be parsed have their defaults here, so they are not checked against
+   * each other.
+   */
   private @Nullable Timing timing(Settings general, Set<String> keys, boolean timesRead) {
     if (givenTiming != null) {
       keys.stream()

@@ -15,7 +15,7 @@ public final class ConfigurationException extends RuntimeException {
    * One thing that is wrong.
    *
    * @param key the configuration key that it concerns, in full; empty if it concerns no single key
-   * @param sentence what is wrong and what to write instead; names the key
+   * @param sentence what is wrong and how to correct it; it includes the key
    */
   public record Problem(String key, String sentence) {
     public Problem {

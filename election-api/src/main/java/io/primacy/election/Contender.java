@@ -15,7 +15,9 @@ package io.primacy.election;
  */
 public interface Contender {
 
-  /** A contender that does nothing, for an application that only asks whether it leads. */
+  /**
+   * A contender that does nothing, for an application that only checks whether it is the leader.
+   */
   static Contender withoutWork() {
     return new Contender() {
       @Override
@@ -27,7 +29,7 @@ public interface Contender {
   }
 
   /**
-   * This node is the leader. Start the work of the leader, then return.
+   * This node is the leader. Start the leader's work, then return.
    *
    * @param leadership check {@link Leadership#isHeld} before each action
    * @throws Exception ends the leadership: {@link #revoked} follows, another node can lead, and

@@ -6,7 +6,7 @@ import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 
 /**
- * A record in the store cannot be used: something else wrote it, a later version did, or it is
+ * A record in the store cannot be used: something else wrote it, a newer release wrote it, or it is
  * damaged. No node writes to it until {@link Operations#repair} replaces it.
  */
 public final class DamagedRecordException extends ElectionException {

@@ -10,8 +10,8 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /**
- * The directives of one election. Immutable. A pause stays in the list after its end, because
- * clocks differ.
+ * The directives of one election. Immutable. An expired pause stays in the list, because the nodes'
+ * clocks can disagree on whether it has expired.
  *
  * @param all in no particular order
  */
@@ -56,7 +56,8 @@ public record Directives(List<Directive> all) {
 
   /** The directive of a kind for a node, if there is one. */
   public Optional<Directive> of(Directive.Kind kind, String node) {
-    for (Directive directive : all) { // Nearly each decision asks, and mostly there is none.
+    // A plain loop, because almost every decision calls this and the list is usually empty.
+    for (Directive directive : all) {
       if (directive.kind() == kind && directive.node().equals(Optional.of(node))) {
         return Optional.of(directive);
       }
@@ -64,7 +65,7 @@ public record Directives(List<Directive> all) {
     return Optional.empty();
   }
 
-  /** Adds a directive, which replaces contradicting ones. */
+  /** Adds a directive, which replaces any that contradict it. */
   public Directives with(Directive directive) {
     return changed(directive::replaces, Optional.of(directive));
   }
@@ -87,7 +88,8 @@ public record Directives(List<Directive> all) {
    * survives their restarts, and is in force until an operator clears it or a pause ends.
    *
    * <p>No directive can make two nodes lead. A pause is written to the same record as each change
-   * of leader, so after it the leadership passes to another node only if that had begun before.
+   * of leader, so after it the leadership passes to another node only if that change was already in
+   * progress.
    *
    * @param node the node that it applies to; empty for a pause of the whole election
    * @param priority replaces the configured priority; 0 for other kinds
@@ -111,7 +113,7 @@ public record Directives(List<Directive> all) {
       PAUSE,
       /** The node has the highest rank, regardless of its priority. Applies to one node at most. */
       PREFER,
-      /** The node has another priority than the configured one. */
+      /** The node uses this priority instead of the configured one. */
       PRIORITY,
       /** The node hands over to another one and does not lead. */
       DRAIN
@@ -144,7 +146,8 @@ public record Directives(List<Directive> all) {
         return;
       }
       long length = until.getAsLong() - setAt;
-      boolean later = until.getAsLong() > setAt; // The difference of distant numbers overflows.
+      // The subtraction can overflow, so the order is checked separately.
+      boolean later = until.getAsLong() > setAt;
       if (!later || length <= 0 || length > LONGEST_PAUSE.toMillis()) {
         throw new IllegalArgumentException(
             "A pause of "

@@ -10,6 +10,6 @@ package io.primacy.election;
 @FunctionalInterface
 public interface ElectionObserver {
 
-  /** An exception of this method is logged. */
+  /** If this method throws, the exception is logged. */
   void changed(ElectionView view);
 }

@@ -16,12 +16,12 @@ import java.util.OptionalLong;
  * @param exists whether the store has a record of it
  * @param version of the record, 0 if there is none; rises with each change until an operator
  *     deletes the record
- * @param leader the recorded leader; its process may have ended since
+ * @param leader the recorded leader; its process may have exited since
  * @param confirmed whether the leader has confirmed that it leads; false after a transfer to it
  * @param token of the present or last leadership; empty if there was none
  * @param candidates in the order in which they lead
  * @param directives the decisions of operators
- * @param request the open request of an operator to the leader
+ * @param request an operator's pending request to the leader
  * @param transitions the last changes of leader, oldest first
  * @param cleared the directives that operators cleared last, oldest first; fewer if the record is
  *     full
@@ -63,7 +63,7 @@ public record ElectionView(
   }
 
   /**
-   * A request of an operator to the leader.
+   * An operator's request to the leader.
    *
    * @param want {@code handover}, {@code step-down} or {@code withdraw}
    * @param target the node that should lead next; empty for the best candidate
@@ -115,7 +115,7 @@ public record ElectionView(
    *
    * @param node the node that it applied to; empty for the whole election
    * @param by the operator who cleared it, and the reason
-   * @param wallMillis when, on the operator's wall clock; for people only
+   * @param wallMillis when, on the operator's wall clock; for display only
    */
   public record Cleared(Directive.Kind kind, Optional<String> node, Actor by, long wallMillis) {
     public Cleared {
@@ -130,14 +130,14 @@ public record ElectionView(
    *
    * @param token of the leadership that began; without a new leader, of the one that ended
    * @param node the new leader; empty if there is none
-   * @param from the leader before; empty if there was none
+   * @param from the previous leader; empty if there was none
    * @param cause {@code claim}, {@code release}, {@code recovery} (of the store), {@code transfer}
    *     (the leader left or failed), {@code handover}, {@code step-down}, {@code withdraw}, {@code
    *     drain}, {@code failback} or {@code repair}
    * @param by the operator who requested it, if there is one
-   * @param gapMillis how long there was no leader: from the last sign of the leader before to this
-   *     write, on the monotonic clock of its writer; empty without a new leader
-   * @param wallMillis when, on the wall clock of the node that wrote it; for people only
+   * @param gapMillis how long there was no leader: from the previous leader's last sign of life to
+   *     this write, on the monotonic clock of its writer; empty without a new leader
+   * @param wallMillis when, on the wall clock of the node that wrote it; for display only
    */
   public record Transition(
       FencingToken token,

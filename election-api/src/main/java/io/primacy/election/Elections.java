@@ -26,11 +26,11 @@ public interface Elections extends AutoCloseable {
    * <p>If the JVM shuts down, for example after SIGTERM, the elections close themselves, and the
    * JVM waits until they have handed over. An application with its own shutdown hook calls {@link
    * #close} there before it closes what its {@link Contender} uses, because all hooks run at the
-   * same time. Both calls then wait for the same end.
+   * same time. Both calls then wait for the same shutdown.
    *
-   * <p>{@code System.exit} waits for the shutdown hooks, and so for the end of all callbacks. To
-   * end the process in a callback, call it on another thread. Otherwise the process ends only after
-   * the drain limit.
+   * <p>{@code System.exit} waits for the shutdown hooks, and therefore for all callbacks to return.
+   * To exit from a callback, call it on another thread. Otherwise the process exits only after the
+   * drain limit.
    *
    * @throws io.primacy.election.spi.BackendException if the store cannot work with this
    *     configuration
@@ -39,14 +39,12 @@ public interface Elections extends AutoCloseable {
     return open(config, Environment.system());
   }
 
-  /** Opens the elections with other clocks and threads, for example in virtual time for tests. */
+  /** Opens the elections with custom clocks and threads, for example in virtual time for tests. */
   static Elections open(ElectionsConfig config, Environment environment) {
     return io.primacy.election.core.node.Node.open(config, environment);
   }
 
-  /**
-   * The providers on the class path, in the order of their names, without those that fail to load.
-   */
+  /** The providers on the class path, sorted by name. Providers that fail to load are omitted. */
   static List<ElectionProvider> providers() {
     return Providers.onClassPath().available();
   }
@@ -59,15 +57,15 @@ public interface Elections extends AutoCloseable {
   String node();
 
   /**
-   * Identifies this process: a random value that the session contains too. {@link Operations#reap}
-   * uses it to close the session of exactly this process.
+   * Identifies this process: a random value that is also stored in its session record. {@link
+   * Operations#reap} uses it to close the session of exactly this process.
    */
   String runId();
 
   ElectionsConfig config();
 
   /**
-   * The election with a name. Returns the same object for the same name.
+   * The election with the given name. Returns the same object for the same name.
    *
    * @throws IllegalArgumentException if the name is not valid, see {@link Names}
    */
@@ -75,8 +73,8 @@ public interface Elections extends AutoCloseable {
 
   /**
    * Distributes numbered shards over all nodes that call this with the same name. Each shard is
-   * owned by at most one node, and has a standby that takes over if its owner fails. The plan of
-   * the distribution moves as few shards as possible. See {@link ShardGroup} for more options.
+   * owned by at most one node, and has a standby that takes over if its owner fails. Rebalancing
+   * moves as few shards as possible. See {@link ShardGroup} for more options.
    *
    * @param count the number of shards, which can never change; ten times the largest number of
    *     nodes is a good choice
@@ -87,7 +85,7 @@ public interface Elections extends AutoCloseable {
   }
 
   /**
-   * Distributes shards with names over all nodes that call this with the same name.
+   * Distributes named shards over all nodes that call this with the same name.
    *
    * @param weights the relative cost of each shard, by its name
    * @param worker creates the worker of a shard that this node begins to own
@@ -100,11 +98,11 @@ public interface Elections extends AutoCloseable {
   /**
    * Makes this node a member of a group of shards. Does not wait, see {@link Shards#joined}.
    *
-   * @throws IllegalStateException if this node is a member of that group already
+   * @throws IllegalStateException if this node is already a member of that group
    */
   Shards shards(ShardGroup group, Function<String, ShardWorker> worker);
 
-  /** The operations for operators. */
+  /** Administrative operations, such as pause, drain and handover. */
   Operations operations();
 
   /** The state of this node's session. */
@@ -129,17 +127,17 @@ public interface Elections extends AutoCloseable {
 
   /**
    * Checks that this process makes progress: completes when the event loop, which renews the
-   * session, has run a new task, and a thread for user code another one. Measure how long this
-   * takes. Does not involve the store. Fails if the elections are closed or have {@linkplain
-   * #failed failed}.
+   * session, has run a new task, and a thread for user code has run another. Measure how long this
+   * takes to detect a hung process. Does not involve the store. Fails if the elections are closed
+   * or have {@linkplain #failed failed}.
    */
   CompletionStage<Void> pulse();
 
   /**
    * Completes with the reason if these elections can never lead again. This happens after an {@link
-   * Error} of the event loop or of the store's client, for example {@link OutOfMemoryError}, which
+   * Error} on the event loop or in the store's client, for example {@link OutOfMemoryError}, which
    * can leave them in any state. All leaderships have then ended with {@link EndReason#FAILED}.
-   * Close these elections and open new ones, or end the process. Does not complete when the
+   * Close these elections and open new ones, or exit the process. Does not complete when the
    * elections are closed.
    */
   CompletionStage<ElectionException> failed();
@@ -155,8 +153,8 @@ public interface Elections extends AutoCloseable {
   CompletionStage<Void> closeAsync();
 
   /**
-   * Closes the elections and waits for the end. Does not wait if a callback calls it, because the
-   * end waits for callbacks.
+   * Closes the elections and waits until that has finished. Inside a callback it returns
+   * immediately, because closing waits for all callbacks.
    */
   @Override
   void close();

@@ -15,7 +15,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration of {@link Elections}: node, namespace, store and times. Immutable. An instance
+ * The configuration of {@link Elections}: node, namespace, store and timing. Immutable. An instance
  * is complete and valid, and its provider exists.
  *
  * <p>Keys: {@code election.provider}, {@code election.node} or {@code election.application}, {@code
@@ -62,7 +62,7 @@ public final class ElectionsConfig {
    * Reads a configuration from keys and values.
    *
    * @throws ConfigurationException with all problems: unknown keys, missing or invalid values,
-   *     times that contradict each other, an unknown provider
+   *     durations that contradict each other, an unknown provider
    */
   public static ElectionsConfig parse(Map<String, String> keysAndValues) {
     return parse(keysAndValues, Providers.onClassPath());
@@ -83,7 +83,7 @@ public final class ElectionsConfig {
   }
 
   /**
-   * The name of this node: constant over restarts, and different from all others. The name of the
+   * The name of this node: stable across restarts, and different from all others. The name of the
    * application if this node {@linkplain #takesFreeName takes a free name}.
    */
   public String node() {
@@ -99,8 +99,8 @@ public final class ElectionsConfig {
   }
 
   /**
-   * The name that identifies the application to nodes of other ones. Empty if it has no name, or
-   * shares its elections with other applications on purpose ({@code election.shared}).
+   * The name that identifies the application to the nodes of other applications. Empty if it has no
+   * name, or shares its elections with other applications on purpose ({@code election.shared}).
    */
   public Optional<String> identity() {
     return identity;
@@ -111,7 +111,10 @@ public final class ElectionsConfig {
     return namespace;
   }
 
-  /** The times. With an {@linkplain #shortestLease adaptive} lease, they contain the longest. */
+  /**
+   * The timing. If the lease is {@linkplain #shortestLease adaptive}, it contains the longest
+   * lease.
+   */
   public Timing timing() {
     return timing;
   }
@@ -135,8 +138,8 @@ public final class ElectionsConfig {
   }
 
   /**
-   * The same configuration for a process beside the node, for example an operator command. Such a
-   * process never becomes a voter of the store and never changes access rights.
+   * The same configuration for a process other than the node itself, for example an operator
+   * command. Such a process never becomes a voter of the store and never changes access rights.
    */
   public ElectionsConfig asClientOnly() {
     return with(timing, true, false);
@@ -144,7 +147,7 @@ public final class ElectionsConfig {
 
   /**
    * The same configuration for an application or framework that closes the elections itself when
-   * the JVM shuts down. Without this, {@link Elections} closes itself then.
+   * the JVM shuts down. By default, {@link Elections} registers its own shutdown hook.
    */
   public ElectionsConfig closedByApplication() {
     return with(timing, clientOnly, false);
@@ -189,7 +192,7 @@ public final class ElectionsConfig {
         namespace, node, settings, timing.longestCall(), timing.lease(), environment, clientOnly);
   }
 
-  /** The configuration for people, without secrets. */
+  /** The configuration as readable text, without secrets. */
   @Override
   public String toString() {
     return (takesFreeName ? "application " : "node ")
@@ -227,7 +230,7 @@ public final class ElectionsConfig {
     /**
      * The name of the application, for nodes without a name of their own, for example replaceable
      * containers. With its first candidacy, a node takes the lowest name of {@code payments-1},
-     * {@code payments-2} and so on that no living process uses. Has no effect if the name of the
+     * {@code payments-2} and so on that no running process uses. Has no effect if the name of the
      * node is set.
      */
     public Builder application(String application) {
@@ -235,9 +238,10 @@ public final class ElectionsConfig {
     }
 
     /**
-     * Optional: the name of the application as people write it, with any characters. By default the
-     * one for {@link #application}. A node logs an error if an application with another name, or
-     * with another {@linkplain Application#schemas schema}, takes part in one of its elections.
+     * Optional: the application's display name, which can contain any characters. It defaults to
+     * the name given to {@link #application}. A node logs an error if an application with another
+     * name, or with another {@linkplain Application#schemas schema}, takes part in one of its
+     * elections.
      */
     public Builder identity(String name) {
       identity = requireNonNull(name, "name");
@@ -249,7 +253,7 @@ public final class ElectionsConfig {
       return set("election.namespace", namespace);
     }
 
-    /** The provider with a name. */
+    /** Selects a provider by name. */
     public Builder provider(String name) {
       provider = null;
       return set("election.provider", name);
@@ -263,7 +267,7 @@ public final class ElectionsConfig {
     }
 
     /**
-     * The lease. The other times are derived from it.
+     * The lease. The other durations are derived from it.
      *
      * @throws ConfigurationException if it is out of bounds
      */
@@ -273,8 +277,8 @@ public final class ElectionsConfig {
 
     /**
      * A lease that adapts to the system: a leader has the shortest one that survives the
-     * interruptions of its renewals in the last two weeks, with a reserve, and all other nodes have
-     * the longest one. The other times are derived from the longest lease.
+     * interruptions of its renewals in the last two weeks, with a safety margin, and all other
+     * nodes have the longest one. The other durations are derived from the longest lease.
      *
      * <p>Use it only if all work of the leader is fenced: a process that pauses for longer than a
      * short lease can still run its last action while the next leader works.
@@ -297,7 +301,7 @@ public final class ElectionsConfig {
       return this;
     }
 
-    /** All times. They cannot be set with keys as well. */
+    /** Sets all durations at once. They must not also be set with keys. */
     public Builder timing(Timing given) {
       timing = requireNonNull(given, "timing");
       shortestLease = null;

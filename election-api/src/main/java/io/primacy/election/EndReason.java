@@ -6,7 +6,7 @@ public enum EndReason {
   /** The application or an operator withdrew this node from the election. */
   WITHDRAWN,
 
-  /** This node stops to hand over. It leads again if the next node cannot take over. */
+  /** This node is handing over. It leads again if the next node cannot take over. */
   HANDED_OVER,
 
   /** The elections of this process were closed. */
@@ -36,7 +36,9 @@ public enum EndReason {
   /** The record of the election was deleted or damaged. */
   RECORD_LOST,
 
-  /** The event loop failed, for example without memory; see {@link Elections#failed}. */
+  /**
+   * The event loop failed, for example because it ran out of memory; see {@link Elections#failed}.
+   */
   FAILED;
 
   /** Whether the leader was asked to finish its work first. It may not have finished in time. */

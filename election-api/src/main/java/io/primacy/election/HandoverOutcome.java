@@ -7,7 +7,7 @@ public enum HandoverOutcome {
   HANDED_OVER("the new leader has confirmed that it leads"),
 
   /**
-   * The target leads, but the work of the leader before did not stop within the drain limit ({@link
+   * The target leads, but the previous leader's work did not stop within the drain limit ({@link
    * Timing#drainLimit}). The name does not refer to the directive {@code DRAIN}.
    */
   DRAIN_TOO_LONG(
@@ -52,13 +52,13 @@ public enum HandoverOutcome {
    *   <li>The leader did not transfer the leadership in time.
    *   <li>The leader closed its elections, or they failed.
    *   <li>The record of the election was deleted.
-   *   <li>The leader has a later version, and its answer is not known in this one.
+   *   <li>The leader runs a newer release, whose answer this release does not know.
    * </ul>
    */
   OVERTAKEN("the target could not take over, or the leader changed for another reason"),
 
   /**
-   * The leader did not answer in time. The request was taken back, so a handover that has not begun
+   * The leader did not answer in time. The request was cancelled, so a handover that has not begun
    * will not begin. One that has begun continues, for example if the leader has a longer drain
    * limit than this process.
    */
@@ -77,7 +77,7 @@ public enum HandoverOutcome {
     return this == HANDED_OVER || this == DRAIN_TOO_LONG;
   }
 
-  /** The outcome as the end of a sentence. */
+  /** The outcome as a clause that can end a sentence. */
   public String sentence() {
     return sentence;
   }

@@ -5,13 +5,12 @@ import static java.util.Objects.requireNonNull;
 import java.time.Duration;
 
 /**
- * For how long the renewals of sessions were interrupted. An interruption is the time from the
- * moment when a renewal was due until one was confirmed: the store did not answer, or the process
- * did not run.
+ * How long session renewals have been interrupted. An interruption is the time from the moment when
+ * a renewal was due until one was confirmed: the store did not answer, or the process did not run.
  *
  * @param longest the longest interruption of the last two weeks, as far as it was noticed
- * @param observed for how long interruptions would have been noticed in that time. A renewal
- *     notices only what happens when it is due, so this is less than the time that has passed
+ * @param observed how much of that time was actually observed. A renewal only samples the moment
+ *     when it is due, so this is less than the elapsed time
  */
 public record Interruptions(Duration longest, Duration observed) {
 
@@ -26,7 +25,7 @@ public record Interruptions(Duration longest, Duration observed) {
 
   /**
    * A renewal is due after each quarter of a lease, so a lease survives an interruption of three
-   * quarters. This leaves a reserve of 2.25.
+   * quarters. This factor therefore gives a safety margin of 2.25.
    */
   private static final int LEASE_PER_INTERRUPTION = 3;
 
@@ -38,7 +37,9 @@ public record Interruptions(Duration longest, Duration observed) {
     requireNonNull(observed, "observed");
   }
 
-  /** What two nodes have observed: most interruptions come from the store and concern both. */
+  /**
+   * Combines the observations of two nodes. Most interruptions come from the store and affect both.
+   */
   public Interruptions and(Interruptions other) {
     return new Interruptions(longer(longest, other.longest), longer(observed, other.observed));
   }
@@ -57,11 +58,12 @@ public record Interruptions(Duration longest, Duration observed) {
   }
 
   /**
-   * The lease that survives these interruptions with a reserve. Before a week was observed, the
-   * longest interruption of a week has probably not happened yet, so the reserve is larger.
+   * The lease that survives these interruptions with a safety margin. Until a full week has been
+   * observed, the longest interruption of a week has probably not happened yet, so the margin is
+   * larger.
    *
    * @param least the shortest lease to choose
-   * @param most the longest lease to choose, also if nothing was observed
+   * @param most the longest lease to choose, and the result if nothing has been observed
    */
   public Duration lease(Duration least, Duration most) {
     if (observed.isZero()) {

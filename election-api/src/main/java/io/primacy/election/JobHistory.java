@@ -7,12 +7,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * When each periodic job of an election last ran, so that the next leader continues with them. All
- * nodes can read it, and only the leader writes it. See {@link LeaderElection#jobs}.
+ * When each periodic job of an election last ran, so that the next leader can keep to the schedule.
+ * All nodes can read it, and only the leader writes it. See {@link LeaderElection#jobs}.
  */
 public interface JobHistory {
 
-  /** The store keeps the last runs of so many jobs of an election. */
+  /** The maximum number of jobs per election whose last run the store keeps. */
   int MOST_JOBS = 150;
 
   /**
@@ -36,7 +36,7 @@ public interface JobHistory {
 
   /**
    * Replaces the last run of a job, if this node leads and the store still contains the expected
-   * run. Record the beginning of a run before it begins: then no run can happen unnoticed.
+   * run. Record a run before starting it, so that no run goes unrecorded.
    *
    * @param leadership under which the job runs
    * @param expected the run that {@link #latest} contains; empty if there is none

@@ -10,9 +10,9 @@ import static java.util.Objects.requireNonNull;
  * @param token of its leadership
  * @param startedAt when the run began; 0 if the job has never run
  * @param tookMillis how long it took; 0 until it has ended
- * @param missed how many runs no leader began at their time, since the job is known
- * @param settledAt the next run follows from this time: that of the last run, or of the last one
- *     that was missed
+ * @param missed how many scheduled runs no leader started on time, since the job was first recorded
+ * @param settledAt the time from which the next run is calculated: that of the last run, or of the
+ *     last missed run
  * @param schedule identifies the schedule of the job, so that the next leader notices a change;
  *     empty if it is not recorded
  * @param nextAt when that schedule has its next run; 0 if it is not recorded
@@ -38,14 +38,14 @@ public record JobRun(
     WAITING,
     /** The run has begun and not ended. */
     RUNNING,
-    /** As {@link #RUNNING}, for the repetition of an unfinished run. */
+    /** Like {@link #RUNNING}, but this run repeats an unfinished one. */
     REPEATING,
     SUCCEEDED,
     /** The job threw an exception. */
     FAILED,
     /** The leader that ran the job failed, or lost its leadership, before the end of the run. */
     UNFINISHED,
-    /** A later version wrote another result. */
+    /** A newer release wrote a result that this one does not know. */
     OTHER
   }
 

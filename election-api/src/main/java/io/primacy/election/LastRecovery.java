@@ -8,7 +8,7 @@ import static java.util.Objects.requireNonNull;
  *
  * @param wallMillis when the last leadership before the recovery had certainly ended, on the clock
  *     of the store's server
- * @param cause what showed that the store may have lost writes
+ * @param cause the sign that the store may have lost writes
  * @param evidence why it was safe to continue, or who accepted the store
  * @param floor all earlier fencing tokens are lower than this, and all later ones higher
  */

@@ -21,18 +21,18 @@ public interface LeaderElection {
    * Makes this node a candidate, or changes its candidacy.
    *
    * @param contender runs when this node leads; stays the same until {@link #withdraw}
-   * @return completes when the store contains the candidacy, which waits while another process runs
-   *     as the same node; fails with {@link ElectionException} if this node withdraws before, or if
-   *     the elections are closed
+   * @return completes when the store contains the candidacy, which is delayed while another process
+   *     uses the same node name; fails with {@link ElectionException} if this node withdraws first,
+   *     or if the elections are closed
    * @throws IllegalStateException if this election has another contender
    */
   CompletionStage<Void> campaign(Candidacy candidacy, Contender contender);
 
   /**
-   * Makes this node a candidate for an application that only asks whether it leads: call {@link
-   * #leadership} before each action. A handover does not wait for an action that is running, so an
-   * action that must not overlap with the next leader needs a {@link Contender}, or a resource that
-   * checks the {@linkplain Leadership#token() fencing token}.
+   * Makes this node a candidate for an application that only checks whether it is the leader: call
+   * {@link #leadership} before each action. A handover does not wait for an action that is running,
+   * so an action that must not overlap with the next leader needs a {@link Contender}, or a
+   * resource that checks the {@linkplain Leadership#token() fencing token}.
    *
    * @return as {@link #campaign(Candidacy, Contender)}
    * @throws IllegalStateException if this election has a contender
@@ -57,11 +57,11 @@ public interface LeaderElection {
   CompletionStage<Void> eligible(boolean eligible);
 
   /**
-   * Sets the highest token that a resource has seen. This is necessary after the store was emptied
-   * or replaced, because its tokens then start at a low number again. From now on this process
-   * neither leads with a token up to that one nor gives one to another node. A present leadership
-   * with such a token ends with {@link EndReason#SUPERSEDED}. The value never decreases and is lost
-   * when the process ends, so read it from the resource at each start.
+   * Tells this process the highest token that a resource has seen. This is necessary after the
+   * store was emptied or replaced, because its tokens then start at a low number again. From now on
+   * this process neither leads with a token at or below it nor hands such a token to another node.
+   * A present leadership with such a token ends with {@link EndReason#SUPERSEDED}. The value never
+   * decreases and is lost when the process ends, so read it from the resource at each start.
    *
    * @param floor at most 2<sup>61</sup>, which leaves room for later tokens
    * @return completes when it is in force
@@ -85,7 +85,7 @@ public interface LeaderElection {
    *
    * @return completes when this node is neither the leader nor a candidate in the store, and no
    *     earlier write of this process can change that; fails with {@link ElectionException} if the
-   *     elections are closed before
+   *     elections are closed first
    */
   CompletionStage<Void> withdraw();
 
@@ -124,7 +124,7 @@ public interface LeaderElection {
    * follows the record {@code jobs/NAME} with the name of this election.
    *
    * @param names the jobs of this application, at most {@link JobHistory#MOST_JOBS}; if the record
-   *     is full, other ones are removed from it
+   *     is full, other jobs are removed from it
    * @throws IllegalArgumentException if a name is not valid, see {@link Names}, or if there are too
    *     many
    */

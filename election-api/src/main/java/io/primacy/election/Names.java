@@ -3,10 +3,10 @@ package io.primacy.election;
 import io.primacy.election.spi.Excerpt;
 import java.util.regex.Pattern;
 
-/** The form of all names: of nodes, elections and namespaces. */
+/** The naming rule for nodes, elections and namespaces. */
 public final class Names {
 
-  /** The form in words, for messages. */
+  /** The rule in words, for messages. */
   public static final String FORM =
       "1 to 120 ASCII letters, digits, '.', '_' or '-', beginning with a letter or digit";
 
@@ -19,9 +19,9 @@ public final class Names {
   }
 
   /**
-   * Returns a valid name.
+   * Returns the name if it is valid.
    *
-   * @param what has the name, for the message: for example {@code node}
+   * @param what what is being named, for the message: for example {@code node}
    * @throws IllegalArgumentException if the name is not valid
    */
   public static String requireValid(String what, String name) {

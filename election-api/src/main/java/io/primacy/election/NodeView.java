@@ -18,12 +18,12 @@ import java.util.OptionalLong;
  * @param open whether the session is open; a node with a closed session cannot lead
  * @param lease how long the session lasts without a renewal
  * @param renewedAt when it was last renewed, on the wall clock of the node in milliseconds
- * @param application that the node belongs to, if it says so
+ * @param application the application that the node belongs to, if it reports one
  * @param process that runs as this node, with its host, for example {@code 4711@host-a}; in
- *     Kubernetes, the host is the pod. Empty if it does not say so
+ *     Kubernetes, the host is the pod. Empty if the node does not report it
  * @param refusedWrites how many writes of this process a resource has refused because their fencing
  *     token was too low, by election; see {@link LeaderElection#reportRefusedWrite}
- * @param interruptions of the renewals of this node, over restarts of its process
+ * @param interruptions of the renewals of this node, across restarts of its process
  */
 public record NodeView(
     String node,
@@ -48,7 +48,7 @@ public record NodeView(
     requireNonNull(interruptions, "interruptions");
   }
 
-  /** The session of a node whose interruptions are not known. */
+  /** For a node whose interruptions are not known. */
   public NodeView(
       String node,
       boolean exists,
@@ -74,7 +74,7 @@ public record NodeView(
         Interruptions.NONE);
   }
 
-  /** The session of a process without a name. */
+  /** For a node that reports no process name. */
   public NodeView(
       String node,
       boolean exists,
@@ -113,7 +113,7 @@ public record NodeView(
         interruptions);
   }
 
-  /** The session of a node that does not name its application. */
+  /** For a node that reports no application. */
   public NodeView(
       String node,
       boolean exists,

@@ -12,7 +12,7 @@ public final class NotLeadingException extends RuntimeException {
     this.actionRan = actionRan;
   }
 
-  /** This node does not lead when the action should begin. */
+  /** This node was not the leader when the action was about to start. */
   public static NotLeadingException without(String election) {
     return new NotLeadingException(
         "This node does not lead '" + election + "'; the action did not run.", false);
@@ -36,7 +36,7 @@ public final class NotLeadingException extends RuntimeException {
         true);
   }
 
-  /** A fence has stopped the action, because a later leader has begun. */
+  /** A fence rejected the action, because a newer leader has taken over. */
   public static NotLeadingException fenced(String election, FencingToken token) {
     return new NotLeadingException(
         "The fence stopped a transaction of this node, because another node has replaced it as the"

@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The operations for operators of the elections in a namespace. See {@link Elections#operations}.
- * They work in each process that can reach the store; it need not be a candidate.
+ * Administrative operations on the elections in a namespace. See {@link Elections#operations}. They
+ * work in any process that can reach the store; it need not be a candidate.
  *
  * <p>All methods can be called from all threads and none waits. Stages complete on a thread for
  * user code. They fail with {@link ElectionException} if the store does not confirm within {@value
@@ -24,8 +24,8 @@ public interface Operations {
   int CALL_TIMEOUTS_PER_CHANGE = 8;
 
   /**
-   * Sets a directive, which replaces contradicting ones. No node can change the leader after this
-   * without having seen the directive.
+   * Sets a directive, which replaces any that contradict it. No node can change the leader after
+   * this without having seen the directive.
    *
    * @return completes with the changed election
    */
@@ -36,7 +36,7 @@ public interface Operations {
    *
    * @param node the node that it applies to; empty for a pause of the whole election
    * @param by the operator and the reason, see {@link ElectionView#cleared}
-   * @return completes with the election, also if there was no such directive
+   * @return completes with the election, even if there was no such directive
    */
   CompletionStage<ElectionView> clear(
       String election, Directive.Kind kind, Optional<String> node, Actor by);
@@ -60,7 +60,7 @@ public interface Operations {
       String election, boolean stays, Duration coolDown, Actor by);
 
   /**
-   * The same, but asks only the leader that the operator has seen.
+   * Like the other {@code stepDown}, but only if the given node is still the leader.
    *
    * @return completes with {@link HandoverOutcome#NOT_LEADER} if another node leads now
    */
@@ -106,9 +106,9 @@ public interface Operations {
    * Closes the session that an operator has seen, and no later one: a new session shows that the
    * node has started again. See {@link #fence(String, Actor)}.
    *
-   * @param incarnation the higher one of the {@linkplain #node session} and of the {@linkplain
-   *     ElectionView#leader recorded leader}, of which the store may have no session record; 0 for
-   *     the session at the time of this call
+   * @param incarnation the higher of the incarnations of the {@linkplain #node session} and the
+   *     {@linkplain ElectionView#leader recorded leader}, for which the store may have no session
+   *     record; 0 for the session at the time of this call
    */
   CompletionStage<NodeView> fence(String node, long incarnation, Actor by);
 
@@ -117,8 +117,8 @@ public interface Operations {
    *
    * <p>The leader may be unknown. So this first waits until the record has not changed for the
    * longest lease of all nodes. After the replacement, candidates wait for another lease, because a
-   * leader of a later version may be able to read the old record. Tokens continue above all earlier
-   * ones. The directives in the record are lost.
+   * leader that runs a newer release may be able to read the old record. Tokens continue above all
+   * earlier ones. The directives in the record are lost.
    *
    * @param key of the record, see {@link DamagedRecordException#key}
    * @param version of the damaged record, see {@link DamagedRecordException#stored}
@@ -131,8 +131,8 @@ public interface Operations {
 
   /**
    * Closes the session of a dead process. Its elections pass to other nodes at once, without
-   * waiting for the lease. For the parent process, after the operating system has reported the exit
-   * status.
+   * waiting for the lease. Meant for the parent process, once the operating system has reported the
+   * exit status.
    *
    * <p><b>This can make two nodes lead</b> for up to one lease if the process is not dead, for
    * example suspended. The session of a later process of the same node is never closed, so a call
@@ -172,7 +172,7 @@ public interface Operations {
    *
    * @param by the operator and the reason
    * @param force whether to recover even if the store shows no sign of a loss, as after a restore
-   *     that no running node has witnessed. All leaderships end then
+   *     that no running node has noticed. All leaderships end then
    * @return completes when the store can be used; fails if another server accepts writes, if this
    *     process lacks a permission, or if the store cannot be recovered this way
    */

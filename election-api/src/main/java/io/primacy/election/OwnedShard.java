@@ -6,6 +6,6 @@ public interface OwnedShard extends Leadership {
   /** The name of the shard within its group; {@link #election} is its name in the store. */
   String shard();
 
-  /** The locks of the work of this shard. */
+  /** The locks for work within this shard. */
   ShardLocks locks();
 }

@@ -22,8 +22,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The installed providers. Immutable: searches once. A provider that fails to load does not affect
- * the others, see {@link #broken}.
+ * The installed providers. Immutable: the search runs only once. A provider that fails to load does
+ * not affect the others, see {@link #broken}.
  */
 public final class Providers {
 
@@ -42,7 +42,7 @@ public final class Providers {
   private final List<ElectionProvider> found = new ArrayList<>();
   private final List<String> broken = new ArrayList<>();
   private final Map<String, String> incompatible =
-      new HashMap<>(); // Built for another SPI, by name.
+      new HashMap<>(); // The error for each provider that was built for another SPI.
   private final String place;
 
   private Providers(String place, Collection<ClassLoader> loaders) {
@@ -72,7 +72,7 @@ public final class Providers {
   private void load(ServiceLoader<ElectionProvider> loader) {
     Iterator<ElectionProvider> iterator = loader.iterator();
     // After a provider that fails to load, the iterator continues with the next one. The limit
-    // applies to a loader that does not continue.
+    // stops a loader that keeps failing on the same entry.
     for (int failures = 0; failures < 100; ) {
       try {
         if (!iterator.hasNext()) {
@@ -116,7 +116,7 @@ public final class Providers {
         + (error.getCause() == null ? "" : " (" + error.getCause() + ")");
   }
 
-  /** The providers in the order of their names. */
+  /** The providers, sorted by name. */
   public List<ElectionProvider> available() {
     return List.copyOf(found);
   }
@@ -126,7 +126,7 @@ public final class Providers {
     return List.copyOf(broken);
   }
 
-  /** The names of the installed providers and of those that belong to this library. */
+  /** The names of the installed providers, and of all providers that ship with Primacy. */
   Set<String> names() {
     Set<String> names = new TreeSet<>(ARTIFACTS.keySet());
     found.forEach(provider -> names.add(provider.name()));
@@ -134,7 +134,7 @@ public final class Providers {
   }
 
   /**
-   * The provider with a name.
+   * The provider with the given name.
    *
    * @throws ConfigurationException if there is none or more than one
    */

@@ -10,7 +10,7 @@ import java.time.Duration;
  * @param count the confirmed renewals since the session was opened
  * @param total the sum of their latencies, from sending a renewal to its confirmation
  * @param last the latency of the last renewal; zero before the first
- * @param leastHeadroom the shortest remaining time of the lease when a renewal was confirmed, of
+ * @param leastHeadroom the shortest remaining time of the lease when a renewal was confirmed, over
  *     the last {@value #REMEMBERED} or more renewals; the whole lease before the first
  */
 public record Renewals(long count, Duration total, Duration last, Duration leastHeadroom) {

@@ -11,10 +11,10 @@ import java.util.Optional;
  * @param incarnation of the present or last session, 0 before the first
  * @param remaining how long the session lasts without a further renewal; zero unless it is open
  * @param renewals {@link Renewals#NONE} unless the session is open
- * @param detail for people: what the session waits for, which record cannot be read, or that
- *     another application takes part in an election; may be empty
- * @param refusal what the store refuses this process until a person changes something, for example
- *     a permission or a password; empty if it refuses nothing
+ * @param detail a readable explanation: what the session waits for, which record cannot be read, or
+ *     that another application takes part in an election; may be empty
+ * @param refusal why the store rejects this process until someone fixes the cause, for example a
+ *     missing permission or a wrong password; empty if it does not
  * @param interruptions of the renewals of this node and of those that it watches
  * @param lease in the last confirmed renewal; zero unless the session is open. It changes if the
  *     lease is {@linkplain ElectionsConfig.Builder#adaptiveLease adaptive}
@@ -39,7 +39,7 @@ public record SessionView(
     requireNonNull(lease, "lease");
   }
 
-  /** The state of a session whose lease and interruptions are not known. */
+  /** For a session whose lease and interruptions are not known. */
   public SessionView(
       State state,
       long incarnation,
@@ -58,7 +58,7 @@ public record SessionView(
         Duration.ZERO);
   }
 
-  /** The state of a session to which the store refuses nothing. */
+  /** For a session that the store does not reject. */
   public SessionView(
       State state, long incarnation, Duration remaining, Renewals renewals, String detail) {
     this(state, incarnation, remaining, renewals, detail, Optional.empty());
@@ -72,7 +72,7 @@ public record SessionView(
     OPENING,
     /** Open and renewed regularly. */
     OPEN,
-    /** Another process runs as this node. This one follows when that one ends. */
+    /** Another process uses this node's name. This process takes over when that one exits. */
     REFUSED,
     /** Closed permanently. */
     CLOSED

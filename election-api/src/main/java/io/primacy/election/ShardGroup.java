@@ -20,10 +20,10 @@ import java.util.stream.IntStream;
  *     decides which shard an id belongs to
  * @param capacity how much this node can do, 1 to {@value #HIGHEST_CAPACITY}: a node with twice the
  *     capacity of another one receives twice the load
- * @param zone where this node runs; the standby of a shard is in another zone than its owner if
- *     there is one. Empty if there are no zones
- * @param rebalanceAfter how long no node must have joined or left before shards move to balance the
- *     load. Choose a longer time than a rolling restart needs for one node
+ * @param zone where this node runs; the standby of a shard is in a different zone from its owner,
+ *     if there is one. Empty if there are no zones
+ * @param rebalanceAfter how long the membership must be stable before shards move to balance the
+ *     load. Choose more time than one node needs in a rolling restart
  * @param drainsAtOnce how many shards this node hands over at the same time
  */
 public record ShardGroup(
@@ -64,7 +64,7 @@ public record ShardGroup(
   }
 
   /**
-   * A group of shards with the numbers from 0. {@link Shards#shardOf} distributes ids over them.
+   * A group of shards that are numbered from 0. {@link Shards#shardOf} distributes ids over them.
    * Choose ten times the largest number of nodes that you expect.
    */
   public static ShardGroup numbered(String name, int count) {
@@ -75,8 +75,8 @@ public record ShardGroup(
   }
 
   /**
-   * A group of shards with names, for example one for each customer. Shards can be added and
-   * removed with a restart of the nodes.
+   * A group of named shards, for example one for each customer. Shards can be added and removed
+   * with a restart of the nodes.
    *
    * @param weights the relative cost of each shard
    */

@@ -27,18 +27,18 @@ public record ShardGroupView(
 
   /** What can be wrong with a shard. */
   public enum Kind {
-    /** No living node owns it. */
+    /** No live node owns it. */
     NO_OWNER,
-    /** No other living node would follow its owner. */
+    /** No other live node could take over from its owner. */
     NO_STANDBY,
-    /** Another node than the planned one owns it. This is normal while shards move. */
+    /** Its owner is not the planned one. This is normal while shards move. */
     NOT_AS_PLANNED
   }
 
   /**
    * A shard that needs attention.
    *
-   * @param owner the living node that owns it
+   * @param owner the live node that owns it
    */
   public record Problem(String shard, Kind kind, Optional<String> owner) {
     public Problem {

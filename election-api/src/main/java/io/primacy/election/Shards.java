@@ -27,7 +27,7 @@ public interface Shards extends AutoCloseable {
 
   /**
    * Completes when this node takes part in the group. Fails with {@link ElectionException} if the
-   * group has another number of shards, or if the elections are closed before.
+   * group has a different number of shards, or if the elections are closed first.
    */
   CompletionStage<Void> joined();
 
@@ -85,7 +85,9 @@ public interface Shards extends AutoCloseable {
    */
   CompletionStage<Void> closeAsync();
 
-  /** Leaves the group and waits for the end. Does not wait if a callback calls it. */
+  /**
+   * Leaves the group and waits until that has finished. Inside a callback it returns immediately.
+   */
   @Override
   void close();
 }

@@ -9,10 +9,10 @@ import java.util.OptionalDouble;
 /**
  * What this process knows about its part of the store.
  *
- * @param storageUsed the part of the storage limit that all records use, where 1 is the limit;
+ * @param storageUsed the fraction of the storage limit that all records use, where 1 is the limit;
  *     empty if this process keeps no records or the store has no limit
- * @param certificateExpiry when the certificate expires that this process shows to the store; empty
- *     without TLS or if it is not known
+ * @param certificateExpiry when the certificate that this process presents to the store expires;
+ *     empty without TLS or if it is not known
  */
 public record StoreStatus(OptionalDouble storageUsed, Optional<Instant> certificateExpiry) {
 

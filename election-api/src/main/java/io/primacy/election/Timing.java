@@ -8,17 +8,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The times of an election.
+ * The lease, timeouts and other durations of an election.
  *
  * @param lease how long a session lasts without a confirmed renewal; can differ between nodes
  * @param renewEvery the interval between renewals
- * @param callTimeout the time that is planned for a single call to the store. A slow call gets up
- *     to three quarters more, as far as the lease allows
+ * @param callTimeout the time budget for a single call to the store. A slow call gets up to 75 %
+ *     more, as far as the lease allows
  * @param clockDrift the largest difference between the clock rates of two machines, as a fraction:
  *     0.01 is one second in a hundred. With a larger difference, only fencing tokens protect
- * @param margin added to the time that another node waits after a lease, for the resolution of
- *     clocks
- * @param stagger how long each candidate waits for the better one before it
+ * @param margin added to the time that another node waits after a lease, to allow for clock
+ *     resolution
+ * @param stagger the head start that each candidate gives to the next better one
  * @param drainLimit how long a leader can take to stop its work before it hands over
  */
 public record Timing(
@@ -56,7 +56,7 @@ public record Timing(
     }
   }
 
-  /** The default times for a lease. */
+  /** The default timing for a lease. */
   public static Timing ofLease(Duration lease) {
     if (!isLease(lease)) {
       throw ConfigurationException.of(List.of(notALease(lease)));
@@ -99,10 +99,11 @@ public record Timing(
   }
 
   /**
-   * When the store's client gives up a call. It is above the call timeout, because a write that is
-   * cancelled and repeated takes even longer, and a slow store would then confirm nothing. By
-   * default it is 7/16 of the lease, which covers writes of a third of the lease even where a
-   * client keeps some of it in reserve. It always leaves one call timeout for another renewal.
+   * How long the store's client waits before it abandons a call. It is above the call timeout,
+   * because a write that is cancelled and repeated takes even longer, and a slow store would then
+   * confirm nothing. By default it is 7/16 of the lease, which covers writes of a third of the
+   * lease even where a client keeps some of it in reserve. It always leaves one call timeout for
+   * another renewal.
    */
   Duration longestCall() {
     Duration wanted = callTimeout.multipliedBy(7).dividedBy(4);
@@ -110,7 +111,7 @@ public record Timing(
     return wanted.compareTo(available) < 0 ? wanted : available;
   }
 
-  /** The times as configuration writes them. */
+  /** The durations in configuration syntax. */
   @Override
   public String toString() {
     return "lease "
@@ -129,13 +130,13 @@ public record Timing(
         + text(drainLimit);
   }
 
-  /* Records contain whole milliseconds, so other nodes would not wait for a fraction. */
+  /* Records store whole milliseconds, so other nodes would not wait for a remaining fraction. */
   static boolean isLease(Duration lease) {
     return isBetween(SHORTEST_LEASE, lease, LONGEST_LEASE)
         && lease.toNanos() % NANOS_PER_MILLI == 0;
   }
 
-  /** Why a length cannot be the shortest of an adaptive lease; empty if it can. */
+  /** Why a duration cannot be the lower bound of an adaptive lease. Empty if it can. */
   static List<Problem> notShortest(Duration shortest, Duration longest) {
     if (isLease(shortest) && shortest.compareTo(longest) <= 0) {
       return List.of();
@@ -165,7 +166,7 @@ public record Timing(
     return new Problem(key, key + " = " + value + rest);
   }
 
-  /** The problems of each single time. */
+  /** Checks each value on its own. */
   static List<Problem> outOfBounds(
       Duration lease,
       Duration renewEvery,
@@ -193,9 +194,9 @@ public record Timing(
     return problems;
   }
 
-  /** The contradictions between valid times. */
+  /** Checks that values which are valid on their own do not contradict each other. */
   static List<Problem> unfit(Duration lease, Duration renewEvery, Duration callTimeout) {
-    // Time for a lost renewal and for the next one.
+    // The lease must leave time for one lost renewal and one retry.
     Duration needed = renewEvery.plus(callTimeout.multipliedBy(2));
     if (needed.compareTo(lease) <= 0) {
       return List.of();

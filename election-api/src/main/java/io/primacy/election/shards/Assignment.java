@@ -18,7 +18,7 @@ import java.util.TreeMap;
 
 /**
  * Decides which node owns each shard, and which one is its standby. A pure function: its result
- * depends only on its input, not on the order of the input.
+ * depends only on its input, and not on the order of that input.
  *
  * <ul>
  *   <li><em>Owners</em>: first, each shard without an owner goes to the node that is then least
@@ -40,7 +40,7 @@ public final class Assignment {
    * A node that can own shards.
    *
    * @param capacity a node with twice the capacity of another one receives twice the load
-   * @param zone the standby of a shard is in another zone than its owner if there is one
+   * @param zone the standby of a shard is in a different zone from its owner, if there is one
    */
   public record Member(int capacity, String zone) {
     public Member {
@@ -50,10 +50,10 @@ public final class Assignment {
     }
   }
 
-  /** After the failure of an owner, a standby may have this multiple of the mean load. */
+  /** After an owner fails, its standby may carry up to this multiple of the mean load. */
   private static final double STANDBY_SLACK = 1.25;
 
-  /** Smaller differences of load are errors of rounding. */
+  /** Smaller differences in load are rounding errors. */
   private static final double ROUNDING = 1e-9;
 
   private final Map<String, Member> members;
@@ -98,7 +98,8 @@ public final class Assignment {
     before.forEach(
         (shard, place) -> {
           if (place.standby().equals(Optional.ofNullable(newOwners.get(shard)))) {
-            standbys.put(shard, place.owner()); // They change places, so no other node joins.
+            // Owner and standby swap roles, so no third node is involved.
+            standbys.put(shard, place.owner());
           }
         });
     Map<String, String> newStandbys = rule.standbys(newOwners, standbys);
@@ -110,8 +111,8 @@ public final class Assignment {
   }
 
   /**
-   * Makes the next owner of each shard its standby, if the load will be balanced soon. It is then a
-   * candidate already when the shard moves. No shard moves yet.
+   * Makes the next owner of each shard its standby, if the load will be balanced soon. It is then
+   * already a candidate when the shard moves. No shard moves yet.
    */
   static Map<String, Place> prepare(
       Map<String, Member> members,
@@ -234,7 +235,7 @@ public final class Assignment {
     return fresh;
   }
 
-  /** A standby is in another zone than the owner if there is one. */
+  /** A standby must be in a different zone from the owner, unless all members share one zone. */
   private boolean canStandBy(String node, String owner) {
     if (node.equals(owner) || !members.containsKey(owner)) {
       return false;
@@ -244,7 +245,7 @@ public final class Assignment {
         || members.values().stream().allMatch(each -> each.zone().equals(zone));
   }
 
-  // ---- Shared by the parts above
+  // ---- Helpers
 
   /** Assigns shards, the heaviest first, each to the node that is then least loaded. */
   private void place(
@@ -297,7 +298,7 @@ public final class Assignment {
     return requireNonNull(members.get(node));
   }
 
-  // ---- Ties are broken by a hash, so that equal shards and nodes do not follow their names
+  // ---- Ties are broken by a hash, so that the result does not follow alphabetical order
 
   private static Comparator<String> byHash(String node) {
     return (one, other) -> compareHashes(one, node, other, node);

@@ -14,7 +14,10 @@ final class CallLimit {
 
   private static final int MOST = 4;
 
-  /** A shard that is taken over has no owner in between, and would wait for the others. */
+  /**
+   * A takeover counts double: the shard has no owner in the meantime, so it should not queue behind
+   * many other calls.
+   */
   private static final int TAKEOVER = 2;
 
   private final Executor serial;
@@ -31,14 +34,14 @@ final class CallLimit {
    * Runs a call now or later.
    *
    * @param takesOver whether another node still owns the shard when the call begins
-   * @param call accepts what to run once when the store has answered
+   * @param call receives a callback, which it must run once when the store has answered
    */
   void run(BooleanSupplier takesOver, Consumer<Runnable> call) {
     waiting.add(new Waiting(takesOver, call));
     runWaiting();
   }
 
-  /** Call this when the result of {@code takesOver} can have changed. */
+  /** Call this when the result of {@code takesOver} may have changed. */
   void runWaiting() {
     while (!waiting.isEmpty()) {
       int weight = waiting.element().takesOver().getAsBoolean() ? TAKEOVER : 1;

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** What a shard group needs of its node. */
+/** What a shard group needs from its node. */
 public interface GroupContext {
 
   /** Messages about a group use this logger, whichever class writes them. */
@@ -41,12 +41,15 @@ public interface GroupContext {
   TimeSource time();
 
   /**
-   * Runs the tasks of the group one at a time, on threads for user code. So long calculations do
-   * not delay the renewal of the session.
+   * Runs the tasks of the group one at a time, on threads for user code. Long calculations
+   * therefore do not delay session renewals.
    */
   Executor serial();
 
-  /** Like {@link #serial}, for listeners: one that blocks delays only the others. */
+  /**
+   * Like {@link #serial}, but for listeners, so that a blocked listener delays only other
+   * listeners.
+   */
   Executor listeners();
 
   /** Runs a task on {@link #serial} after a delay. */

@@ -113,7 +113,7 @@ public final class GroupInspection {
     return new ShardGroupView(group, places.size(), owned, problems);
   }
 
-  /** A session that has expired stays open until another node closes it. */
+  /** An expired session counts as alive here until another node closes it. */
   private static boolean isAlive(Map<String, NodeView> sessions, String node, long incarnation) {
     NodeView session = sessions.get(node);
     return session != null && session.open() && session.incarnation() == incarnation;

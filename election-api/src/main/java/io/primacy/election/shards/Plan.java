@@ -27,7 +27,7 @@ import java.util.TreeMap;
  *
  * @param epoch of the planner that wrote it
  * @param count of shards if they are numbered; 0 if they have names
- * @param others lines of a later version, which this one preserves
+ * @param others lines from a newer release, which are preserved
  */
 record Plan(long epoch, int count, Map<String, Place> places, List<String> others) {
 
@@ -48,7 +48,8 @@ record Plan(long epoch, int count, Map<String, Place> places, List<String> other
 
   Plan {
     places =
-        Collections.unmodifiableMap(new HashMap<>(places)); // Its order is the same in each run.
+        // Unlike Map.copyOf, it iterates in the same order in every run.
+        Collections.unmodifiableMap(new HashMap<>(places));
     others = List.copyOf(others);
   }
 

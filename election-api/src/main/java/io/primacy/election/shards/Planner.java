@@ -45,7 +45,7 @@ final class Planner {
   private boolean tooLarge;
 
   /**
-   * @param planAgain runs when a time has come at which the plan can change
+   * @param planAgain runs when a deadline passes at which the plan may change
    */
   Planner(ShardGroup group, GroupContext context, ShardRules rules, Runnable planAgain) {
     this.group = group;
@@ -54,7 +54,7 @@ final class Planner {
     this.alarm = new Alarm(context, planAgain);
   }
 
-  /** This node plans from now on, or no longer if there is no leadership. */
+  /** Starts planning with this leadership, or stops if it is null. */
   void leads(@Nullable Leadership granted) {
     leadership = granted;
     members = Map.of();
@@ -163,7 +163,7 @@ final class Planner {
     try {
       return Math.max(1, Integer.parseInt(candidate.attributes().getOrDefault(CAPACITY, "1")));
     } catch (NumberFormatException e) {
-      return 1; // Written by a later version.
+      return 1; // Written by a newer release.
     }
   }
 }

@@ -25,22 +25,22 @@ public class ShardRules {
   static final int OWNER = 1;
   static final int STANDBY = 0;
 
-  /** A node that leaves waits at least this long for a new plan before the standbys take over. */
+  /** A departing node waits at least this long for a new plan before the standbys take over. */
   private static final Duration SHORTEST_PLANNING = Duration.ofMillis(250);
 
-  /** How long members must have stopped arriving before the first plan. */
+  /** How long the membership must be stable before the first plan is written. */
   private static final Duration FIRST_PLAN_AFTER = Duration.ofSeconds(2);
 
-  /** Until the load is balanced. */
+  /** In effect: wait until the next rebalancing. */
   private static final Duration LONGEST_WAIT = Duration.ofDays(365);
 
   /** What to do next for one shard. */
   sealed interface Step {
 
-    /** Nothing until something changes. */
+    /** Wait until something changes. */
     record Wait() implements Step {}
 
-    /** Nothing until a time, unless something changes before. */
+    /** Wait until the given time, unless something changes first. */
     record WaitUntil(long nanos) implements Step {}
 
     /** Become a candidate with this priority, or change it. */
@@ -49,7 +49,7 @@ public class ShardRules {
     /** Stop being a candidate. An owner hands over to the best other candidate. */
     record Withdraw() implements Step {}
 
-    /** Nothing: this node has nothing to do with the shard any more. */
+    /** Stop following the shard: this node no longer has anything to do with it. */
     record Forget() implements Step {}
   }
 
@@ -58,7 +58,7 @@ public class ShardRules {
    *
    * @param place in the plan; empty if the plan does not contain the shard
    * @param view of the election of the shard; empty before the first answer of the store
-   * @param priority with which this node is a candidate; empty if it is none
+   * @param priority with which this node is a candidate; empty if it is not one
    * @param owns whether this node owns the shard
    * @param watchedSince when this node began to watch the session of the planned owner; empty if
    *     the planned owner is not a candidate that can lead now
@@ -145,8 +145,8 @@ public class ShardRules {
   }
 
   /**
-   * The planned owner has time to lead first. A shard with an owner waits for its standby until
-   * others have moved.
+   * Gives the planned owner time to lead first. If the shard already has an owner, the standby
+   * waits only until other shards have moved.
    */
   long standbyCampaignsAt(Situation shard) {
     boolean hasLeader = shard.view().flatMap(ElectionView::leader).isPresent();
@@ -174,8 +174,8 @@ public class ShardRules {
   }
 
   /**
-   * An owner leaves when the planned one asks for the shard, and has had the time to renew its
-   * session since this node watches it. Otherwise the election would not name the next owner, and
+   * An owner leaves when the planned one asks for the shard, and has had time to renew its session
+   * since this node started to watch it. Otherwise the election would not name the next owner, and
    * the standby could be faster. A standby leaves when the shard has an owner and the next standby.
    */
   boolean mayLeave(Situation shard) {
@@ -211,7 +211,7 @@ public class ShardRules {
   /** How the planner changes the plan. */
   enum PlanChange {
     NONE,
-    /** The next owners become the standbys of their shards, so that they are candidates already. */
+    /** The next owners become the standbys of their shards, so that they are already candidates. */
     PREPARE,
     /** Shards without an owner or a standby get another one; no other shard moves. */
     COMPLETE,
@@ -222,8 +222,8 @@ public class ShardRules {
   /**
    * What the planner does now.
    *
-   * @param nextAfter how long the members must not have changed for the next step; empty if there
-   *     is none
+   * @param nextAfter how long the membership must be stable before the next step; empty if there is
+   *     none
    */
   record PlanStep(PlanChange change, Optional<Duration> nextAfter) {}
 
@@ -232,7 +232,7 @@ public class ShardRules {
    *
    * @param places of the present plan; empty if there is none
    * @param failed owners that are gone; other former members are leaving
-   * @param unchanged how long the members have not changed
+   * @param unchanged how long the membership has been stable
    */
   record Planning(
       Optional<Map<String, Place>> places,
@@ -273,14 +273,17 @@ public class ShardRules {
             .min(Comparator.naturalOrder()));
   }
 
-  /** Otherwise the first node would own all shards, and most of them would move again. */
+  /**
+   * The first plan waits for more members. Otherwise the first node would own all shards, and most
+   * of them would move again.
+   */
   Duration firstPlanAfter(Duration rebalanceAfter) {
     return rebalanceAfter.compareTo(FIRST_PLAN_AFTER) > 0 ? FIRST_PLAN_AFTER : rebalanceAfter;
   }
 
   /**
-   * How long members must not have changed before the plan changes, if the load is not balanced at
-   * the same time.
+   * How long the membership must be stable before missing owners and standbys are replaced, without
+   * rebalancing.
    *
    * @param failed nodes that are gone; other former members are leaving
    */

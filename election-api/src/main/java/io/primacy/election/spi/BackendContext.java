@@ -10,16 +10,15 @@ import java.time.Duration;
  *
  * @param namespace separates the records of one installation from others in the same store
  * @param node the configured name of the node. If only the name of its application is configured,
- *     it is that name, which other processes have too
+ *     it is that name, which other processes share
  * @param settings the checked values below {@code election.<provider>.}
  * @param callTimeout the time limit for each call and for closing. It is somewhat longer than the
  *     configured call timeout, so that a slow store can still answer
  * @param lease how long a session lasts without renewal; the failure detection of a store must be
  *     faster
  * @param environment the clock and the timers to use. An {@link Error} in a task of one of its
- *     loops ends all leaderships of the node, so a backend can throw errors there from which it
- *     cannot recover
- * @param clientOnly true for another process than the node, for example an operator command or the
+ *     loops ends all leaderships of the node, so a backend can throw unrecoverable errors there
+ * @param clientOnly true for a process other than the node, for example an operator command or the
  *     supervisor: it uses the same records, but must not become a voter of the store and must not
  *     change access rights
  */

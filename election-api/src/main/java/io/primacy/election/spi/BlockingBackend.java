@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  * compares the versions of watched records regularly to find changes. After any exception, the
  * waiting calls fail, and the thread opens a new connection: first after 0.1 s, then after longer
  * pauses of at most 4 s, but always after 0.1 s while the node may have a valid lease. A call that
- * ends while it waits is never executed: a write that was reported as unknown must not take effect
- * much later.
+ * times out in the queue is never executed: a write that was reported as unknown must not take
+ * effect much later.
  *
  * <p>If a method of the connection does not return within the call timeout, or twice that if the
  * lease is at least four times as long, another thread with a new connection replaces the first
@@ -91,8 +91,8 @@ public final class BlockingBackend implements ElectionBackend {
     }
 
     /**
-     * * Reads the versions of records. The result can contain other records, too. Override this if
-     * a query without the values is faster.
+     * Reads the versions of records. The result can contain other records, too. Override this if a
+     * query without the values is faster.
      *
      * @param paths all watched records, without a limit; other calls of {@link #read} have at most
      *     100
@@ -120,19 +120,19 @@ public final class BlockingBackend implements ElectionBackend {
   private static final Duration LOCKED_PAUSE = Duration.ofMillis(5);
   private static final Duration RECOVERY_POLL = Duration.ofMillis(100);
 
-  private static final int CHECKS = 4; // Of the worker, within the call timeout.
-  private static final int MAX_ABANDONED = 20; // Threads.
+  private static final int CHECKS = 4; // How often the worker is checked per call timeout.
+  private static final int MAX_ABANDONED = 20; // Threads that are stuck in the client library.
 
   private final BackendContext context;
   private final String store;
   private final long pollNanos;
   private final Callable<? extends RecordConnection> connector;
-  private final Optional<Supplier<String>> vendorState; // Only of a patient backend.
+  private final Optional<Supplier<String>> vendorState; // Present only in a patient backend.
   private final EventLoop loop;
   private final Calls calls;
   private final Watchers watchers = new Watchers();
 
-  /* The calls without a result, in their order. All guarded by this. */
+  /* The pending calls, in the order of arrival. All are guarded by this. */
   private final Map<CompletableFuture<Optional<StoredRecord>>, String> reads =
       new LinkedHashMap<>();
   private final Map<CompletableFuture<WriteOutcome>, Write> writes = new LinkedHashMap<>();
@@ -166,7 +166,7 @@ public final class BlockingBackend implements ElectionBackend {
    * A backend that never replaces a connection because it is slow, however long a call takes. This
    * is for a store in which giving up does harm, such as a commit that waits for a standby. Callers
    * still get a result within the call timeout. The vendor must end each call that will never be
-   * answered, also when the backend closes.
+   * answered, including when the backend closes.
    *
    * @param state says why a call may have no answer, for messages; must not block
    */
@@ -203,7 +203,7 @@ public final class BlockingBackend implements ElectionBackend {
     return vendorState.map(Supplier::get).orElseGet(() -> worker.problem + worker.reason);
   }
 
-  /* The message of a refusal names the store itself, because callers get it as it is. */
+  /* Adds the store's name, unless the message is a refusal that already starts with it. */
   private String named(String problem) {
     return problem.startsWith(store) ? problem : store + ": " + problem;
   }
@@ -213,8 +213,9 @@ public final class BlockingBackend implements ElectionBackend {
   }
 
   /*
-   * A client library without a timeout can wait forever for a server that has disappeared. Counting
-   * checks instead of measuring the time ignores a suspension of this process.
+   * A client library without a timeout can wait forever for a server that has disappeared. Checks
+   * are counted instead of measuring time, so that a pause of this process does not look like a
+   * hang.
    */
   private void checkWorker() {
     if (closed) {
@@ -244,17 +245,17 @@ public final class BlockingBackend implements ElectionBackend {
             + " ms";
     List<CompletableFuture<?>> unanswered;
     synchronized (this) {
-      worker = new Worker(reason); // From now on, the old one begins no call.
+      worker = new Worker(reason); // From now on, the old worker starts no call.
       unanswered = old.executing;
     }
-    // Before the new worker starts, because no write may be executed twice.
+    // Fail them before the new worker starts, because no write may be executed twice.
     BackendException failure = new BackendException(named(old.problem + reason));
     unanswered.forEach(result -> result.completeExceptionally(failure));
     worker.thread.start();
     Thread closer = Threads.start(ThreadNames.storeAbort(context.node()), old::abort);
     abandoned.addAll(List.of(old.thread, closer));
     LOG.log(
-        old.reason.isEmpty() ? Level.WARNING : Level.DEBUG, // Once in each outage.
+        old.reason.isEmpty() ? Level.WARNING : Level.DEBUG, // Warn only once per outage.
         "{0}: a new connection replaces one without an answer{1}.",
         store,
         reason);
@@ -268,7 +269,9 @@ public final class BlockingBackend implements ElectionBackend {
     }
   }
 
-  /* An error, for example a lack of memory, must not end the thread unseen. */
+  /*
+   * Fails the node, so that an error such as running out of memory cannot kill the worker silently.
+   */
   private void endNode(Throwable error) {
     throw new AssertionError("The thread that uses " + store + " has ended", error);
   }
@@ -378,7 +381,7 @@ public final class BlockingBackend implements ElectionBackend {
     return result;
   }
 
-  /* With its result or without one: no call is executed twice, or after its end. */
+  /* Runs however a call ends, so that no call is executed twice or after it has timed out. */
   @SuppressWarnings("CollectionUndefinedEquality") // Futures are compared by identity.
   private synchronized <T> void remove(
       Map<CompletableFuture<T>, ?> waiting, CompletableFuture<T> ended) {
@@ -402,7 +405,10 @@ public final class BlockingBackend implements ElectionBackend {
     /* Why this worker replaced another one. Empty after the first answer. */
     private volatile String reason;
 
-    /* Whether the thread uses the client library, and how many checks found the present call. */
+    /*
+     * Whether the thread is inside the client library, and how many checks have seen the current
+     * call.
+     */
     private volatile boolean isCalling;
     private final AtomicInteger timesFound = new AtomicInteger();
 
@@ -424,7 +430,7 @@ public final class BlockingBackend implements ElectionBackend {
       return !closed && worker == this;
     }
 
-    @SuppressWarnings("try") // An InterruptedException is an exception like others.
+    @SuppressWarnings("try") // An InterruptedException is handled like any other exception.
     private void work() {
       while (isNeeded()) {
         boolean isConnected = false;
@@ -438,7 +444,7 @@ public final class BlockingBackend implements ElectionBackend {
           problem = "no answer yet";
           while (isNeeded()) {
             executeWrites(connection);
-            executeReads(connection); // Afterwards, so that no read returns less than is known.
+            executeReads(connection); // After the writes, so that no read returns an older version.
             if (System.nanoTime() - nextComparison >= 0) {
               findChanges(connection);
               nextComparison = System.nanoTime() + pollNanos;
@@ -452,7 +458,7 @@ public final class BlockingBackend implements ElectionBackend {
         } catch (Exception e) {
           problem = String.valueOf(e.getMessage());
           LOG.log(Level.DEBUG, "Cannot use " + store, e);
-          // Without a connection, no call has begun.
+          // Only a refused connection proves that no call has had an effect.
           failWaiting(e, !isConnected && e instanceof BackendException why && why.isRefusal());
         }
         timesFound.set(0);
@@ -462,7 +468,7 @@ public final class BlockingBackend implements ElectionBackend {
       }
     }
 
-    /* Before each call of the client library. */
+    /* Call this before each call into the client library. */
     private void begin(Collection<? extends CompletableFuture<?>> calls) {
       synchronized (BlockingBackend.this) {
         if (worker != this) {
@@ -528,7 +534,8 @@ public final class BlockingBackend implements ElectionBackend {
         if (batch.isEmpty()) {
           return;
         }
-        begin(results.values()); // In the same step, so that no other thread executes them, too.
+        // Under the same lock, so that no other worker can execute them too.
+        begin(results.values());
       }
       Map<String, Long> versions;
       try {
@@ -537,7 +544,7 @@ public final class BlockingBackend implements ElectionBackend {
         slow.batchEnded(versions, began, System.nanoTime());
       } catch (BackendException e) {
         if (!e.isRefusal() || batch.size() > 1) {
-          throw e; // Of several writes, some may have taken effect.
+          throw e; // In a batch, some of the writes may have taken effect.
         }
         results.values().forEach(result -> result.complete(new WriteOutcome.Unknown(e)));
         return;
@@ -633,13 +640,16 @@ public final class BlockingBackend implements ElectionBackend {
       }
     }
 
-    /* Also called with results, so that the deletion of a record is noticed that existed only briefly. */
+    /*
+     * Also called for the results of calls, so that the deletion of a short-lived record is
+     * noticed.
+     */
     private void notice(String path, long version) {
       Long before = seen.put(path, version);
       if (before == null || before != version) {
         loop.execute(
             () -> {
-              if (isNeeded()) { // The version in a late answer may be old.
+              if (isNeeded()) { // A replaced worker may report an old version.
                 watchers.hint(path, version);
               }
             });

@@ -13,15 +13,15 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Threads for user code: as few as keep up, one more for each task that does not return.
+ * A thread pool for user code. It stays small, and adds a thread only when tasks block.
  *
  * <p>Two workers serve any number of elections. When no task was taken from the queue for {@link
  * #PATIENCE_NANOS}, every worker is stuck in user code and the watcher starts one more, up to
  * {@link #MOST_WORKERS}.
  *
- * <p>A leader must be told that its leadership has ended, also while the process can create no
- * thread. Therefore the watcher exists from the beginning, the first two workers stay until the
- * close, and the watcher runs the tasks itself when it cannot start another worker.
+ * <p>A leader must be told that its leadership has ended, even if the process cannot create any
+ * more threads. Therefore the watcher exists from the beginning, the first two workers stay until
+ * the pool is closed, and the watcher runs the tasks itself when it cannot start another worker.
  */
 final class CallbackThreads implements Executor, AutoCloseable {
 
@@ -29,7 +29,7 @@ final class CallbackThreads implements Executor, AutoCloseable {
 
   private static final int WORKERS = 2;
 
-  /** At this many callbacks that never return, later ones wait. */
+  /** Once this many callbacks are blocked, later ones wait. */
   private static final int MOST_WORKERS = 512;
 
   private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -67,8 +67,8 @@ final class CallbackThreads implements Executor, AutoCloseable {
   /**
    * Runs a task later.
    *
-   * @throws RejectedExecutionException after the close, if all threads have ended and no other can
-   *     be created
+   * @throws RejectedExecutionException after {@link #close}, if all threads have exited and no new
+   *     one can be created
    */
   @Override
   public void execute(Runnable task) {
@@ -86,7 +86,7 @@ final class CallbackThreads implements Executor, AutoCloseable {
         queue.removeLast();
         throw new RejectedExecutionException("The threads " + name + " have ended");
       }
-      lock.notify(); // Each thread that wakes up in vain delays the one that works.
+      lock.notify(); // Not notifyAll: each needless wake-up delays the thread that does the work.
       if (idle < queue.size()) {
         wakeWatcher();
       }
@@ -94,8 +94,9 @@ final class CallbackThreads implements Executor, AutoCloseable {
   }
 
   /**
-   * Lets threads end as soon as they have nothing to do. What was given still runs, and so does
-   * what follows from it: a contender that returns after the close is told that it does not lead.
+   * Lets the threads exit as soon as they are idle. Queued tasks still run, and so do the tasks
+   * that they submit: a contender that returns from {@code granted} after the close must still be
+   * told that it no longer leads.
    */
   @Override
   public void close() {
@@ -112,7 +113,7 @@ final class CallbackThreads implements Executor, AutoCloseable {
     restingWatcher = null;
   }
 
-  /* Called with the lock held. Returns whether there is one more. */
+  /* Called with the lock held. Returns whether a worker was started. */
   private boolean startWorker() {
     boolean one = start(ThreadNames.callbackWorker(name, started + 1), this::work);
     started += one ? 1 : 0;
@@ -120,13 +121,13 @@ final class CallbackThreads implements Executor, AutoCloseable {
     return one;
   }
 
-  /* Called with the lock held. Returns whether it was possible. */
+  /* Called with the lock held. Returns whether the thread was started. */
   private boolean start(String threadName, Runnable body) {
     try {
       Threads.newDaemon(factory, threadName, body).start();
       warned = false;
       return true;
-    } catch (RuntimeException | Error e) { // Out of memory is how Java reports a thread limit.
+    } catch (RuntimeException | Error e) { // Java reports a thread limit as an OutOfMemoryError.
       if (!warned) {
         warned = true;
         Threads.tryToLog(
@@ -147,7 +148,7 @@ final class CallbackThreads implements Executor, AutoCloseable {
     Threads.runAll(this::overdue, LOG, Level.WARNING, "A callback failed");
   }
 
-  /* A worker leaves by returning null here, and only here. */
+  /* Returns the next task, or null if the worker should exit. A worker exits in no other way. */
   private @Nullable Runnable next() {
     synchronized (lock) {
       while (queue.isEmpty()) {
@@ -164,7 +165,10 @@ final class CallbackThreads implements Executor, AutoCloseable {
     }
   }
 
-  /* A task that no worker takes, and for which no other worker can be started; null at the end. */
+  /*
+   * Adds workers while all are blocked. Returns a task for the watcher to run itself if no worker
+   * can be started, or null once the pool is closed.
+   */
   private @Nullable Runnable overdue() {
     while (true) {
       boolean rests;
@@ -189,12 +193,12 @@ final class CallbackThreads implements Executor, AutoCloseable {
     }
   }
 
-  /* An interrupt means nothing to us. */
+  /* Ignores interrupts. */
   private void await() {
     try {
       TimeUnit.NANOSECONDS.timedWait(lock, FOREVER);
     } catch (InterruptedException ignored) {
-      // The flag is cleared by the throw, and the loop around looks again.
+      // The exception has cleared the flag, and the caller's loop checks the queue again.
     }
   }
 }

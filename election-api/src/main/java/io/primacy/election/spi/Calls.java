@@ -12,8 +12,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The open calls of a backend. Each call ends within the call timeout, and when the backend closes,
- * even if the client library never answers. Thread-safe.
+ * Tracks the pending calls of a backend. Each call ends within the call timeout, and when the
+ * backend closes, even if the client library never answers. Thread-safe.
  */
 public final class Calls {
 
@@ -80,9 +80,9 @@ public final class Calls {
   }
 
   /**
-   * Closes a backend: ends all open calls, and later ones at once, then runs {@code release}, and
-   * closes the loop. Returns within the call timeout, even if {@code release} takes longer; it then
-   * goes on in the background. Idempotent.
+   * Closes a backend: fails all pending and future calls, then runs {@code release}, and closes the
+   * loop. Returns within the call timeout, even if {@code release} takes longer; it then goes on in
+   * the background. Idempotent.
    *
    * @param release closes connections and ends threads
    */
@@ -98,7 +98,7 @@ public final class Calls {
       if (closer.isAlive()) {
         LOG.log(Level.DEBUG, "The backend is still closing in the background: {0}", thread);
       }
-    } catch (OutOfMemoryError e) { // Java reports in this way that it can create no thread.
+    } catch (OutOfMemoryError e) { // Java reports a thread limit as an OutOfMemoryError.
       release.run();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -27,11 +27,11 @@ import java.util.concurrent.CompletionStage;
  *
  * <ul>
  *   <li>writes to one key are linearizable and conditional on the version;
- *   <li>versions of a key only increase; also after a restart of all servers, or a deletion by an
+ *   <li>versions of a key only increase; even after a restart of all servers, or a deletion by an
  *       operator, if the provider declares the {@link Capability};
  *   <li>a read can return an old record, but never one that is older than an earlier answer of the
  *       same backend instance to a read or a write;
- *   <li>a record exists until it is replaced, also after its writer has ended;
+ *   <li>a record exists until it is replaced, even after its writer has exited;
  *   <li>if the outcome of a write is not known, it is {@link WriteOutcome.Unknown}; the backend
  *       does not guess and does not repeat the write;
  *   <li>after every change, each watcher gets at least one hint; additional hints are allowed.
@@ -60,7 +60,7 @@ public interface ElectionBackend extends AutoCloseable {
   CompletionStage<WriteOutcome> write(RecordKey key, long expectedVersion, byte[] value);
 
   /**
-   * Watches a record. After every change by any process there is at least one hint, also if the
+   * Watches a record. After every change by any process there is at least one hint, even if the
    * connection to the store was interrupted in between. The hint contains the new version, or a
    * later one, or none. A read that starts after the last hint for a change returns this change or
    * a later one. A hint can also arrive without a change, or before the change can be read.
@@ -118,7 +118,7 @@ public interface ElectionBackend extends AutoCloseable {
    * #read} does.
    *
    * @param limit a store with more records may return any subset with at least this many
-   * @return the records as {@code NAMESPACE/KIND/NAME}; callers ignore other texts. Empty if this
+   * @return the records as {@code NAMESPACE/KIND/NAME}; callers ignore other strings. Empty if this
    *     store cannot list its records
    */
   default CompletionStage<Optional<Set<String>>> listRecords(int limit) {
@@ -126,8 +126,8 @@ public interface ElectionBackend extends AutoCloseable {
   }
 
   /**
-   * * Ends all calls, threads, connections and watches of this backend within the call timeout.
-   * Open and later calls complete as unknown or fail. Idempotent.
+   * Ends all calls, threads, connections and watches of this backend within the call timeout.
+   * Pending and future calls complete as unknown or fail. Idempotent.
    */
   @Override
   void close();

@@ -7,7 +7,7 @@ import java.util.Set;
 /**
  * The entry point of a store for elections. Found by {@link java.util.ServiceLoader}.
  *
- * <p>The constructor must be cheap and have no effect; everything that can fail belongs into {@link
+ * <p>The constructor must be cheap and have no effect; everything that can fail belongs in {@link
  * #open}. A configuration selects a provider by its {@link #name} only.
  */
 public interface ElectionProvider {

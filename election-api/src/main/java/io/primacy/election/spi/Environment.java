@@ -33,17 +33,17 @@ public interface Environment {
   long nonce();
 
   /**
-   * Names this process for people, for example {@code 4711@host-a}, or {@code 1@pod/machine} in
-   * Kubernetes; empty if it has no name. It is written to the store, where a second process of the
-   * same node finds it.
+   * Describes this process for operators, for example {@code 4711@host-a}, or {@code 1@pod/machine}
+   * in Kubernetes; empty if it has no name. It is written to the store, where a second process of
+   * the same node finds it.
    */
   default String process() {
     return "";
   }
 
   /**
-   * Runs a task when the process shuts down, which waits for the end of the task. A simulated
-   * process does not shut down.
+   * Runs a task when the process shuts down. The shutdown waits for the task. A simulated process
+   * does not shut down.
    *
    * @return cancels the task
    */

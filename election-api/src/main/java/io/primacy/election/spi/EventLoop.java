@@ -10,7 +10,7 @@ import java.util.concurrent.Executor;
  */
 public interface EventLoop extends Executor, AutoCloseable {
 
-  /** Runs a task once after a delay, unless the returned registration is closed before. */
+  /** Runs a task once after a delay, unless the returned registration is closed first. */
   Registration schedule(Duration delay, Runnable task);
 
   /** Drops all waiting tasks and ends the thread, if there is one. Returns at once. Idempotent. */

@@ -1,6 +1,6 @@
 package io.primacy.election.spi;
 
-/** Shortens a text for a message, which people must be able to read. */
+/** Shortens long text, to keep messages readable. */
 public final class Excerpt {
 
   private static final int LONGEST = 200;

@@ -12,9 +12,9 @@ public final class Nearest {
 
   /**
    * The candidate that is most similar to {@code asked}: the one with the smallest number of
-   * characters to insert, delete or replace (Levenshtein distance); capitals do not count. Of
-   * several, the first in alphabetical order. Empty if each candidate differs in more than a third
-   * of its characters, and in more than one.
+   * characters to insert, delete or replace (Levenshtein distance); case is ignored. A tie goes to
+   * the first in alphabetical order. Empty if each candidate differs in more than a third of its
+   * characters, and in more than one.
    */
   public static Optional<String> to(String asked, Collection<String> candidates) {
     return candidates.stream()

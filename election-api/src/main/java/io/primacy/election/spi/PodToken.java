@@ -9,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds the machine on which a pod of Kubernetes runs. The token of its service account names it,
- * since Kubernetes 1.30; no permission and no variable is needed.
+ * Finds the machine that a Kubernetes pod runs on. The token of its service account names it, since
+ * Kubernetes 1.30; no permission and no variable is needed.
  */
 final class PodToken {
 
@@ -34,7 +34,7 @@ final class PodToken {
       Matcher machine = MACHINE.matcher(new String(claims, StandardCharsets.UTF_8));
       return machine.find() ? Optional.of(machine.group(1)) : Optional.empty();
     } catch (IOException | IllegalArgumentException | SecurityException e) {
-      return Optional.empty(); // The name is only for people.
+      return Optional.empty(); // The name is only informational.
     }
   }
 }

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * The time between two attempts of a backend to connect to its store. While the store has no free
+ * Exponential backoff with jitter for reconnecting to a store. While the store has no free
  * connection or refuses the login, each attempt adds to the problem. So each pause is twice as long
  * as the one before, up to a limit, and partly random, so that nodes that failed together do not
- * return together. Confined to one thread.
+ * all retry at once. Confined to one thread.
  */
 public final class ReconnectPause {
 
@@ -20,7 +20,7 @@ public final class ReconnectPause {
   private static final long LASTING_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final Duration first;
-  private int failures; // Of the present series.
+  private int failures; // In the current series.
   private long end;
 
   /**
@@ -34,7 +34,7 @@ public final class ReconnectPause {
    * Begins a pause after a failure, and returns its length.
    *
    * @param now the time of a monotonic clock in nanoseconds
-   * @param mayHaveLease whether a longer pause than the first one could cost this node a leadership
+   * @param mayHaveLease whether a pause longer than the first one could cost this node a leadership
    */
   public Duration begin(long now, boolean mayHaveLease) {
     failures = failures > 0 && now - end > LASTING_NANOS ? 0 : failures;
@@ -45,7 +45,7 @@ public final class ReconnectPause {
     return pause;
   }
 
-  /* The random part is from 0 to 1. */
+  /* Adds up to 25 % of jitter. The parameter random is between 0 and 1. */
   static Duration after(Duration first, int failures, double random) {
     long most = Math.max(first.toNanos(), LONGEST.toNanos() * 4 / 5);
     long pause = Math.min(first.toNanos() << Math.min(failures, MAX_DOUBLINGS), most);

@@ -4,7 +4,9 @@ package io.primacy.election.spi;
 @FunctionalInterface
 public interface Registration extends AutoCloseable {
 
-  /** Ends it. Returns at once; a call that has already started can still arrive. Idempotent. */
+  /**
+   * Cancels it. Returns immediately; a call that has already started can still arrive. Idempotent.
+   */
   @Override
   void close();
 }

@@ -2,7 +2,7 @@ package io.primacy.election.spi;
 
 import java.util.regex.Pattern;
 
-/** The form of a list of servers in a text: {@code db1:2181,db2:2181}. */
+/** Checks a comma-separated list of servers, such as {@code db1:2181,db2:2181}. */
 public final class ServerList {
 
   private static final Pattern OTHER_SEPARATOR = Pattern.compile(";|[^,\\s]\\s+[^,\\s]");

@@ -30,25 +30,25 @@ public final class Setting<T> {
   private final Kind kind;
 
   private enum Kind {
-    /** One value, without the spaces around it. */
+    /** One value. Surrounding whitespace is removed. */
     VALUE,
-    /** A text, without the spaces around it unless it is secret. */
+    /** A string. Surrounding whitespace is removed unless it is secret. */
     TEXT,
-    /** A text that keeps every character. */
+    /** A string that keeps every character. */
     VERBATIM,
     /** All keys below the name. */
     PASS_THROUGH
   }
 
   /**
-   * Makes a value from what was written.
+   * Parses a configured value.
    *
-   * @param ofText reads one text
-   * @param ofList reads the values of a list
+   * @param ofText parses a single string
+   * @param ofList parses the elements of a list
    */
   private record Parser<T>(Function<String, T> ofText, Function<List<String>, T> ofList) {
 
-    /** For values that do not distinguish a list from a text with commas. */
+    /** For types that treat a list like a comma-separated string. */
     static <T> Parser<T> joining(Function<String, T> parser) {
       return new Parser<>(parser, values -> parser.apply(String.join(",", values).strip()));
     }
@@ -83,14 +83,14 @@ public final class Setting<T> {
     this.kind = kind;
   }
 
-  /** A text. */
+  /** A string that is not blank. */
   public static Setting<String> text(String name, String meaning) {
     Parser<String> parser = Parser.joining(SettingForms::text);
     return new Setting<>(
         name, meaning, "write a text that is not empty", parser, null, true, false, Kind.TEXT);
   }
 
-  /** A length of time, written as a number and a unit: {@code 500ms}, {@code 10s}, {@code 2m}. */
+  /** A duration, written as a number and a unit: {@code 500ms}, {@code 10s}, {@code 2m}. */
   public static Setting<Duration> duration(String name, String meaning) {
     return of(name, meaning, SettingForms.DURATION, SettingForms::duration);
   }
@@ -105,14 +105,14 @@ public final class Setting<T> {
     return of(name, meaning, "write true or false", SettingForms::flag);
   }
 
-  /** Texts separated by commas. */
+  /** A comma-separated list of strings. */
   public static Setting<List<String>> list(String name, String meaning) {
     return of(name, meaning, "write values separated by commas", SettingForms::list);
   }
 
   /**
-   * A program and its arguments. The values of a list are used as they are, also empty ones and
-   * those with commas. A text is divided at its commas.
+   * A program and its arguments. The values of a list are used as they are, including empty ones
+   * and those with commas. A single string is split at its commas.
    */
   public static Setting<List<String>> command(String name, String meaning) {
     Parser<List<String>> parser = new Parser<>(SettingForms::list, SettingForms::command);
@@ -121,11 +121,11 @@ public final class Setting<T> {
   }
 
   /**
-   * A value of a type of the provider's own.
+   * A value of a custom type.
    *
    * @param form what to write, as the end of an error: {@code "write host:port,host:port"}
-   * @param parser makes the value, or throws {@link IllegalArgumentException}, whose message, if it
-   *     has one, says better what to write; without a full stop
+   * @param parser parses the value, or throws {@link IllegalArgumentException}. If the exception
+   *     has a message, it replaces {@code form}, and should not end with a full stop
    */
   public static <T> Setting<T> of(
       String name, String meaning, String form, Function<String, T> parser) {
@@ -134,8 +134,8 @@ public final class Setting<T> {
   }
 
   /**
-   * Everything below {@code name.}, passed to the service's own library as it stands; read with
-   * {@link Settings#below}.
+   * Everything below {@code name.}, passed to the service's own library unchanged; read with {@link
+   * Settings#below}.
    */
   public static Setting<String> passThrough(String name, String meaning) {
     return new Setting<>(
@@ -149,7 +149,7 @@ public final class Setting<T> {
         Kind.PASS_THROUGH);
   }
 
-  /** The same setting with a value for when it is not given. */
+  /** The same setting, with a default value. */
   public Setting<T> withDefault(T value) {
     return new Setting<>(name, meaning, form, parser, value, false, secret, kind);
   }
@@ -159,7 +159,10 @@ public final class Setting<T> {
     return new Setting<>(name, meaning, form, parser, null, false, secret, kind);
   }
 
-  /** The same setting, whose value is never printed, and neither is what its parser throws. */
+  /**
+   * The same setting, marked as secret. Neither its value nor its parser's exceptions are ever
+   * printed.
+   */
   public Setting<T> secret() {
     return new Setting<>(name, meaning, form, parser, defaultValue, required, true, kind);
   }
@@ -168,7 +171,7 @@ public final class Setting<T> {
    * The same setting for a text that keeps every character: spaces around it, and the digits of a
    * number that a file contains without quotes, for example {@code 0815} as the name of a user.
    * Secret texts are always read like this. Do not use it for what identifies a node, an election
-   * or the records of a store: that must mean the same for all nodes, also for older ones.
+   * or the records of a store: that must mean the same for all nodes, including older ones.
    */
   public Setting<T> verbatim() {
     return new Setting<>(
@@ -192,7 +195,7 @@ public final class Setting<T> {
     return name;
   }
 
-  /** One phrase for people: what it is, with the unit. */
+  /** A short description for messages, including the unit. */
   public String meaning() {
     return meaning;
   }
@@ -223,7 +226,7 @@ public final class Setting<T> {
   }
 
   /**
-   * Makes the value.
+   * Parses a value.
    *
    * @throws IllegalArgumentException with what to write instead
    */
@@ -232,7 +235,7 @@ public final class Setting<T> {
   }
 
   /**
-   * Makes the value from the values of a list.
+   * Parses a value from the elements of a list.
    *
    * @throws IllegalArgumentException with what to write instead
    */
@@ -246,7 +249,10 @@ public final class Setting<T> {
     return parse(values.get(0));
   }
 
-  /* A secret from a file often ends with a line feed, which nobody types when logging in. */
+  /*
+   * A secret that is read from a file often ends with a line break, which is not part of the
+   * secret.
+   */
   private static String withoutLineEnd(String raw) {
     return raw.replaceFirst("[\\r\\n]+$", "");
   }
@@ -254,7 +260,8 @@ public final class Setting<T> {
   private T parse(Supplier<T> value) {
     try {
       return value.get();
-    } catch (RuntimeException e) { // A simple parser throws others, for example with substring.
+      // A simple parser can throw other exceptions too, for example from substring.
+    } catch (RuntimeException e) {
       if (secret) {
         throw new IllegalArgumentException(form);
       }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** How values of the common types are written. */
+/** Parsers for the common types of setting. */
 final class SettingForms {
 
   static final String DURATION = "write a number followed by ms, s, m or h, for example 500ms";
@@ -15,7 +15,7 @@ final class SettingForms {
   static final String COMMAND =
       "write a program and its arguments as a list, for example [df, /var]";
 
-  /* Eleven years: far below what a count of nanoseconds holds. */
+  /* Eleven years, which cannot overflow when converted to nanoseconds. */
   private static final Duration LONGEST = Duration.ofHours(100_000);
 
   private static final Pattern NUMBER_AND_UNIT = Pattern.compile("(\\d{1,18})\\s*(ms|s|m|h)");

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  */
 public final class Settings {
 
-  /* Contains user:password@host or a parameter. */
+  /* Matches user:password@host, and a password parameter. */
   private static final Pattern URL_WITH_PASSWORD = Pattern.compile("(?is)://.*@|password=");
 
   private static final Pattern ELEMENT = Pattern.compile("(.+)\\[(\\d{1,9})]");
@@ -39,8 +39,8 @@ public final class Settings {
   /**
    * Checks raw values against declarations.
    *
-   * @param prefix what stands before each key, for the messages: {@code "election.zookeeper."}
-   * @param declarations the settings there are
+   * @param prefix the prefix of each key, for the messages: {@code "election.zookeeper."}
+   * @param declarations the known settings
    * @param raw the values by key, without the prefix. The values of a list can have keys of their
    *     own, as in Java properties: {@code servers[0]}, {@code servers[1]}
    * @param problems receives one sentence for each error; unchanged if there is none
@@ -55,7 +55,7 @@ public final class Settings {
   }
 
   /**
-   * The same.
+   * Checks raw values against declarations, and reports each problem with its key.
    *
    * @param problems receives the full key and one sentence for each error
    */
@@ -96,7 +96,7 @@ public final class Settings {
   }
 
   /** The value of a setting, its default, or empty. */
-  @SuppressWarnings("unchecked") // Values were made by the parser of the setting of that name.
+  @SuppressWarnings("unchecked") // The parser of the setting with this name created the value.
   public <T> Optional<T> find(Setting<T> setting) {
     Object value = values.get(setting.name());
     return value != null ? Optional.of((T) value) : setting.defaultValue();
@@ -127,7 +127,7 @@ public final class Settings {
     return String.join("\n", lines);
   }
 
-  /** What was written for one key: a text or a list. */
+  /** The configured value of one key: a string or a list. */
   private record Written(List<String> values, boolean isList) {
 
     String text() {

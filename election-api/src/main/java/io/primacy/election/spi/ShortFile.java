@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A file that is short if it is the right one. A setting can also name a disk image or a log, for
- * which this process may not have enough memory.
+ * Reads files that are expected to be small. A setting can name a disk image or a log by mistake,
+ * which might not fit into memory.
  */
 public final class ShortFile {
 
@@ -16,8 +16,8 @@ public final class ShortFile {
   /**
    * Reads a file.
    *
-   * @param most the number of bytes that are read at most
-   * @throws IOException also if it is longer
+   * @param most the maximum size in bytes
+   * @throws IOException if the file cannot be read or is larger
    */
   public static byte[] read(Path file, int most) throws IOException {
     require(file, most);
@@ -34,7 +34,7 @@ public final class ShortFile {
    * Checks a file that a library will read. One that does not exist is accepted, so that the
    * library reports it.
    *
-   * @throws IOException if it is longer
+   * @throws IOException if the file is larger
    */
   public static void require(Path file, int most) throws IOException {
     long size = Files.isRegularFile(file) ? Files.size(file) : 0;

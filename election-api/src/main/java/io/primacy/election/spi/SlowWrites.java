@@ -18,8 +18,9 @@ final class SlowWrites {
 
   private final String sessions;
   private final long leaseNanos;
-  private Map<String, Long> sessionVersions = Map.of(); // Of the last batch that changed sessions.
-  private long tookNanos; // The last batch that changed a record.
+  // From the last batch that changed sessions.
+  private Map<String, Long> sessionVersions = Map.of();
+  private long tookNanos; // The duration of the last batch that changed a record.
   private long endedAt;
 
   SlowWrites(String namespace, Duration lease) {
@@ -43,7 +44,7 @@ final class SlowWrites {
     }
   }
 
-  /** How much longer these writes wait for the next renewal; not positive if they begin now. */
+  /** How much longer these writes wait for the next renewal; not positive if they can start now. */
   long delayNanos(Collection<Write> waiting, long now) {
     boolean isSlow = tookNanos > leaseNanos / 8 && !sessionVersions.isEmpty();
     return isSlow && !waiting.isEmpty() && waiting.stream().noneMatch(this::isRenewal)

@@ -60,8 +60,9 @@ public interface StoreRecovery {
   boolean isNeeded();
 
   /**
-   * Runs the action, on any thread, each time that {@link #isNeeded} becomes true, and at once if
-   * it is. Without that, a recovery begins only when the next ordinary call has failed.
+   * Runs the action, on any thread, each time that {@link #isNeeded} becomes true, and immediately
+   * if it is already true. Without that, a recovery begins only when the next ordinary call has
+   * failed.
    *
    * @param action does not block
    */
@@ -73,7 +74,10 @@ public interface StoreRecovery {
    */
   CompletionStage<Inspection> inspect();
 
-  /** This process takes no further step for now, so connections for it can be closed. */
+  /**
+   * Call this when the process takes no further steps for now, so that recovery connections can be
+   * closed.
+   */
   void release();
 
   /**
@@ -121,8 +125,8 @@ public interface StoreRecovery {
    * The state of a store.
    *
    * @param title its name in messages: "PostgreSQL"
-   * @param cause what shows that the store may have lost writes, as part of a sentence. Present
-   *     while there is progress, and empty if the store can be trusted
+   * @param cause the sign that the store may have lost writes, as part of a sentence. Present while
+   *     there is progress, and empty if the store can be trusted
    * @param progress what {@link Inspection#save} wrote last; empty if no recovery is under way
    * @param records by path: all that a recovery must raise, which can span several namespaces
    * @param remembered the highest version that this process has seen, on any server
@@ -145,7 +149,7 @@ public interface StoreRecovery {
   /**
    * The inspected server, and what is known about others.
    *
-   * @param id differs from the one of each copy, and after each promotion
+   * @param id differs between a server and its copies, and changes with each promotion
    * @param name identifies it in the sets below, once it has been replaced
    * @param previous the other servers on which the records were last used, as far as the records
    *     and this process know; empty if that was this server. The empty string stands for a server
@@ -164,8 +168,8 @@ public interface StoreRecovery {
       boolean mayBeReplica) {}
 
   /**
-   * The time of the server, and the version that belongs to each time. These versions must rise
-   * faster than writes use up versions, and stay below 2^53 for many decades.
+   * The time of the server, and a mapping from time to version. These versions must rise faster
+   * than writes use up versions, and stay below 2^53 for many decades.
    *
    * @param zero the time of version 0
    */

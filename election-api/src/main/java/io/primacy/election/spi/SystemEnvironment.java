@@ -9,7 +9,7 @@ import java.security.SecureRandom;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 
-/** The machine as it is. */
+/** The real clocks and threads of this machine. */
 enum SystemEnvironment implements Environment {
   INSTANCE;
 
@@ -29,7 +29,7 @@ enum SystemEnvironment implements Environment {
           return System.currentTimeMillis();
         }
 
-        /* Java has no access to CLOCK_BOOTTIME, which Linux also writes into this file. */
+        /* Java cannot read CLOCK_BOOTTIME directly, but Linux exposes it in this file. */
         @Override
         public OptionalLong uptimeNanos() {
           try {
@@ -67,13 +67,13 @@ enum SystemEnvironment implements Environment {
     try {
       Runtime.getRuntime().addShutdownHook(hook);
     } catch (IllegalStateException shutsDown) {
-      return () -> {}; // What is opened now ends with the process.
+      return () -> {}; // The JVM is already shutting down, so whatever is opened now ends with it.
     }
     return () -> {
       try {
         Runtime.getRuntime().removeShutdownHook(hook);
       } catch (IllegalStateException shutsDown) {
-        // The task runs already.
+        // The JVM is shutting down, so the hook is already running.
       }
     };
   }
@@ -84,7 +84,7 @@ enum SystemEnvironment implements Environment {
     return ProcessHandle.current().pid() + "@" + host() + machine;
   }
 
-  /** Asks no name server, which could take long. */
+  /** Avoids a DNS lookup, which could be slow. */
   private static String host() {
     try {
       return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();

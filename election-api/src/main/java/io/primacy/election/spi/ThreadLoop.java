@@ -12,11 +12,12 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A loop on one daemon thread.
+ * An event loop on one daemon thread.
  *
- * <p>The thread exists from the beginning and lasts until the close, whatever a task throws: it
- * alone ends leaderships, also when the process can create no thread and has no memory left. It
- * therefore allocates nothing between two tasks, which no executor of the JDK guarantees.
+ * <p>The thread exists from the beginning and runs until the loop is closed, whatever a task
+ * throws. It is the only thread that ends leaderships, and must do so even if the process has run
+ * out of threads and memory. It therefore allocates nothing between two tasks, which no JDK
+ * executor guarantees.
  */
 final class ThreadLoop implements EventLoop {
 
@@ -64,7 +65,8 @@ final class ThreadLoop implements EventLoop {
 
   @Override
   public Registration schedule(Duration delay, Runnable task) {
-    long nanos = Math.min(FOREVER, TimeUnit.NANOSECONDS.convert(delay)); // Saturates.
+    // The conversion saturates.
+    long nanos = Math.min(FOREVER, TimeUnit.NANOSECONDS.convert(delay));
     Entry entry;
     boolean sleepsTooLong;
     synchronized (lock) {
@@ -73,7 +75,8 @@ final class ThreadLoop implements EventLoop {
       }
       entry = new Entry(System.nanoTime() + nanos, given++, task);
       delayed.add(entry);
-      // Each call to a store sets a timer, and hardly any of them is the next one.
+      // Wake the thread only if needed: every store call sets a timer, and few of them are due
+      // next.
       sleepsTooLong = sleeps && entry.at - wakesAt < 0;
     }
     if (sleepsTooLong) {
@@ -96,7 +99,7 @@ final class ThreadLoop implements EventLoop {
       delayed.clear();
     }
     if (Thread.currentThread() != thread) {
-      thread.interrupt(); // It may wait in a task.
+      thread.interrupt(); // It may be blocked in a task.
     }
     LockSupport.unpark(thread);
   }
@@ -106,7 +109,7 @@ final class ThreadLoop implements EventLoop {
         this::next, LOG, Level.ERROR, "A task of the event loop failed; please report this");
   }
 
-  /* Null at the end. */
+  /* Blocks until a task is due. Returns null once the loop is closed. */
   private @Nullable Runnable next() {
     while (true) {
       long wait;

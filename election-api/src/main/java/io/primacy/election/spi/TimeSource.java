@@ -6,9 +6,9 @@ import java.util.OptionalLong;
  * The clocks of a machine.
  *
  * <p>The monotonic clock can stand still while a machine is suspended, and the wall clock shows the
- * right time afterwards. So if the wall clock has gone further than the monotonic one, either the
- * machine was suspended, or somebody has set the clock. {@link #uptimeNanos} decides this. Where it
- * is not known, a lease ends when either clock shows that it has expired.
+ * right time afterwards. So if the wall clock has advanced more than the monotonic one, either the
+ * machine was suspended, or somebody has set the clock. {@link #uptimeNanos} tells the two cases
+ * apart. Where it is not known, a lease ends when either clock shows that it has expired.
  */
 public interface TimeSource {
 

@@ -5,8 +5,9 @@ import io.primacy.election.Timing;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps a node from leading for a while: after a step-down for the requested time, and after each
- * failure of its contender twice as long as before, from one renewal interval to one minute.
+ * Keeps a node from leading for a while. After a step-down, it waits for the requested cool-down.
+ * After a failure of its contender, it backs off exponentially, from one renewal interval up to one
+ * minute.
  */
 public final class BackOff {
 
@@ -29,7 +30,7 @@ public final class BackOff {
     failures++;
   }
 
-  /** The contender did not fail. */
+  /** Call this when the contender has started successfully. */
   public void reset() {
     failures = 0;
   }
@@ -42,7 +43,7 @@ public final class BackOff {
     }
   }
 
-  /** The candidacy with the eligibility of this moment. */
+  /** The candidacy, made ineligible while a back-off or cool-down lasts. */
   public Candidacy apply(Candidacy wanted, long now) {
     return backsOff(now) || isCoolingDown(now) ? wanted.withEligible(false) : wanted;
   }

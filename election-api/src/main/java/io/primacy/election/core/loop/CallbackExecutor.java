@@ -10,9 +10,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Runs user code on the environment's executor and never throws: the event loop submits tasks in
- * the middle of its work, and a contender that does not hear of the end of its leadership
- * continues.
+ * Runs user code on the environment's executor and never throws. The event loop submits tasks in
+ * the middle of a state change, and a contender that is never told that its leadership has ended
+ * would keep working.
  *
  * <p>A task that the executor rejects runs on a thread of its own. If no thread can be created, it
  * is submitted again after a pause.
@@ -29,8 +29,8 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * @param name of threads that the executor does not provide
-   * @param pause before a rejected task is submitted again
+   * @param name the prefix for the names of fallback threads
+   * @param pause the delay before a rejected task is submitted again
    */
   public CallbackExecutor(Executor executor, String name, EventLoop loop, Duration pause) {
     this.executor = executor;
@@ -64,14 +64,14 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
       Threads.start(ThreadNames.rejectedCallback(name), task);
     } catch (OutOfMemoryError noThread) {
       if (closed) {
-        task.run(); // The event loop has ended, so this is not its thread.
+        task.run(); // The event loop has stopped, so this cannot block it.
       } else {
         loop.schedule(pause, () -> execute(task));
       }
     }
   }
 
-  /** Closes the executor if it can be closed. Only after the event loop has ended. */
+  /** Closes the executor if it can be closed. Call this only after the event loop has stopped. */
   @Override
   public void close() {
     closed = true;

@@ -10,21 +10,21 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The event loop of a node, until the first error.
+ * The event loop of a node. It stops running tasks after the first {@link Error}.
  *
- * <p>An {@link Error}, usually a lack of memory, can interrupt a change of state anywhere, and a
- * task that could not be submitted is lost. So nothing that follows can be trusted, and the loop
- * runs no more tasks. It only ends what the node leads, and repeats that until there is enough
- * memory.
+ * <p>An {@link Error}, usually an {@link OutOfMemoryError}, can interrupt a change of state
+ * anywhere, and a task that could not be submitted is lost. So nothing that follows can be trusted,
+ * and the loop runs no more tasks. It only ends the node's leaderships, and retries that until
+ * there is enough memory.
  *
- * <p>An exception, for example of a logger, only ends its task. The decisions that the task would
- * have made are still due.
+ * <p>An exception, for example from a logger, aborts only its own task. The decisions that the task
+ * would have made are made later.
  */
 public final class NodeLoop implements EventLoop {
 
   private final EventLoop loop;
   private final UrgentLoop urgent;
-  private final Runnable ending = this::end; // Created early: later there may be no memory.
+  private final Runnable ending = this::end; // Allocated up front, in case memory runs out.
   private final Runnable urgentFirst = this::runUrgent;
   private @Nullable Runnable whenFailed; // Confined to the loop once it is set.
   private Runnable afterException = () -> {}; // Set before the first task.
@@ -36,7 +36,7 @@ public final class NodeLoop implements EventLoop {
     this.urgent = new UrgentLoop(this, time, this::fail);
   }
 
-  /** The same loop for tasks and timers that overtake those given to this object. */
+  /** A high-priority view of this loop. Its tasks and timers run before those submitted here. */
   public EventLoop urgent() {
     return urgent;
   }
@@ -59,7 +59,7 @@ public final class NodeLoop implements EventLoop {
     return failure;
   }
 
-  /** Runs a task although the loop may have failed. */
+  /** Runs a task even if the loop has failed. */
   public void executeAfterFailure(Runnable task) {
     loop.execute(task);
   }
@@ -96,11 +96,12 @@ public final class NodeLoop implements EventLoop {
     try {
       loop.execute(ending);
     } catch (Error noMemory) {
-      // The next task or timer finds the failure. While a session is open, there is a timer.
+      // The next task or timer notices the failure. There is always a timer while a session is
+      // open.
     }
   }
 
-  /* At most one urgent task before each other one, so that both go on. */
+  /* Runs at most one urgent task before each ordinary one, so that neither kind starves. */
   private void run(Runnable task) {
     RuntimeException failed = null;
     try {

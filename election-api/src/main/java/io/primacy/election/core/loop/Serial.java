@@ -6,10 +6,7 @@ import java.lang.System.Logger.Level;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 
-/**
- * Runs tasks one at a time and in order, on an executor that several of these share. Any thread can
- * submit tasks.
- */
+/** Runs tasks one at a time and in order, on a shared executor. Any thread can submit tasks. */
 public final class Serial implements Executor {
 
   private static final Logger LOG = System.getLogger(Serial.class.getName());
@@ -19,8 +16,8 @@ public final class Serial implements Executor {
 
   private final Executor threads;
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>(1); // Guarded by itself.
-  private final Runnable step = this::runSome; // Created early: later there may be no memory.
-  private boolean running; // Guarded by the tasks.
+  private final Runnable step = this::runSome; // Allocated up front, in case memory runs out.
+  private boolean running; // Guarded by tasks.
 
   public Serial(Executor threads) {
     this.threads = threads;
@@ -68,7 +65,7 @@ public final class Serial implements Executor {
     }
   }
 
-  /** If the executor rejects the next task, this thread runs it. */
+  /** Submits the next step. If the executor rejects it, the caller runs the step itself. */
   private boolean isAccepted() {
     try {
       threads.execute(step);
@@ -89,7 +86,7 @@ public final class Serial implements Executor {
     }
   }
 
-  /** Waits for memory if there is none, because the contender must be called. */
+  /** Retries after an {@link OutOfMemoryError}, because the contender must be called. */
   private static boolean enterUserCode() {
     while (true) {
       try {
@@ -102,7 +99,7 @@ public final class Serial implements Executor {
     }
   }
 
-  /** Logs what user code threw if there is memory for that. */
+  /** Logs what user code threw. Never throws, even if memory has run out. */
   public static void warn(String what, Throwable thrown) {
     Threads.tryToLog(LOG, Level.WARNING, what, thrown);
   }

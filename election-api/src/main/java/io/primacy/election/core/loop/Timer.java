@@ -61,7 +61,7 @@ public final class Timer {
     }
   }
 
-  /** The time to which it was set last. */
+  /** The time it was last set to. */
   public long at() {
     return at;
   }
@@ -74,7 +74,7 @@ public final class Timer {
       returned = true;
     } finally {
       if (!returned) {
-        atLatest(time.nanoTime() + RETRY_NANOS); // The decision is still due.
+        atLatest(time.nanoTime() + RETRY_NANOS); // The action threw, so it is retried.
       }
     }
   }

@@ -11,12 +11,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A second entrance to an event loop for the few tasks and timers that must not wait for all
- * others, such as the renewal of the session: while thousands of elections start, the others can
- * take longer than a lease.
+ * A high-priority queue for an event loop. It serves the few tasks and timers that must not wait,
+ * such as session renewals: while thousands of elections start, the ordinary queue can be longer
+ * than a lease.
  *
- * <p>Each task also gives one task without effect to the loop, so that the loop wakes up. Before
- * each of its tasks, the loop asks {@link #next} for an urgent one.
+ * <p>Each urgent task also submits an empty task to the loop, to wake it up. Before each of its
+ * tasks, the loop asks {@link #next} for an urgent one.
  */
 final class UrgentLoop implements EventLoop {
 
@@ -29,7 +29,7 @@ final class UrgentLoop implements EventLoop {
   private final List<Alarm> alarms = new ArrayList<>(); // Guarded by this; there are only a few.
 
   /**
-   * @param failed receives an error because of which a task was lost
+   * @param failed is told about an error that caused a task to be lost
    */
   UrgentLoop(EventLoop loop, TimeSource time, Consumer<Error> failed) {
     this.loop = loop;
@@ -86,12 +86,12 @@ final class UrgentLoop implements EventLoop {
     };
   }
 
-  /** Returns whether the alarm had neither rung nor been cancelled. */
+  /** Returns whether the alarm was still pending. */
   private synchronized boolean cancel(Alarm alarm) {
     return alarms.remove(alarm);
   }
 
-  /** The loop is closed with its other entrance. */
+  /** Does nothing: the underlying loop is closed by its owner. */
   @Override
   public void close() {}
 }

@@ -1,5 +1,5 @@
 /**
- * Threads and timers of a node: its event loop, and the threads that run code of the application.
+ * Threads and timers of a node: its event loop, and the threads that run the application's code.
  *
  * <p>Not exported; no other module may use it.
  */

@@ -7,13 +7,13 @@ import java.util.function.Consumer;
 
 /**
  * Calls a contender: {@code granted}, then {@code revoked}, once for each leadership, in order and
- * never at the same time. The event loop gives the tasks, threads for user code run them.
+ * never at the same time. The event loop submits the calls, and threads for user code run them.
  */
 final class ContenderCalls {
 
   private final Executor threads;
   private final Serial serial;
-  private boolean granted; // Confined to the serial executor: granted was called, revoked was not.
+  private boolean granted; // True between granted and revoked. Confined to the serial executor.
 
   ContenderCalls(Executor threads) {
     this.threads = threads;
@@ -23,7 +23,7 @@ final class ContenderCalls {
   /**
    * Calls {@code granted}, unless the leadership has ended by then.
    *
-   * @param result accepts whether the contender returned (true) or threw
+   * @param result receives true if the contender returned, and false if it threw
    */
   void grant(HeldLeadership leadership, Consumer<Boolean> result) {
     serial.execute(
@@ -37,7 +37,7 @@ final class ContenderCalls {
   }
 
   /**
-   * Calls {@code revoked} if the contender knows of the leadership.
+   * Calls {@code revoked} if {@code granted} was called for this leadership.
    *
    * @param finished runs after that in any case
    */
@@ -62,7 +62,7 @@ final class ContenderCalls {
     threads.execute(() -> leadership.publishEnd(reason));
   }
 
-  /* An error that user code throws is a failure of that code only. */
+  /* Even an Error from user code counts only as a failure of that code, not of the node. */
   private static boolean callGranted(HeldLeadership leadership) {
     try {
       leadership.contender().granted(leadership);
@@ -73,7 +73,7 @@ final class ContenderCalls {
     }
   }
 
-  /* Allocates nothing itself: a lack of memory may have ended the leadership. */
+  /* Allocates nothing, because the leadership may have ended when memory ran out. */
   private static void callRevoked(HeldLeadership leadership, EndReason reason) {
     try {
       leadership.contender().revoked(leadership, reason);

@@ -11,21 +11,21 @@ import java.util.Optional;
 /**
  * Closes the session of a process that is dead.
  *
- * <p>Writes that the dead process sent before may still take effect, without harm, because each is
- * conditional on a version that the process had seen:
+ * <p>Writes that the dead process had already sent may still take effect. That is harmless, because
+ * each is conditional on a version that the process had seen:
  *
  * <ul>
- *   <li>A renewal before the closing makes the closing fail. The record is then read and closed at
- *       its new version. All other writes of the process expect earlier versions. So the record
- *       changes once at most, and a second change proves that a process is alive.
- *   <li>A renewal after the closing fails.
- *   <li>A claim may take effect after the closing. Its holder has an incarnation that is closed, so
+ *   <li>A renewal that lands before the close makes the close fail. The record is then read and
+ *       closed at its new version. All other writes of the process expect earlier versions. So the
+ *       record changes once at most, and a second change proves that a process is alive.
+ *   <li>A renewal that lands after the close fails.
+ *   <li>A claim may take effect after the close. Its holder has an incarnation that is closed, so
  *       it is gone from the beginning, and the next claim has a higher token.
- *   <li>If no open session was found, the process may still open one. It costs the next process of
- *       the node a wait for one lease.
+ *   <li>If no open session was found, the process may still open one. The node's next process then
+ *       has to wait for one lease.
  * </ul>
  *
- * <p>A closing that takes effect late does not harm a later process of the node: it expects the
+ * <p>A close that takes effect late does not harm a later process of the node: it expects the
  * version at which the dead process was seen.
  */
 final class DeadSessionClosing implements RecordUpdate.Change<SessionRecord> {
@@ -34,7 +34,7 @@ final class DeadSessionClosing implements RecordUpdate.Change<SessionRecord> {
   private final String run;
   private final Safety safety;
   private boolean foundOpen;
-  private long lastVersion; // Of the open session that prevented a write; 0 before the first.
+  private long lastVersion; // The version at the last conflict; 0 before the first.
   private int changes;
 
   DeadSessionClosing(String name, String run, Safety safety) {

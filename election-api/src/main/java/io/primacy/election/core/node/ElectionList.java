@@ -18,8 +18,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The record that names all elections of the namespace, because stores cannot list their records.
- * It is only for people: no decision depends on it. Confined to the event loop.
+ * The record that names all elections of the namespace, because not every store can list its
+ * records. It is only for display: no decision depends on it. Confined to the event loop.
  *
  * <p>Each node adds the elections in which it is a candidate, and repeats this every hour. So an
  * operator can delete the record to remove old names.
@@ -30,7 +30,7 @@ final class ElectionList {
   static final RecordFormat<Set<String>> FORMAT =
       new RecordFormat<>(ElectionList::encode, ElectionList::decode, names -> false);
 
-  /** So many fit into a record, also with the longest names. */
+  /** This many names fit into a record, even if all have the maximum length. */
   static final int LIMIT = 450;
 
   private static final Logger LOG = System.getLogger(ElectionList.class.getName());
@@ -48,12 +48,15 @@ final class ElectionList {
     this.timer = context.timer(this::update);
   }
 
-  /** Adds an election, a minute later, because a node that starts has more important requests. */
+  /**
+   * Adds an election to the record after a minute, because a starting node has more urgent
+   * requests.
+   */
   void add(String election) {
     if (own.add(election)) {
       timer.atLatest(context.now() + DELAY.toNanos());
     }
-    if (own.size() > LIMIT + 1) { // One more than fits shows that the record is full.
+    if (own.size() > LIMIT + 1) { // One extra name is enough to detect that the record is full.
       own.pollLast();
     }
   }

@@ -21,8 +21,8 @@ import java.util.function.UnaryOperator;
  * there. Confined to the event loop.
  *
  * <p>The write that transfers the leadership also answers the request. Success is reported only
- * when the next leader has confirmed, too. A request without an answer is taken back after a limit,
- * so that a handover that has not begun will not begin.
+ * when the next leader has confirmed, too. An unanswered request is cancelled after a timeout, so
+ * that a handover that has not begun will not begin.
  */
 final class HandoverCall implements RecordClient.Listener<ElectionRecord> {
 
@@ -54,7 +54,7 @@ final class HandoverCall implements RecordClient.Listener<ElectionRecord> {
   /**
    * Starts a call. One of the two consumers is called.
    *
-   * @param leader the only node that may be asked; empty for each leader
+   * @param leader the only node that may be asked; empty to ask whoever leads
    */
   static void start(
       RecordKey key,
@@ -104,7 +104,7 @@ final class HandoverCall implements RecordClient.Listener<ElectionRecord> {
       end(another ? HandoverOutcome.ANOTHER_HANDOVER : HandoverOutcome.NOT_LEADER);
       return;
     }
-    // A renewal of the target, the drain, the transfer and the confirmation, each with its limit.
+    // Allows for a renewal by the target, the drain, the transfer and the confirmation.
     long most =
         context.timing().drainLimit().plus(context.timing().lease().multipliedBy(4)).toNanos();
     limit.set(context.now() + most);
@@ -149,7 +149,8 @@ final class HandoverCall implements RecordClient.Listener<ElectionRecord> {
             if (ended) {
               return;
             }
-            if (transferred) { // Answered in the meantime. The next leader has to confirm.
+            // The leader answered in the meantime. Now the next leader has to confirm.
+            if (transferred) {
               limit.set(context.now() + context.timing().lease().toNanos());
             } else {
               end(HandoverOutcome.NO_ANSWER);

@@ -26,8 +26,9 @@ final class Handovers {
 
   private final Timing timing;
   private Optional<Handover> current = Optional.empty();
-  private Consumer<HandoverOutcome> result = outcome -> {}; // Of the current one.
-  private int begun; // The number of the current one.
+  // Receives the outcome of the current handover.
+  private Consumer<HandoverOutcome> result = outcome -> {};
+  private int begun; // Counts handovers, to recognize callbacks of earlier ones.
   private long nextCheck;
 
   /*
@@ -67,7 +68,7 @@ final class Handovers {
     return ++begun;
   }
 
-  /** The work of this leader did not stop within the drain limit. */
+  /** Call this if the leader's work did not stop within the drain limit. */
   void workWasLate() {
     current = current.map(Handover::withLateWork);
   }
@@ -84,8 +85,8 @@ final class Handovers {
   }
 
   /**
-   * The requested next leader, whose session must be watched. Empty if no node can have this name:
-   * then there is no session record, and the request is refused.
+   * The requested next leader, whose session must be watched. Empty if the name is not a valid node
+   * name: then there is no session record, and the request is refused.
    */
   Optional<String> target() {
     return current.flatMap(handover -> handover.request().target()).filter(Names::isValid);
@@ -133,7 +134,7 @@ final class Handovers {
       answer(request, HandoverOutcome.ANOTHER_HANDOVER);
       return;
     }
-    // The request is part of the record, so this is not an older one.
+    // The request was read from the record, so the record is at least as new as the request.
     begin(
         HandoverRules.accept(request, timing, now).withFreshRecord(),
         outcome -> answer(request, outcome));

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A leadership of this process. The event loop ends it, every thread may ask for it. */
+/** A leadership of this process. The event loop ends it, and any thread may query it. */
 final class HeldLeadership implements Leadership {
 
   private final String election;
@@ -61,7 +61,7 @@ final class HeldLeadership implements Leadership {
     return contender;
   }
 
-  /** From now on it is not held. */
+  /** From now on, {@link #isHeld} returns false. */
   void end() {
     over = true;
   }

@@ -7,17 +7,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures for how long the renewals of this node's session are interrupted, also when this ends
- * the session, and how long a renewal takes. Confined to the event loop, except {@link #history}.
+ * Measures how long a renewal takes, and how long renewals are interrupted, including interruptions
+ * that cost the session. Confined to the event loop, except {@link #history}.
  */
 final class InterruptionMeter {
 
-  /** A renewal counts for this part of the mean duration. */
+  /** Each new sample contributes 1/WEIGHT to the moving average. */
   private static final int WEIGHT = 16;
 
   private final long longestLeaseMillis;
   private @Nullable Moment last; // When the last confirmed renewal was sent.
-  private long intervalNanos; // From that one to the next.
+  private long intervalNanos; // From that renewal to the next.
   private long meanNanos;
   private volatile InterruptionHistory history = InterruptionHistory.NONE;
 
@@ -34,13 +34,13 @@ final class InterruptionMeter {
   }
 
   /**
-   * A renewal is confirmed now.
+   * Call this when a renewal is confirmed.
    *
-   * @param nextNanos when the next one is due after it was sent
+   * @param nextNanos the time from sending it until the next one is due
    */
   void confirmed(Moment sent, Moment now, long nextNanos) {
     if (last != null && sent.nanos() - last.nanos() <= 0) {
-      return; // It was confirmed before.
+      return; // This renewal has already been counted.
     }
     meanNanos += (now.nanos() - sent.nanos() - meanNanos) / WEIGHT;
     if (last != null) {
@@ -56,7 +56,7 @@ final class InterruptionMeter {
             ? Math.max(0, now.suspended().getAsLong() - before.suspended().getAsLong())
             : 0;
     long elapsed = sent.nanos() - before.nanos();
-    // A renewal can be sent early. Then it is late only if the answer is.
+    // If the renewal was sent early, only a slow answer counts as an interruption.
     long due = Math.min(elapsed, intervalNanos);
     long interruption = now.nanos() - before.nanos() - due + suspended;
     history =
@@ -66,12 +66,12 @@ final class InterruptionMeter {
             longestLeaseMillis);
   }
 
-  /** How long a renewal takes on average. The last ones count most. */
+  /** The moving average of the renewal latency. */
   long meanRenewalNanos() {
     return meanNanos;
   }
 
-  /** From any thread. */
+  /** Any thread may call this. */
   InterruptionHistory history() {
     return history;
   }

@@ -38,8 +38,8 @@ final class LeadershipRunner {
   private final Listener listener;
   private final ContenderCalls calls;
   private @Nullable HeldLeadership held;
-  private @Nullable Timer drainLimit; // While the contender is asked to stop.
-  private @Nullable EndReason told; // Why it is asked to stop.
+  private @Nullable Timer drainLimit; // Set while the contender is stopping.
+  private @Nullable EndReason told; // The reason that the contender was given.
 
   LeadershipRunner(
       String election,
@@ -79,7 +79,8 @@ final class LeadershipRunner {
   void stop(EndReason reason) {
     HeldLeadership leadership = requireNonNull(held, "stopped while leading");
     if (reason == EndReason.CONTENDER_FAILED) {
-      callStop(leadership, reason); // There is no work that could go on.
+      // The work never started, so nothing is gained by renewing first.
+      callStop(leadership, reason);
       return;
     }
     session.renewBefore(
@@ -111,8 +112,8 @@ final class LeadershipRunner {
   }
 
   /**
-   * Ends the leadership now. A contender that was told a reason is told no other one. If this
-   * throws because there is no memory, it can be repeated.
+   * Ends the leadership now. If the contender has already been given a reason, that reason stays.
+   * Safe to call again after an {@link OutOfMemoryError}.
    */
   void end(EndReason reason) {
     HeldLeadership leadership = requireNonNull(held, "ended while leading");

@@ -25,11 +25,12 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One election as the application uses it, from any thread: passes all changes to the event loop.
+ * The application's handle for one election. Any thread may use it; it passes all changes to the
+ * event loop.
  */
 final class LocalElection implements LeaderElection {
 
-  /** No store counts to this number, and counting on from it reaches no limit. */
+  /** Far above any real version, and still far enough below the limit for later tokens. */
   private static final long LARGEST_FLOOR = Line.LARGEST_COUNT / 2;
 
   private static final Contender WITHOUT_WORK = Contender.withoutWork();
@@ -74,7 +75,7 @@ final class LocalElection implements LeaderElection {
     return node.call(result -> participation.campaign(candidacy, leads, result));
   }
 
-  /** Remembers a contender, unless there is one already. Returns that one. */
+  /** Stores the contender unless there already is one. Returns the existing one, or null. */
   private synchronized @Nullable Contender keep(Contender leads) {
     Contender before = contender;
     contender = before == null ? leads : before;
@@ -197,7 +198,7 @@ final class LocalElection implements LeaderElection {
     return found;
   }
 
-  /** No record is read from now on. Confined to the event loop. */
+  /** Stops following the record of the jobs. Confined to the event loop. */
   synchronized void closeJobs() {
     if (jobs != null) {
       jobs.close();

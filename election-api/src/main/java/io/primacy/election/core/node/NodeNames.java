@@ -22,8 +22,8 @@ import java.util.function.Predicate;
  *
  * <p>A name is free if its session is closed, or has not been renewed for its lease. The lowest
  * name with a closed session is used, otherwise the lowest one with an expired session. A new name
- * is used only when this process has seen that all lower ones are renewed. So replaced processes
- * leave no more session records than processes that ran at the same time.
+ * is used only when this process has seen that all lower ones are renewed. So there are never more
+ * session records than the peak number of processes.
  *
  * <p>Two processes can find the same name. The write that opens the session decides: it is
  * conditional on the version that was found, so it succeeds for one of them, and the other searches
@@ -45,7 +45,7 @@ final class NodeNames {
   /**
    * Does not access the store yet.
    *
-   * @param found accepts a free name and what was seen of its session record
+   * @param found receives a free name and the last known state of its session record
    */
   NodeNames(String application, CoreContext context, BiConsumer<String, Peer> found) {
     this.application = application;
@@ -90,7 +90,7 @@ final class NodeNames {
     boolean outage = now - answeredAt > context.outageNanos();
     answeredAt = now;
     if (outage) {
-      names.clear(); // Other processes could not renew their sessions either.
+      names.clear(); // The store was down, so unchanged sessions say nothing about their processes.
     }
     if (outage && number > 1) {
       read(1);
@@ -133,7 +133,7 @@ final class NodeNames {
   }
 
   /**
-   * What was seen of one name.
+   * What this process has observed about one name.
    *
    * @param session its session record
    * @param inUse whether a process has renewed the session since it was first seen, or the record

@@ -9,13 +9,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** What the elections of a node ask of it. */
+/** What an election needs from its node. */
 interface NodeScope {
 
   /** Messages about the node as a whole use this logger, whichever class writes them. */
   String LOGGER_NAME = "io.primacy.election.core.node.Node";
 
-  /** Something that must have ended before the session is closed. */
+  /** An election, which the node must leave before it closes its session. */
   interface Part {
     boolean isIdle();
 

@@ -40,7 +40,9 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
-/** The operations of operators, as changes of records. Called on all threads. */
+/**
+ * Implements the administrative operations by reading and changing records. Any thread may use it.
+ */
 final class Operator implements Operations {
 
   static final String ELECTIONS = "elections";
@@ -208,7 +210,8 @@ final class Operator implements Operations {
             requireDead(name, present.get().incarnation(), dead);
           }
           if (!open && (incarnation == 0 || context.safety().isGone(present, incarnation))) {
-            // The session is over already, but the note keeps its process from resuming in a pause.
+            // The session is already closed, but the fence note stops its process from resuming
+            // leadership during a pause.
             return present
                 .filter(closed -> closed.fencedBy().isEmpty())
                 .map(closed -> closed.withFence(by));
@@ -221,7 +224,7 @@ final class Operator implements Operations {
         });
   }
 
-  /** The proof of the operator does not concern a process that has started since. */
+  /** The operator's proof does not cover a process that has started since. */
   private static void requireDead(String name, long open, AtomicLong dead) {
     dead.compareAndSet(0, open);
     if (open > dead.get()) {
@@ -302,7 +305,10 @@ final class Operator implements Operations {
                 () -> failed.accept(new ElectionException(NO_RECOVERY))));
   }
 
-  /* The backend notices a loss with an ordinary call, whose failure is then explained. */
+  /*
+   * The backend only notices lost writes during an ordinary call, so this makes one and explains
+   * its failure.
+   */
   @Override
   public CompletionStage<Optional<String>> pendingRecovery() {
     return call(
@@ -323,7 +329,7 @@ final class Operator implements Operations {
     return read(RecoveryRecord.KEY, RecoveryRecord.FORMAT, Found::content);
   }
 
-  // ---- Shared by the parts above
+  // ---- Helpers
 
   private <T, R> CompletionStage<R> read(
       RecordKey key, RecordFormat<T> format, Function<Found<T>, R> result) {
@@ -341,7 +347,10 @@ final class Operator implements Operations {
     return new RecordKey(SESSIONS, Names.requireValid("node", name));
   }
 
-  /** Runs a task on the event loop, which calls one of two consumers. */
+  /**
+   * Runs a task on the event loop. The task calls the first consumer with its result, or the second
+   * if it fails.
+   */
   private <T> CompletionStage<T> call(BiConsumer<Consumer<T>, Consumer<ElectionException>> task) {
     return node.call(
         result ->

@@ -84,7 +84,10 @@ final class OtherApplications {
         .flatMap(SessionRecord::application);
   }
 
-  /** Once an hour for each application, not for each election: there can be thousands. */
+  /**
+   * Logs once an hour per application. Per election would flood the log, since there can be
+   * thousands.
+   */
   private void log() {
     long now = context.now();
     reportedAt.values().removeIf(at -> now - at >= REPORT_EVERY_NANOS);

@@ -18,10 +18,10 @@ final class OwnDirectives {
 
   private static final Logger LOG = System.getLogger(OwnDirectives.class.getName());
 
-  /** Only the last ones are remembered. An older one that is still set is logged again. */
+  /** Only this many are remembered. An older directive that is still set is logged again. */
   private static final int MOST_REMEMBERED = 100;
 
-  /* A command sets an equal directive in thousands of elections, and one message is enough. */
+  /* One command can set the same directive in thousands of elections, and one message is enough. */
   private final Set<Directive> reported = new LinkedHashSet<>();
 
   /** Logs each drain and each pause of this node once. */

@@ -45,7 +45,7 @@ final class Participation
 
   private static final Logger LOG = System.getLogger(Participation.class.getName());
 
-  /** More decisions in a row are a defect of the rules. */
+  /** More consecutive decisions than this indicate a bug in the rules. */
   private static final int MAX_STEPS = 32;
 
   private final String name;
@@ -57,12 +57,13 @@ final class Participation
   private final Handovers handovers;
   private final PendingOperations pending;
   private final BackOff backOff;
-  private @Nullable Timer timer; // Most of many thousand elections wait for no time.
+  // Created on demand, because most of thousands of elections need none.
+  private @Nullable Timer timer;
   private ElectionState state = ElectionState.INITIAL;
   private Set<String> watchedNodes = Set.of();
   private Optional<Candidacy> candidacy = Optional.empty();
   private boolean watchesMembers;
-  private boolean refusalIsLogged; // Since the last write that had room in the record.
+  private boolean refusalIsLogged; // Reset by the next write that fits into the record.
   private @Nullable Contender contender;
 
   Participation(String name, NodeScope node, CoreContext context, Publisher publisher) {
@@ -82,7 +83,7 @@ final class Participation
   /** Begins to follow the record, if it is not followed yet. */
   void follow() {
     if (!record.isFollowed()) {
-      state = state.with(draft -> draft.seen = false); // It can have changed in the meantime.
+      state = state.with(draft -> draft.seen = false); // It may have changed in the meantime.
       record.follow();
     }
   }
@@ -95,7 +96,7 @@ final class Participation
     }
   }
 
-  /** Watches the sessions of the other candidates, also while this node does not lead. */
+  /** Watches the sessions of the other candidates, even while this node does not lead. */
   void watchMembers() {
     watchesMembers = true;
     advance();
@@ -158,13 +159,13 @@ final class Participation
     return !record.isWriting() && node.rules().isOut(state);
   }
 
-  /** Also while it stops its work. */
+  /** Remains true while the leader is stopping its work. */
   @Override
   public boolean leads() {
     return runner.isLeader();
   }
 
-  // ---- The end
+  // ---- Closing
 
   /** Ends the leadership now, because orderly closing takes too long. */
   void cutShort() {
@@ -179,7 +180,7 @@ final class Participation
     cancelAll(why);
   }
 
-  /** After an error of the event loop. Can be repeated. */
+  /** Call this after an error on the event loop. Safe to call again. */
   void fail(ElectionException why) {
     end(EndReason.FAILED);
     cancelAll(why);
@@ -194,9 +195,10 @@ final class Participation
   // ---- Decisions
 
   private void advance() {
-    ElectionRules rules = node.rules(); // All decisions of one event see the same moment.
+    ElectionRules rules = node.rules(); // All decisions for one event use the same snapshot.
     Optional<Candidacy> wanted = candidacy.map(c -> backOff.apply(c, rules.now()));
-    // The same object if they are equal: a second one would cost memory for each election.
+    // Reuses the existing object if nothing changed, which saves memory with thousands of
+    // elections.
     state = state.withCandidacy(wanted.equals(candidacy) ? candidacy : wanted);
     int steps = 0;
     while (step(rules) && ++steps < MAX_STEPS) {
@@ -219,7 +221,10 @@ final class Participation
     node.settled(this);
   }
 
-  /* Requests enter here, after all other decisions: they plan the end of this leadership. */
+  /*
+   * Handover requests are handled after all other decisions, because they plan the end of this
+   * leadership.
+   */
   private void advanceHandovers(ElectionRules rules) {
     Handovers.Progress progress = handovers.advance(state, rules);
     progress
@@ -245,7 +250,7 @@ final class Participation
   private boolean step(ElectionRules rules) {
     Decision decision = rules.next(state);
     if (decision instanceof Decision.Lead lead) {
-      // The session of the decision: the lease can expire at any moment.
+      // Uses the session from the snapshot, because the real lease can expire at any moment.
       lead(lead.epoch(), rules.self().orElseThrow().incarnation(), rules.now());
       return true;
     }
@@ -343,7 +348,7 @@ final class Participation
 
   private void lead(long epoch, long incarnation, long now) {
     state = state.leading(epoch, incarnation, now);
-    publisher.update(state); // Before the contender is called: it may look at the election.
+    publisher.update(state); // Publish first, because the contender may look at the election.
     runner.start(epoch, requireNonNull(contender, "a candidate has a contender"));
   }
 
@@ -358,7 +363,7 @@ final class Participation
     }
   }
 
-  // ---- What the store shows
+  // ---- Answers from the store
 
   @Override
   public void recordSeen(long version, Optional<ElectionRecord> content) {
@@ -408,14 +413,14 @@ final class Participation
     advance();
   }
 
-  // ---- What the contender does
+  // ---- Results from the contender
 
   @Override
   public void started(HeldLeadership leadership, boolean returned) {
     if (returned) {
       backOff.reset();
     } else if (runner.holds(leadership) && !state.isStopping()) {
-      // Otherwise the start was cancelled, and the contender can start again at once.
+      // A start that was cancelled is not a failure, so only this case backs off.
       backOff.failed(context.now());
       state = state.endingWith(EndReason.CONTENDER_FAILED, Optional.empty());
     }

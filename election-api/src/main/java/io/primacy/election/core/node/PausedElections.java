@@ -17,7 +17,7 @@ final class PausedElections {
 
   private final CoreContext context;
 
-  /* A command can pause thousands of elections, all with an equal directive. */
+  /* One command can pause thousands of elections with the same directive. */
   private final Set<Directive> reported = new HashSet<>();
 
   PausedElections(CoreContext context) {

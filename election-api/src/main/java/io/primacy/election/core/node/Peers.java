@@ -32,8 +32,8 @@ final class Peers {
   private static final Logger LOG = System.getLogger(Peers.class.getName());
 
   /**
-   * So many elections decide in one task. Between these tasks, the session is renewed, and the
-   * first elections lead while the store still works for the others.
+   * This many elections decide in one task. Between tasks, the session can be renewed, and the
+   * first elections can start leading while the others still wait for the store.
    */
   private static final int AT_ONCE = 64;
 
@@ -51,7 +51,7 @@ final class Peers {
     this.left = left;
   }
 
-  /** What was seen of a node. */
+  /** What this process has observed about a node. */
   Peer peer(String node) {
     Watch watch = watches.get(node);
     return watch == null ? Peer.UNSEEN : watch.peer;
@@ -59,7 +59,7 @@ final class Peers {
 
   /**
    * The session of a watched node, with the time of the last renewal on the wall clock of this
-   * machine. From any thread.
+   * machine. Any thread may call this.
    */
   Optional<NodeView> view(String node) {
     Peer peer = seen.get(node);
@@ -77,7 +77,7 @@ final class Peers {
     return watches.size();
   }
 
-  /** What the watched nodes have recorded of the interruptions of their renewals, together. */
+  /** The combined interruptions that the watched nodes have recorded. */
   Interruptions interruptions() {
     return seen.values().stream()
         .flatMap(peer -> peer.session().stream())
@@ -110,7 +110,9 @@ final class Peers {
     return Set.copyOf(wanted);
   }
 
-  /** Lets the elections decide again at that time, unless the node renews its session before. */
+  /**
+   * Lets the elections decide again at the given time, unless the node renews its session first.
+   */
   void decideAt(String node, long time) {
     Watch watch = watches.get(node);
     if (watch != null && time != Timer.NEVER) {
@@ -171,7 +173,8 @@ final class Peers {
     @Override
     public void recordSeen(long version, Optional<SessionRecord> content) {
       long now = context.now();
-      // A node that was silent for its lease counts as dead, so its next renewal is news.
+      // A node that was silent for a whole lease counts as dead, so its next renewal is a real
+      // change.
       boolean wasAlive =
           peer.session().filter(found -> peer.isAlive(found.incarnation(), now)).isPresent();
       peer = peer.after(version, content, now);
@@ -200,7 +203,7 @@ final class Peers {
       }
     }
 
-    /** A renewal postpones the time at which elections have something to decide. */
+    /** If the node has renewed its session since the timer was set, the decision is postponed. */
     private void decideIfDue() {
       Optional<SessionRecord> open = peer.session().filter(SessionRecord::open);
       if (open.isPresent()) {
@@ -220,7 +223,8 @@ final class Peers {
   }
 
   /**
-   * One queue serves all nodes, so that news of hundreds of them costs an election few decisions.
+   * All nodes share one queue, so an election decides only a few times even if hundreds of nodes
+   * change at once.
    */
   private void decideSoon(Set<Decider> elections) {
     boolean underWay = !undecided.isEmpty();

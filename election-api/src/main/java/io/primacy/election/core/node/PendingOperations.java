@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 /** Operations of the application that complete when the store shows their result. */
 final class PendingOperations {
 
-  /** What this node is after an operation. */
+  /** The state that an operation wants this node to reach. */
   enum Result {
     CANDIDATE,
     OUT
@@ -21,7 +21,7 @@ final class PendingOperations {
   private record Operation(Result wanted, BooleanSupplier isDone, CompletableFuture<Void> stage) {}
 
   private final Executor callbacks;
-  private List<Operation> open = List.of(); // Replaced as a whole; mostly empty.
+  private List<Operation> open = List.of(); // Immutable, and usually empty.
 
   PendingOperations(Executor callbacks) {
     this.callbacks = callbacks;

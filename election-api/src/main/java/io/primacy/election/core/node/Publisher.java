@@ -26,7 +26,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows one election to the application. The event loop updates it, every thread may read it.
+ * Publishes the state of one election to the application. The event loop updates it, and any thread
+ * may read it.
  *
  * <p>A view is created when it is first needed and kept until the record changes: most elections
  * are never looked at, and some are looked at often.
@@ -61,7 +62,7 @@ final class Publisher {
    */
   Leadership awaitLeadership(Duration limit, Supplier<SessionView> session)
       throws InterruptedException, TimeoutException {
-    long end = System.nanoTime() + TimeUnit.NANOSECONDS.convert(limit); // Saturates.
+    long end = System.nanoTime() + TimeUnit.NANOSECONDS.convert(limit); // The conversion saturates.
     while (true) {
       CompletableFuture<Leadership> awaited = next();
       Optional<Leadership> now = leadership();
@@ -123,7 +124,7 @@ final class Publisher {
     };
   }
 
-  /** Ends the wait of all threads for a leadership. */
+  /** Fails all threads that wait for a leadership, now and later. */
   void neverLeads(ElectionException why) {
     next().completeExceptionally(why);
   }
@@ -143,7 +144,7 @@ final class Publisher {
     }
     shownVersion = state.version();
     Seen current = new Seen(state.version(), state.record(), context.now());
-    // With the lock, a new observer cannot receive an older view after this one.
+    // The lock keeps a new observer from receiving an older view after this one.
     synchronized (this) {
       seen = current;
       feeds.forEach(feed -> feed.offer(current));
@@ -245,7 +246,7 @@ final class Publisher {
     }
   }
 
-  /** Gives the latest view to one observer and skips those that it was too slow for. */
+  /** Delivers the latest view to one observer. A slow observer skips intermediate views. */
   private static final class Feed {
 
     private final ElectionObserver observer;

@@ -9,21 +9,21 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Measures for how long no lease can have been confirmed during a recovery: by a previous server,
- * because the store has held evidence against that, and by this one, because no session has
- * changed. Each process measures on its own monotonic clock.
+ * Measures how long no server can have confirmed a lease during a recovery. For previous servers,
+ * the evidence in the store rules that out; for this server, no session has changed. Each process
+ * measures this on its own monotonic clock.
  */
 final class QuietPeriod {
 
-  private Optional<String> recovery = Optional.empty(); // Its id, once it has evidence.
+  private Optional<String> recovery = Optional.empty(); // The recovery's id, once it has evidence.
   private Map<String, String> renewals = Map.of();
   private final Set<String> renewing = new TreeSet<>();
   private long since;
 
   /**
-   * Takes note of an inspection.
+   * Records an inspection.
    *
-   * @param now after the inspection, so after everything that it shows
+   * @param now a time after the inspection, and so after every write that it shows
    */
   void observe(RecoveryRules rules, long now) {
     Optional<String> found =
@@ -54,17 +54,20 @@ final class QuietPeriod {
     renewals = Map.of();
   }
 
-  /** Its length up to the moment before the last inspection began; negative if it began later. */
+  /**
+   * The length of the quiet period when the last inspection began. Negative if the period began
+   * later.
+   */
   Duration until(long began) {
     return Duration.ofNanos(began - since);
   }
 
-  /** When it will have this length, if nothing changes. */
+  /** When the quiet period will reach this length, if nothing changes. */
   long reaches(Duration length) {
     return since + length.toNanos();
   }
 
-  /** The paths of the sessions whose renewals have restarted it. */
+  /** The paths of the sessions whose renewals have restarted the quiet period. */
   Set<String> renewing() {
     return new TreeSet<>(renewing);
   }

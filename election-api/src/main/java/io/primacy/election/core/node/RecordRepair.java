@@ -28,16 +28,16 @@ import java.util.regex.Pattern;
  * Replaces a record that cannot be read, or that is so full that no node can lead with it. Confined
  * to the event loop.
  *
- * <p>Why this does not make two nodes lead if no node has a longer lease than the operator states,
- * and why tokens and incarnations continue to rise:
+ * <p>If no node has a longer lease than the operator states, a repair cannot cause split brain, and
+ * tokens and incarnations keep increasing:
  *
  * <ul>
  *   <li>The leader may be unknown. So the record must keep its version for the longest lease, with
  *       clock drift and margin, before one write replaces it on the condition of that version. A
  *       leader that cannot read the record has stopped by then.
- *   <li>A leader that can read the record, for example one of a later version, may still lead. So
- *       the new record is marked as created again, as after a deletion: candidates wait for another
- *       lease, and the leader finds itself replaced.
+ *   <li>A leader that can read the record, for example one that runs a newer release, may still
+ *       lead. So the new record is marked as created again, as after a deletion: candidates wait
+ *       for another lease, and the leader finds itself replaced.
  *   <li>No epoch and no incarnation exceeds the version of the write that set it, so both continue
  *       above the version of the old record. Exceptions are a token from a resource, and a closed
  *       incarnation that never existed. They are still in the text of the record, if it has any, so
@@ -54,10 +54,10 @@ final class RecordRepair {
   private final Runnable done;
   private final Consumer<ElectionException> failed;
   private long limit;
-  private boolean mayBeReplaced; // By a write whose outcome is unknown.
+  private boolean mayBeReplaced; // Set after a write with an unknown outcome.
 
   /**
-   * Does nothing yet.
+   * Creates a repair, but does not start it.
    *
    * @param version of the damaged record
    */
@@ -195,7 +195,8 @@ final class RecordRepair {
                   return;
                 }
                 mayBeReplaced |= !refused;
-                tryAgain(() -> write(replacement)); // On the same condition, so it happens once.
+                // It expects the same version, so it takes effect at most once.
+                tryAgain(() -> write(replacement));
               }
             });
   }

@@ -33,7 +33,10 @@ final class Recovery implements StoreClient.Diagnosis {
 
   private static final Logger LOG = System.getLogger(Recovery.class.getName());
 
-  /** An operator's command gives up if nodes keep renewing their sessions for this many waits. */
+  /**
+   * An operator's command gives up if nodes keep renewing their sessions for this many waiting
+   * periods.
+   */
   private static final int MOST_WAITS = 4;
 
   private final StoreRecovery store;
@@ -48,8 +51,8 @@ final class Recovery implements StoreClient.Diagnosis {
 
   private boolean isActive;
   private boolean isClosed;
-  private long call; // Counts calls, so that an answer after its limit is ignored.
-  private int failures; // In a row.
+  private long call; // Numbers the calls, so that an answer after a timeout is ignored.
+  private int failures; // Consecutive failures.
   private Optional<String> description = Optional.empty();
   private String logged = "";
   private @Nullable Acceptance acceptance;
@@ -60,7 +63,7 @@ final class Recovery implements StoreClient.Diagnosis {
     private final Runnable done;
     private final Consumer<ElectionException> failed;
     private final long since;
-    private boolean forces; // Until the recovery that it asks for has begun.
+    private boolean forces; // Cleared once the forced recovery has begun.
     private Optional<String> server = Optional.empty();
 
     Acceptance(
@@ -115,7 +118,7 @@ final class Recovery implements StoreClient.Diagnosis {
     }
   }
 
-  /** See {@link Operations#accept}. Calls one of the two. */
+  /** See {@link Operations#accept}. Calls either {@code done} or {@code failed}. */
   void accept(Actor by, boolean force, Runnable done, Consumer<ElectionException> failed) {
     if (acceptance != null) {
       failed.accept(new ElectionException("This process is already accepting the store."));
@@ -169,7 +172,8 @@ final class Recovery implements StoreClient.Diagnosis {
     quiet.observe(rules, context.now());
     Optional<String> cause = inspection.findings().cause();
     if (asked != null && asked.forces) {
-      // A floor can come from the backup, and its tokens may have been granted since.
+      // Progress that already has a floor may come from the backup, and its tokens may have been
+      // granted since. So a forced recovery starts again.
       asked.forces = rules.progress().filter(progress -> progress.floor().isEmpty()).isEmpty();
       cause = cause.or(() -> Optional.of(asked.by.name() + " reported that it has lost writes"));
     }
@@ -178,7 +182,7 @@ final class Recovery implements StoreClient.Diagnosis {
         asked != null && asked.forces
             ? rules.begin(cause.orElseThrow(), newId)
             : rules.next(cause, quiet.until(began), newId);
-    // The backend may have found its way back to the previous server meanwhile.
+    // The backend may have reconnected to the previous server in the meantime.
     if (next instanceof Decision.Done || (asked == null && !store.isNeeded())) {
       recovered(inspection.findings().title());
       return;
@@ -189,11 +193,11 @@ final class Recovery implements StoreClient.Diagnosis {
     if (isNode || asked != null) {
       execute(next, inspection);
     } else {
-      deactivate(); // Its next failed call asks again.
+      deactivate(); // The next failed call triggers another inspection.
     }
   }
 
-  /* What an operator has said about one server's predecessor does not hold for the next one. */
+  /* An operator's acceptance applies to one server only. It is void after another failover. */
   private @Nullable Acceptance acceptanceOf(Inspection inspection) {
     Acceptance asked = acceptance;
     Optional<String> server = Optional.of(inspection.findings().servers().id());
@@ -267,7 +271,7 @@ final class Recovery implements StoreClient.Diagnosis {
       return;
     }
     if (failure == null) {
-      then.accept(answer); // If it throws, the limit that is still set starts the next attempt.
+      then.accept(answer); // If this throws, the timeout is still set and starts the next attempt.
       if (number == call) {
         answerLimit.set(Timer.NEVER);
       }

@@ -19,7 +19,7 @@ final class RecoveryMessages {
   private RecoveryMessages() {}
 
   /**
-   * The whole state, in a few sentences.
+   * Describes the state of the recovery in a few sentences.
    *
    * @param renewing the sessions that were renewed during the wait
    */

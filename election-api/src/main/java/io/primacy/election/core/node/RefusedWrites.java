@@ -9,11 +9,11 @@ import java.util.stream.Collectors;
 
 /**
  * Counts the writes of this process that resources refused, by election. They show that a former
- * leader tried to write, so operators see them. For all threads.
+ * leader tried to write, so operators see them. Thread-safe.
  */
 final class RefusedWrites {
 
-  /** So many elections are named in the session record, which has a limited size. */
+  /** The session record has a limited size, so it lists at most this many elections. */
   private static final int MOST_NAMED = 20;
 
   private final ConcurrentMap<String, LongAdder> counts = new ConcurrentHashMap<>();

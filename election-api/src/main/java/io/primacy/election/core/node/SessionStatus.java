@@ -62,7 +62,7 @@ record SessionStatus(
    * The status for callers.
    *
    * @param failure why a record cannot be read at present
-   * @param refusal what the store refuses this process
+   * @param refusal why the store rejects this process
    */
   SessionView view(Optional<String> failure, Optional<String> refusal) {
     boolean needsStore = state == SessionView.State.OPEN || state == SessionView.State.OPENING;
@@ -71,7 +71,8 @@ record SessionStatus(
             .filter(part -> !part.isEmpty())
             .collect(Collectors.joining(". "));
     Lease valid = state == SessionView.State.OPEN ? lease : null;
-    // First, so that a renewal in between cannot make the time since the last one too long.
+    // Read before the remaining time, so that a concurrent renewal cannot overstate the time since
+    // the last one.
     long length = valid == null ? 0 : valid.last().lengthNanos();
     return new SessionView(
         state,

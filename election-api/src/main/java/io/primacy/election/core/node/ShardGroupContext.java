@@ -138,7 +138,7 @@ final class ShardGroupContext implements GroupContext {
           .execute(
               () -> {
                 if (record.isWriting()) {
-                  return; // Its outcome is published.
+                  return; // The listener is called when the pending write finishes.
                 }
                 if (context.now() - record.readyAt() < 0) {
                   retry.set(record.readyAt());

@@ -33,7 +33,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> {
 
-  /** A hint can be lost, and there is none for a change before the first read. */
+  /**
+   * The record is also polled, because hints can be lost, and a change before the first read causes
+   * none.
+   */
   private static final Duration READ_AGAIN = Duration.ofMinutes(1);
 
   private static final int MOST_WAITING = 10 * MOST_JOBS;
@@ -54,7 +57,10 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
       JobRun next,
       CompletableFuture<JobRun> result) {
 
-    /** Whether the change has to be made. It was made already if the store contains its result. */
+    /**
+     * Whether the change still has to be made. If the store contains its result, it has already
+     * been made.
+     */
     boolean fits(JobsRecord present) {
       return leadership.isHeld()
           && Optional.ofNullable(present.runs().get(job)).equals(expected)
@@ -88,9 +94,10 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
                 key,
                 JobsRecord.FORMAT,
                 context,
-                present -> Optional.empty(), // Unlike a read, this is never stale.
+                // An empty update is used because, unlike a read, it is never stale.
+                present -> Optional.empty(),
                 found -> {
-                  seen = found; // Even with a lower version: the store may have gone back in time.
+                  seen = found; // Accept even a lower version: the store may have been restored.
                   readRecovery(result);
                 },
                 why -> fail(result, why)));
@@ -221,7 +228,8 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
   }
 
   @Override
-  public void outcomeUnknown(long expectedVersion) {} // Another object writes.
+  // This client only reads; RecordUpdate does the writing.
+  public void outcomeUnknown(long expectedVersion) {}
 
   @Override
   public void unreadable() {} // The format accepts all bytes.

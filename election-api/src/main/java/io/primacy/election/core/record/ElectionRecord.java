@@ -33,12 +33,12 @@ import java.util.stream.Stream;
  * @param candidates in no particular order; at most one for each node
  * @param directives what operators have decided
  * @param cleared the directives that operators ended last, oldest first
- * @param request an open request to the leader
+ * @param request a pending request to the leader
  * @param answers to the last requests, oldest first
  * @param failbacks when leaders handed over to a candidate with a higher rank without a request,
  *     oldest first, in wall clock time
  * @param transitions the last changes of leader, oldest first
- * @param unknown what a later version wrote, which is preserved
+ * @param unknown what a newer release wrote, which is preserved
  */
 public record ElectionRecord(
     long epoch,
@@ -56,13 +56,15 @@ public record ElectionRecord(
   static final int MAX_TRANSITIONS = 10;
   public static final int MAX_CLEARED = 5;
 
-  /** The operator who made a request reads the answer soon. */
+  /** A few are enough, because the operator who made a request reads the answer soon. */
   static final int MAX_ANSWERS = 4;
 
-  /** Kept free for the next leader and the transitions, with the longest possible names. */
+  /**
+   * Space reserved for the next leader and the transitions, assuming the longest possible names.
+   */
   private static final int RESERVED_BYTES = 4 * 1024;
 
-  /** What a claim adds to a record, with names of usual length. */
+  /** The bytes that a claim adds to a record, assuming names of typical length. */
   private static final int CLAIM_BYTES = 1024;
 
   private static final int USABLE_BYTES = StoredRecord.MAX_BYTES - RESERVED_BYTES;
@@ -108,7 +110,7 @@ public record ElectionRecord(
   /**
    * A candidate.
    *
-   * @param arrival rises with each candidate that joins; of equal candidates, the earliest leads
+   * @param arrival rises with each candidate that joins; among equal candidates, the earliest leads
    * @param attributes what the node publishes about itself
    */
   public record Candidate(
@@ -133,7 +135,7 @@ public record ElectionRecord(
   /**
    * The answer to a request.
    *
-   * @param outcome the name of a {@link HandoverOutcome}; later versions may have others
+   * @param outcome the name of a {@link HandoverOutcome}; newer releases may have others
    */
   public record Answer(String id, String outcome) {
 
@@ -149,18 +151,18 @@ public record ElectionRecord(
   }
 
   /**
-   * A change of leader, for the history that people read.
+   * A change of leader, for the history.
    *
    * @param token of the leadership that began; without a next leader, of the one that ended
    * @param node the new leader, if there is one
-   * @param from the leader before, if there was one
+   * @param from the previous leader, if there was one
    */
   public record Transition(long token, Optional<String> node, Optional<String> from, Cause cause) {}
 
   /**
    * Why a leader changed.
    *
-   * @param word one of the constants below, or that of a later version
+   * @param word one of the constants below, or a word from a newer release
    * @param by the operator who requested it, if there is one
    * @param gapMillis the time without a leader before this write, as the writer measured it: since
    *     the end of its own work, or since the last renewal or the release that it has seen
@@ -231,14 +233,17 @@ public record ElectionRecord(
     return candidate.eligible() && !directives.isDrained(candidate.node());
   }
 
-  /** Adds a candidate, or replaces that of the same incarnation, which keeps its arrival. */
+  /**
+   * Adds or replaces a candidate. If the incarnation is unchanged, the candidate keeps its place in
+   * the arrival order.
+   */
   public ElectionRecord withCandidate(Candidate candidate) {
     long last = candidates.stream().mapToLong(Candidate::arrival).max().orElse(0);
     long arrival =
         candidate(candidate.node())
             .filter(old -> old.incarnation() == candidate.incarnation())
             .map(Candidate::arrival)
-            // After the largest number, the names of the nodes decide.
+            // If the counter is exhausted, node names break the tie.
             .orElse(Math.min(Line.LARGEST_COUNT, 1 + last));
     List<Candidate> changed = new ArrayList<>(candidates);
     changed.removeIf(other -> other.node().equals(candidate.node()));
@@ -275,7 +280,7 @@ public record ElectionRecord(
         : Optional.of(transitions.get(transitions.size() - 1));
   }
 
-  /** This record with a new leader, which writes it itself. */
+  /** This record after a candidate has claimed the election for itself. */
   public ElectionRecord claimedBy(Candidate leader, long newEpoch, Cause cause) {
     return with(
         draft -> {
@@ -324,8 +329,8 @@ public record ElectionRecord(
   }
 
   /**
-   * What a node writes after this old copy has replaced a later record. It keeps the content, which
-   * somebody has restored on purpose, but not its leader and its epoch.
+   * What a node writes when it finds that this old copy has overwritten a newer record. It keeps
+   * the content, which somebody has restored on purpose, but not its leader and its epoch.
    */
   public ElectionRecord caughtUpWith(ElectionRecord later, long ownLeaseMillis) {
     return recreated(later.longestLease(ownLeaseMillis)).with(draft -> draft.epoch = later.epoch);
@@ -337,7 +342,7 @@ public record ElectionRecord(
         .with(draft -> draft.epoch = newEpoch);
   }
 
-  /** The longest lease that a process named in this record can have, or the given one. */
+  /** The longest lease that a process named in this record can have, but at least the given one. */
   public long longestLease(long leastMillis) {
     return Stream.concat(
             candidates.stream().map(Candidate::leaseMillis),
@@ -353,7 +358,8 @@ public record ElectionRecord(
           draft.leaderChanges(HandoverOutcome.OVERTAKEN);
           draft.holder = Optional.empty();
           draft.recreationWaitMillis = longest;
-          if (hasNoNextToken()) { // Only something other than a node can have written it.
+          // No node writes such an epoch, so it must come from something else.
+          if (hasNoNextToken()) {
             draft.epoch = 0;
           }
         });
@@ -365,7 +371,10 @@ public record ElectionRecord(
         : with(draft -> draft.directives = directives.with(directive));
   }
 
-  /** Ends a directive and notes by whom; this record if there is no such directive. */
+  /**
+   * Clears a directive and records who cleared it. Returns this record if there is no such
+   * directive.
+   */
   public ElectionRecord withoutDirective(Cleared note) {
     Directives rest = directives.without(note.kind(), note.node());
     return rest.equals(directives)
@@ -409,12 +418,13 @@ public record ElectionRecord(
   }
 
   /**
-   * This record of a claim, without as many candidates from the end of the line as its leader needs
-   * room. They need not be dead: a living one joins again when the leader has removed the dead.
+   * Makes room for a claim by dropping candidates from the end of the line. They need not be dead:
+   * a live one joins again once the leader has removed the dead ones.
    */
   public ElectionRecord withRoomForLeader(ElectionRecord before) {
     String leader = holder.orElseThrow().node();
-    // A leader that was not listed must not use up the reserve of the next ones.
+    // A leader that was not yet a candidate must not use the space that is reserved for later
+    // leaders.
     int limit = before.candidate(leader).isPresent() ? StoredRecord.MAX_BYTES : USABLE_BYTES;
     List<Candidate> line = inPrecedence();
     ElectionRecord fitting = this;
@@ -442,8 +452,8 @@ public record ElectionRecord(
   }
 
   /**
-   * Whether the record has no token or no room for the next leader, and neither a command nor the
-   * end of a candidate changes this. Nodes never write such a record.
+   * Whether the record has no token or no room for the next leader, and neither a command nor a
+   * departing candidate can change that. Nodes never write such a record.
    */
   boolean isBlocked() {
     ElectionRecord permanent =
@@ -559,7 +569,7 @@ public record ElectionRecord(
       request = Optional.empty();
     }
 
-    /** Answers the open request, and corrects the last answer if its leader never confirmed. */
+    /** Answers the pending request, and corrects the last answer if its leader never confirmed. */
     private void leaderChanges(HandoverOutcome outcome) {
       int last = answers.size() - 1;
       boolean unconfirmed =

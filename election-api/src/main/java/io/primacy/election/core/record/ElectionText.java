@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 /**
  * How an election record is written as text.
  *
- * <p>A later version may add lines and values. This version preserves them: a value stays as long
+ * <p>A newer release may add lines and values. This release preserves them: a value stays as long
  * as its line describes the same thing, for example the same candidate.
  *
  * <p>Three stored words are older than the names in the code: {@code reborn} is the wait after a
@@ -58,7 +58,7 @@ public final class ElectionText {
 
   static ElectionRecord decode(byte[] bytes) throws UnreadableRecordException {
     ElectionRecord record = new Decoder().decode(Line.decode(bytes));
-    // A person may have written characters that take three times as much once they are escaped.
+    // A record that was edited by hand can contain characters that triple in size when escaped.
     int written = bytes.length > StoredRecord.MAX_BYTES / 4 ? record.encode().length : 0;
     if (written > StoredRecord.MAX_BYTES) {
       throw new UnreadableRecordException(
@@ -76,7 +76,7 @@ public final class ElectionText {
    */
   public static Map<Actor, String> certificates(Map<String, Set<String>> authors) {
     if (authors.containsKey("")) {
-      return Map.of(); // A line that the store did not keep may name any operator.
+      return Map.of(); // The store has dropped some lines, and they could name any operator.
     }
     Map<Actor, Set<String>> found = new HashMap<>();
     authors.forEach(
@@ -279,7 +279,7 @@ public final class ElectionText {
           if (kind.isPresent()) {
             cleared.add(cleared(kind.get(), values));
           } else {
-            unknownLines.add(line); // A directive of a later version.
+            unknownLines.add(line); // A directive from a newer release.
           }
         }
         case REQUEST -> {
@@ -411,7 +411,9 @@ public final class ElectionText {
       return found;
     }
 
-    /** Only the first four values are as old as the format. */
+    /**
+     * Only token, node, cause and at were in the original format, so the other values are optional.
+     */
     private Transition transition(LineReader line) throws UnreadableRecordException {
       Transition found =
           new Transition(

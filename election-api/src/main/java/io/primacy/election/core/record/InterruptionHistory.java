@@ -7,11 +7,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The interruptions of the renewals of one node, of this week and of the week before, as its
- * session record remembers them: they survive a restart of the process. A week is seven days in
- * which the node had a session, on the monotonic clock. Immutable.
+ * The interruptions of one node's renewals in this week and the previous one. They are stored in
+ * its session record, so they survive a restart. A week is seven days in which the node had a
+ * session, on the monotonic clock. Immutable.
  *
- * @param ageMillis since this week began
+ * @param ageMillis the time since this week began
  */
 public record InterruptionHistory(Week present, Week before, long ageMillis) {
 
@@ -19,7 +19,7 @@ public record InterruptionHistory(Week present, Week before, long ageMillis) {
    * What was observed in a week.
    *
    * @param longestMillis the longest interruption
-   * @param observedMillis for how long an interruption would have been noticed
+   * @param observedMillis how much of the week was actually observed
    */
   public record Week(long longestMillis, long observedMillis) {
 
@@ -35,8 +35,9 @@ public record InterruptionHistory(Week present, Week before, long ageMillis) {
   public static final InterruptionHistory NONE = new InterruptionHistory(Week.EMPTY, Week.EMPTY, 0);
 
   /**
-   * A renewal notices interruptions at the moment when it is due. One each 250 ms notices all that
-   * matter to the shortest lease, so one renewal counts for that much observed time.
+   * A renewal only samples the moment when it is due. Sampling every 250 ms catches every
+   * interruption that matters to the shortest lease, so one renewal counts as this much observed
+   * time.
    */
   private static final long NOTICED_MILLIS = 250;
 
@@ -49,8 +50,8 @@ public record InterruptionHistory(Week present, Week before, long ageMillis) {
    *
    * @param elapsedMillis since the last one
    * @param interruptionMillis from when it was due until it was confirmed
-   * @param longestLeaseMillis a longer interruption than three quarters of it teaches nothing: no
-   *     lease that could be chosen survives it
+   * @param longestLeaseMillis an interruption longer than three quarters of this lease is ignored,
+   *     because no allowed lease would survive it
    */
   public InterruptionHistory after(
       long elapsedMillis, long interruptionMillis, long longestLeaseMillis) {
@@ -65,7 +66,7 @@ public record InterruptionHistory(Week present, Week before, long ageMillis) {
         : new InterruptionHistory(Week.EMPTY, next, 0);
   }
 
-  /** This history, with what another process has recorded. */
+  /** Merges this history with one that another process has recorded. */
   public InterruptionHistory and(InterruptionHistory other) {
     return new InterruptionHistory(
         present.and(other.present), before.and(other.before), Math.max(ageMillis, other.ageMillis));
@@ -90,7 +91,7 @@ public record InterruptionHistory(Week present, Week before, long ageMillis) {
         + ageMillis;
   }
 
-  /** No history if the text is not one: a session must go on. */
+  /** Ignores text that cannot be parsed, because that must not stop a session. */
   static InterruptionHistory parse(String text) {
     Matcher found = TEXT.matcher(text);
     return found.matches()

@@ -27,10 +27,10 @@ import java.util.TreeMap;
  * <p>The values {@code schedule}, {@code next} and {@code interrupted} are optional. Earlier
  * versions ignore them, and drop them when they rewrite the line.
  *
- * @param lines of the jobs by name, as they were read, so that the values of a later version stay
+ * @param lines of the jobs by name, as they were read, so that values from a newer release stay
  *     until the next run
  * @param runs what the lines mean
- * @param others lines of a later version
+ * @param others lines from a newer release
  * @param damage why the record cannot be used; empty if it can
  */
 public record JobsRecord(
@@ -38,7 +38,10 @@ public record JobsRecord(
 
   public static final String KIND = "jobs";
 
-  /** Reads a damaged record too: it concerns the jobs and not the election. */
+  /**
+   * Never rejects a record. Damage is reported in {@link #damage}, because it affects only the jobs
+   * and not the election.
+   */
   public static final RecordFormat<JobsRecord> FORMAT =
       new RecordFormat<>(JobsRecord::encode, JobsRecord::decode, record -> false);
 
@@ -54,10 +57,10 @@ public record JobsRecord(
   }
 
   /**
-   * This record with another last run of a job.
+   * This record with a new last run for a job.
    *
-   * @param kept the jobs that stay if there is no room; the one among the others whose last run is
-   *     the oldest is removed
+   * @param kept the jobs that are never evicted. If the record is full, the least recently run of
+   *     the other jobs is removed
    */
   public JobsRecord with(String job, JobRun run, Set<String> kept) {
     Map<String, Line> newLines = new TreeMap<>(lines);
@@ -168,7 +171,7 @@ public record JobsRecord(
     return Result.OTHER;
   }
 
-  /** The jobs of an application. */
+  /** Checks the names and the number of an application's jobs. */
   public static Set<String> requireValid(Set<String> names) {
     names.forEach(name -> Names.requireValid("job", name));
     if (names.size() > JobHistory.MOST_JOBS) {

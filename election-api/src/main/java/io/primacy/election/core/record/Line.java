@@ -27,17 +27,22 @@ public record Line(String word, Map<String, String> values) {
   /** Written instead of a name if there is none. */
   static final String NO_NAME = "-";
 
-  /** No count reaches this number by counting, and counting on from it does not overflow. */
+  /**
+   * The upper limit for counters. Normal counting never reaches it, and adding to it does not
+   * overflow.
+   */
   public static final long LARGEST_COUNT = 1L << 62;
 
-  /** A day: the longest duration in a record, far below the range of a clock in nanoseconds. */
+  /**
+   * The longest duration in a record: one day, which cannot overflow when converted to nanoseconds.
+   */
   public static final long LONGEST_MILLIS = 86_400_000;
 
   static final String MILLIS = "ms";
   private static final String UNESCAPED = "._-:/+@";
 
   public Line {
-    // A record from elsewhere can have thousands of lines without values.
+    // Saves memory, because a foreign record can have thousands of lines without values.
     values = values.isEmpty() ? Map.of() : Collections.unmodifiableMap(new LinkedHashMap<>(values));
   }
 
@@ -87,7 +92,7 @@ public record Line(String word, Map<String, String> values) {
     }
   }
 
-  /** The lines of a record that this version or another one wrote. */
+  /** Parses a record that any release has written. */
   public static List<Line> decode(byte[] bytes) throws UnreadableRecordException {
     if (bytes.length > StoredRecord.MAX_BYTES) {
       throw new UnreadableRecordException(
@@ -108,14 +113,14 @@ public record Line(String word, Map<String, String> values) {
   }
 
   static Line parse(String text) throws UnreadableRecordException {
-    String[] parts = text.strip().split(" ", -1); // One character: compiles no pattern.
+    String[] parts = text.strip().split(" ", -1); // No regular expression is compiled.
     if (parts.length == 1) {
       return new Line(parts[0], Map.of());
     }
     Map<String, String> values = new LinkedHashMap<>();
     for (int i = 1; i < parts.length; i++) {
       if (parts[i].isEmpty()) {
-        continue; // Two spaces.
+        continue; // Consecutive spaces.
       }
       int equals = parts[i].indexOf('=');
       if (equals < 0) {
@@ -141,7 +146,7 @@ public record Line(String word, Map<String, String> values) {
   }
 
   private static void escape(String value, StringBuilder text) {
-    int plain = 0; // Usually all of it.
+    int plain = 0; // The length of the prefix that needs no escaping.
     while (plain < value.length() && isPlain(value.charAt(plain))) {
       plain++;
     }
@@ -173,7 +178,7 @@ public record Line(String word, Map<String, String> values) {
       return text;
     }
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-    int length = 0; // Of the result, which replaces the text from its start.
+    int length = 0; // The result is decoded in place, and has this length.
     for (int i = 0; i < bytes.length; i++) {
       byte next = bytes[i];
       if (next == '%') {
@@ -191,7 +196,7 @@ public record Line(String word, Map<String, String> values) {
     return text(Arrays.copyOf(bytes, length));
   }
 
-  /** The text as messages quote it: one line, without characters that control a terminal. */
+  /** Shortens text for a message, and replaces line breaks and terminal control characters. */
   static String shorten(String text) {
     String start = text.length() <= 40 ? text : text.substring(0, 40) + "...";
     return start.replaceAll("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]", "?");

@@ -7,24 +7,24 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads the values of a line, and keeps those that nobody has asked for. */
+/** Reads the values of a line, and keeps track of those that have not been read. */
 public final class LineReader {
 
   private final Line line;
   private final Map<String, String> rest;
 
-  /** Has read nothing yet. */
+  /** Starts with all values unread. */
   public LineReader(Line line) {
     this.line = line;
     this.rest = new LinkedHashMap<>(line.values());
   }
 
-  /** What has not been read: a later version wrote it. */
+  /** The values that have not been read, which must come from a newer release. */
   Map<String, String> rest() {
     return rest;
   }
 
-  /** Reads all values whose keys begin like this. */
+  /** Reads all values whose keys start with the prefix. */
   Map<String, String> getAll(String prefix) {
     Map<String, String> found = new HashMap<>();
     line.values()
@@ -60,7 +60,7 @@ public final class LineReader {
     if (!Names.isValid(name)) {
       throw wrong(key, "which is not a name");
     }
-    return Optional.of(name.intern()); // Every record contains the same few names.
+    return Optional.of(name.intern()); // Interned, because all records share a few names.
   }
 
   String requiredName(String key) throws UnreadableRecordException {
@@ -74,7 +74,7 @@ public final class LineReader {
     return number(key, get(key), Long.MIN_VALUE, Long.MAX_VALUE, "which is not a number");
   }
 
-  /** A number that counts something, and leaves room to count on. */
+  /** A counter, which must leave room for further increments. */
   long count(String key) throws UnreadableRecordException {
     String range = "which is not a number from 0 to " + Line.LARGEST_COUNT;
     return number(key, get(key), 0, Line.LARGEST_COUNT, range);

@@ -7,14 +7,13 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * How far a recovery of the store has come, as stored. All processes that take part continue from
- * it.
+ * The stored progress of a recovery. All processes that take part continue from it.
  *
  * @param id differs for each recovery; a session that checks in names it
  * @param server the id of the server that is being recovered
  * @param serverName its name, in case another failover makes it a previous server
  * @param previous the other servers that may still be serving a leader
- * @param cause what showed that the store may have lost writes
+ * @param cause the sign that the store may have lost writes
  * @param remembered the highest version that a process has reported
  * @param evidence why no previous server can confirm a lease any more; the wait begins with it
  * @param floor chosen when the wait has ended
@@ -90,7 +89,7 @@ public record RecoveryProgress(
         case PREVIOUS -> previous.add(values.get("name"));
         case EVIDENCE -> evidence = Optional.of(values.get("text"));
         case FLOOR -> floor = Optional.of(new Floor(values.count("version"), values.count("at")));
-        default -> {} // From a later version.
+        default -> {} // From a newer release.
       }
     }
     LineReader values =

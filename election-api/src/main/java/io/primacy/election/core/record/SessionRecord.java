@@ -25,8 +25,8 @@ import java.util.stream.Collectors;
  * @param leaseMillis how long the session lasts after this write was sent
  * @param open whether the session is open; a closed session proves that this incarnation leads
  *     nothing any more
- * @param notes values for people, and values of a later version, which are preserved
- * @param others lines of a later version, which are preserved
+ * @param notes informational values, and values from a newer release, which are preserved
+ * @param others lines from a newer release, which are preserved
  */
 public record SessionRecord(
     long incarnation,
@@ -61,16 +61,18 @@ public record SessionRecord(
 
   private static final String SCHEMA = "schema";
 
-  /** The note that says when the process before that one wrote the record for the last time. */
+  /** The note that says when the previous session last wrote the record. */
   private static final String BEFORE = "before";
 
-  /** The note with the writes of that process that a resource has refused: {@code ledger:3,b:1}. */
+  /**
+   * The note that counts the writes that resources have rejected, by election: {@code
+   * ledger:3,b:1}.
+   */
   private static final String REFUSED_WRITES = "refused-writes";
 
   /**
-   * The note with the run that the notes about a process belong to. An earlier version of Primacy
-   * does not know them: when it writes the record for its own process, it preserves those of the
-   * process before.
+   * The note that says which run the other notes about a process belong to. Older releases do not
+   * know those notes, so they preserve the ones that the previous process left.
    */
   private static final String PROCESS_RUN = "process-run";
 
@@ -140,12 +142,15 @@ public record SessionRecord(
         newIncarnation, newFirstIncarnation, run, sequence, leaseMillis, false, notes, others);
   }
 
-  /** This record, with the promise that its process respects a recovery of the store. */
+  /** This record, marked to show that its process takes part in recoveries of the store. */
   public SessionRecord knowingRecovery() {
     return withNote(RECOVERS, run);
   }
 
-  /** False for an earlier release, which preserves the note of the process before it. */
+  /**
+   * The note holds a run id, because an older release would preserve the note of the previous
+   * process.
+   */
   public boolean knowsRecovery() {
     return run.equals(notes.get(RECOVERS));
   }
@@ -160,7 +165,7 @@ public record SessionRecord(
 
   /**
    * This record after a recovery of the store, which ends all incarnations up to the floor. No
-   * write has the sequence number 0, so no process takes it for the confirmation of a renewal.
+   * write has the sequence number 0, so no process can mistake this one for a confirmed renewal.
    */
   public SessionRecord recovered(long floor, boolean staysOpen) {
     if (incarnation == 0) {
@@ -179,7 +184,7 @@ public record SessionRecord(
         others);
   }
 
-  /** Whether there is no number for the next session. Only a forged record can be like this. */
+  /** Whether the incarnation counter is exhausted. Only a forged record can be in this state. */
   boolean isBlocked() {
     return incarnation == Line.LARGEST_COUNT;
   }
@@ -196,9 +201,9 @@ public record SessionRecord(
   }
 
   /**
-   * This record, with what is known of the process that writes it.
+   * This record, with information about the process that writes it.
    *
-   * @param process its name for people; empty if it has none
+   * @param process its display name; empty if it has none
    */
   public SessionRecord writtenBy(String process, Optional<Application> application) {
     Map<String, String> changed = new TreeMap<>(notes);
@@ -221,7 +226,7 @@ public record SessionRecord(
     return withNotes(changed);
   }
 
-  /** This record, with the last sign of the session before it. */
+  /** This record, with the time at which the previous session was last written. */
   public SessionRecord after(OptionalLong lastSign) {
     return lastSign.isEmpty()
         ? this
@@ -229,7 +234,7 @@ public record SessionRecord(
   }
 
   /**
-   * When a session of this node was last renewed, on the wall clock of the node; for people only.
+   * When a session of this node was last renewed, on the wall clock of the node; for display only.
    *
    * @param ofIncarnation this incarnation or an earlier one
    */
@@ -272,7 +277,10 @@ public record SessionRecord(
         : withNote(INTERRUPTIONS, history.text());
   }
 
-  /** The interruptions of this node's renewals, also those that an earlier process has recorded. */
+  /**
+   * The interruptions of this node's renewals, including those that an earlier process has
+   * recorded.
+   */
   public InterruptionHistory interruptions() {
     return InterruptionHistory.parse(notes.getOrDefault(INTERRUPTIONS, ""));
   }
@@ -311,7 +319,10 @@ public record SessionRecord(
         : OptionalLong.empty();
   }
 
-  /** Omits what a later version wrote if the record would be too long: a session must go on. */
+  /**
+   * Omits the notes and unknown lines if the record would be too long, because that must not stop a
+   * session.
+   */
   public byte[] encode() {
     byte[] whole = encode(notes, others);
     return whole.length <= StoredRecord.MAX_BYTES ? whole : encode(Map.of(), List.of());
@@ -355,7 +366,8 @@ public record SessionRecord(
         run,
         session.count("sequence"),
         session.lease("lease", 1),
-        session.either("state", "open", "closed"), // Any other word may mean an open session.
+        // Strict, because an unknown state could mean that the session is open.
+        session.either("state", "open", "closed"),
         session.rest(),
         others);
   }

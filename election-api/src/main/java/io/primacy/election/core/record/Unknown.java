@@ -6,10 +6,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a later version wrote.
+ * Content from a newer release, which this release preserves.
  *
- * @param lines of which this version does not know the word
- * @param values by what identifies their line, see {@link ElectionText}
+ * @param lines the lines whose first word is unknown
+ * @param values the unknown values in known lines, by the identity of their line, see {@link
+ *     ElectionText}
  */
 record Unknown(List<Line> lines, Map<List<Object>, Map<String, String>> values) {
 
@@ -17,7 +18,7 @@ record Unknown(List<Line> lines, Map<List<Object>, Map<String, String>> values) 
 
   Unknown {
     lines = List.copyOf(lines);
-    // Map.copyOf slows down with thousands of keys whose hash codes are neighbours, as here.
+    // Not Map.copyOf, which is slow with thousands of keys whose hash codes are consecutive.
     values = values.isEmpty() ? Map.of() : Collections.unmodifiableMap(new HashMap<>(values));
   }
 }

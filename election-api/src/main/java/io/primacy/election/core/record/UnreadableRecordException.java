@@ -1,8 +1,8 @@
 package io.primacy.election.core.record;
 
 /**
- * A stored record cannot be used: something else wrote it, this version does not know its format,
- * or nothing can follow because it is full.
+ * A stored record cannot be used: something else wrote it, this release does not know its format,
+ * or it is so full that no leader or session can follow.
  */
 public final class UnreadableRecordException extends Exception {
 

@@ -54,12 +54,11 @@ import java.util.function.Function;
  * new epoch for itself, or releases the election.
  *
  * @param safety the checks that the safety proof relies on
- * @param peers what was seen of each other node
+ * @param peers what this process has observed about each other node
  * @param self this node, while its session is open
  * @param closing whether the application is closing its elections
  * @param now on the monotonic clock
- * @param wallMillis for the history that people read, the end of pauses, and the hourly limit of
- *     failbacks
+ * @param wallMillis for the history, the end of pauses, and the hourly limit of failbacks
  */
 public record ElectionRules(
     Timing timing,
@@ -76,13 +75,21 @@ public record ElectionRules(
    */
   private static final int WATCHED_BY_MEMBERS = 16;
 
-  /** Enough to keep up with many deaths on a slow store, and few enough to delay no renewal. */
+  /**
+   * The most sessions to close at once: enough to keep up with many crashes on a slow store, but
+   * too few to delay a renewal.
+   */
   private static final int CLOSED_AT_ONCE = 32;
 
-  /** So many candidates get a full head start each. If none of them claims, many have died. */
+  /**
+   * This many candidates each get a full head start. If none of them claims the election, many
+   * nodes must have crashed.
+   */
   private static final int FULL_HEAD_STARTS = 16;
 
-  /** Each further candidate gets this part of a head start over those of the same rank. */
+  /**
+   * Beyond those, a candidate gets only this fraction of a head start over others of the same rank.
+   */
   private static final int PART_OF_HEAD_START = 64;
 
   private static final long HOUR_MILLIS = Duration.ofHours(1).toMillis();
@@ -93,9 +100,9 @@ public record ElectionRules(
    * @param firstIncarnation the first incarnation in its session record, see {@link SessionRecord}
    * @param openedAt when the session was confirmed, on the monotonic clock
    * @param lastSignBefore when the session before it was last renewed, on the wall clock; for
-   *     people only
-   * @param unbrokenSince the incarnation since which all sessions of this node were those of this
-   *     process, and no operator has fenced one
+   *     display only
+   * @param unbrokenSince the first incarnation of an unbroken series: since then, only this process
+   *     has used the node's name, and no operator has fenced it
    */
   public record Self(
       String node,
@@ -124,11 +131,11 @@ public record ElectionRules(
     Wait WAIT = new Wait(Map.of(), Timer.NEVER);
 
     /**
-     * Nothing, until something changes or a time has come.
+     * Wait until something changes or a deadline passes.
      *
      * @param peers for each node the time at which to decide again if its session record has not
      *     changed
-     * @param vacantBy the pause because of which nobody leads, if there is one
+     * @param vacantBy the pause that keeps the election without a leader, if there is one
      */
     record Wait(Map<String, Long> peers, long until, Optional<Directive> vacantBy)
         implements Decision {
@@ -145,7 +152,7 @@ public record ElectionRules(
       }
     }
 
-    /** Remember something, and decide again. */
+    /** Update the state, and decide again. */
     record Continue(ElectionState state) implements Decision {}
 
     /** Read the record. */
@@ -177,7 +184,7 @@ public record ElectionRules(
     /** Begin to lead. */
     record Lead(long epoch) implements Decision {}
 
-    /** Ask user code to stop. The leadership ends when it has. */
+    /** Ask user code to stop. The leadership ends once it has stopped. */
     record Stop(EndReason reason) implements Decision {}
 
     /** The leadership has ended. */
@@ -218,7 +225,8 @@ public record ElectionRules(
       return write(state, record.caughtUpWith(state.lastRecord().orElseThrow(), me.leaseMillis()));
     }
     if (named) {
-      // Also after this node has led: then its epoch is used, so it passes the election on.
+      // This also applies after this node has led. Its epoch is then used up, so it passes the
+      // election on.
       return mayBeginToLead(state, record)
           ? new Decision.Lead(record.epoch())
           : transfer(state, record, me);
@@ -279,7 +287,8 @@ public record ElectionRules(
     if (recorded(record, me).isPresent()) {
       return write(state, record.withoutCandidate(me.node()));
     }
-    // A write with an unknown outcome may still add this node. A new version makes it fail.
+    // Rewriting the record makes sure that a write with an unknown outcome can no longer add this
+    // node.
     return state.pendingWrite().isPresent() ? write(state, record) : Decision.WAIT;
   }
 
@@ -293,7 +302,7 @@ public record ElectionRules(
     return new Decision.Write(state.version(), joined, 0, wait);
   }
 
-  // ---- Claim: a candidate takes an election without a living leader when it is its turn
+  // ---- Claim: when it is its turn, a candidate takes an election that has no live leader
 
   private Decision claim(ElectionState state, ElectionRecord record, Self me) {
     Set<String> concerned = new HashSet<>(Set.of(me.node()));
@@ -301,7 +310,7 @@ public record ElectionRules(
     OptionalLong pauseEnds = pauseEnds(state, record, concerned);
     boolean resumes = pauseEnds.isPresent() && wasLeading(state, record, me);
     if (pauseEnds.isPresent() && !resumes) {
-      return state.vacancy().isPresent() // The turns count from the end of the pause.
+      return state.vacancy().isPresent() // Head starts count from the end of the pause.
           ? new Decision.Continue(state.with(draft -> draft.vacancy = Optional.empty()))
           : stayVacant(record, me, concerned, pauseEnds.getAsLong());
     }
@@ -317,7 +326,7 @@ public record ElectionRules(
         return new Decision.CloseSession(holder.node(), expired);
       }
       if (status instanceof Peer.Status.Unseen) {
-        return Decision.WAIT; // The first read of its session record decides again.
+        return Decision.WAIT; // The first read of its session record triggers the next decision.
       }
     }
     Optional<Vacancy> vacancy = state.vacancy().filter(known -> known.concerns(record));
@@ -333,7 +342,8 @@ public record ElectionRules(
       return new Decision.Wait(turn);
     }
     long lastSign = lastSignOfLeader(state, record, vacancy.get());
-    // When the last leader stopped can be among the writes that a recovered store has lost.
+    // The gap is unknown after a recovery, because the last leader's final writes may have been
+    // lost.
     Cause cause =
         record
                 .lastTransition()
@@ -366,7 +376,7 @@ public record ElectionRules(
             .isPresent();
   }
 
-  /** Watches the leader also during a pause, because people need to know when it is gone. */
+  /** Keeps watching the leader during a pause, because operators need to know when it is gone. */
   private Decision stayVacant(ElectionRecord record, Self me, Set<String> concerned, long until) {
     if (record.holder().isPresent()) {
       Holder holder = record.holder().get();
@@ -412,7 +422,7 @@ public record ElectionRules(
     return total;
   }
 
-  /** If the record was created again, all wait until an earlier leader must have noticed that. */
+  /** If the record was recreated, everyone waits until any earlier leader must have noticed. */
   private long recreationWait(ElectionRecord record) {
     return record.recreationWaitMillis() > 0
         ? timing.patience(Duration.ofMillis(record.recreationWaitMillis())).toNanos()
@@ -435,9 +445,9 @@ public record ElectionRules(
   }
 
   /**
-   * How long there was no leader, in nanoseconds. A leader that was lost before this node opened
-   * its session left only a time on the wall clock: if all nodes were stopped, the monotonic clock
-   * of this one knows nothing of that time.
+   * How long there was no leader, in nanoseconds. If the leader was lost before this node opened
+   * its session, for example because all nodes were stopped, this node's monotonic clock cannot
+   * measure the gap, so the wall clock is used.
    */
   private long sinceLastLeader(ElectionRecord record, Self me, long lastSign) {
     OptionalLong lost =
@@ -499,7 +509,7 @@ public record ElectionRules(
 
   /**
    * A leader does not remove a dead candidate at once. The node may have led other elections, and
-   * their new leaders come first.
+   * the writes of their new leaders are more urgent.
    */
   private long removableAt(Candidate gone) {
     return peer(gone.node()).versionSince() + timing.renewEvery().toNanos() / 4;
@@ -507,7 +517,8 @@ public record ElectionRules(
 
   /**
    * A leader confirms a requested handover at once. If its predecessor just left, nobody waits for
-   * the confirmation. This node may be taking over many elections, and the others come first.
+   * the confirmation. This node may be taking over many elections, and those writes are more
+   * urgent.
    */
   private long confirmAt(ElectionState state, ElectionRecord record) {
     boolean requested =
@@ -523,8 +534,8 @@ public record ElectionRules(
   }
 
   /**
-   * The record as the leader keeps it: with its own candidacy, its confirmation, an answer to the
-   * open request, and without candidates that are proven gone. So no node waits for a dead
+   * The record as the leader wants it to be: with its own candidacy, its confirmation, an answer to
+   * the pending request, and without candidates that are proven gone. Then no node waits for a dead
    * candidate.
    */
   private ElectionRecord current(ElectionState state, ElectionRecord record, Self me) {
@@ -553,7 +564,7 @@ public record ElectionRules(
 
   /**
    * The better candidate must have been eligible and alive for the hold-off time, on the monotonic
-   * clock of the leader. A new incarnation starts a new hold-off. The limit for an hour uses wall
+   * clock of the leader. A new incarnation starts a new hold-off. The hourly limit uses wall
    * clocks, so a wrong clock can allow more failbacks, but never two within one hold-off.
    */
   private Decision failBack(ElectionState state, ElectionRecord record, Candidate own) {
@@ -617,7 +628,7 @@ public record ElectionRules(
         .map(Directive::by);
   }
 
-  // ---- Transfer: a node that holds the election and does not lead it (any more) passes it on
+  // ---- Transfer: a node that holds the election but does not lead it passes it on
 
   private Decision transfer(ElectionState state, ElectionRecord record, Self me) {
     ElectionRecord base =
@@ -688,7 +699,7 @@ public record ElectionRules(
         && peer(candidate.node()).isAlive(candidate.incarnation(), now);
   }
 
-  // ---- Questions about a state, also asked by other classes
+  // ---- Queries that other classes also use
 
   /**
    * Whether this process neither leads nor is a candidate, and no pending write can change that.
@@ -785,7 +796,7 @@ public record ElectionRules(
         .max();
   }
 
-  // ---- Shared by the parts above
+  // ---- Helpers
 
   private boolean isCandidate(ElectionState state) {
     return state.candidacy().isPresent() && !closing;

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * <p>An orderly end sets {@code plannedEnd} and {@code transfer}. Then the work stops, the
  * leadership ends, and a write passes the election on, which clears {@code transfer}.
  *
- * @param candidacy how this node is a candidate; empty if it is none
+ * @param candidacy the terms on which this node is a candidate; empty if it is not one
  * @param seen whether the record was read since this node began to follow it
  * @param version of the record, 0 while it is absent
  * @param record the content, if there is any
@@ -32,7 +32,7 @@ import java.util.function.Consumer;
  * @param leadership what this process leads, or has led last
  * @param usedEpoch the highest epoch that this process led or gave up; it never leads it again
  * @param floor the highest fencing token that a resource is known to have seen
- * @param plannedEnd why the leadership is to end in an orderly way
+ * @param plannedEnd the reason for a planned, orderly end of the leadership
  * @param transfer how to pass leadership on, until that has happened
  * @param answer what to answer to a request in the record, until that has happened
  * @param pendingWrite the version that a write with an unknown outcome expected, while that write
@@ -140,7 +140,7 @@ public record ElectionState(
       this(cause, target, by, Optional.empty(), false);
     }
 
-    /** The answer to the open request in a record when leadership passes to a node. */
+    /** The answer to the pending request in a record when leadership passes to a node. */
     HandoverOutcome answer(Optional<HandoverRequest> open, String next) {
       boolean requested = request.isPresent() && request.equals(open.map(HandoverRequest::id));
       boolean other = cause.equals(Cause.HANDOVER) && !target.equals(Optional.of(next));
@@ -159,7 +159,7 @@ public record ElectionState(
     return leadership.phase() == LeadershipState.Phase.STOPPING;
   }
 
-  /** After the record was read or written, or a write failed on this content. */
+  /** The state after a read, a successful write, or a conflict that returned this content. */
   public ElectionState withRecord(long newVersion, Optional<ElectionRecord> content, long now) {
     boolean settled = pendingWrite.isPresent() && newVersion > pendingWrite.getAsLong();
     Map<Directive, Long> seenPauses = new HashMap<>();
@@ -186,7 +186,7 @@ public record ElectionState(
     return lastRecord.filter(content::isBehind).isPresent();
   }
 
-  /** A time that was noted in an earlier epoch is about an earlier leader. */
+  /** A time from an earlier epoch belongs to an earlier leader, so it is reset. */
   private OptionalLong leaderlessSince(Optional<ElectionRecord> content, long now) {
     boolean sameEpoch =
         content.map(ElectionRecord::epoch).equals(record.map(ElectionRecord::epoch));
@@ -223,7 +223,9 @@ public record ElectionState(
         });
   }
 
-  /** This process leads no more. {@link #transfer} stays until the record shows the next leader. */
+  /**
+   * This process no longer leads. {@link #transfer} stays until the record shows the next leader.
+   */
   public ElectionState ended(long now) {
     return with(
         draft -> {
@@ -233,7 +235,7 @@ public record ElectionState(
         });
   }
 
-  /** The leadership is to end in an orderly way and to pass on like this. */
+  /** Plans an orderly end of the leadership, and how to pass it on. */
   public ElectionState endingWith(EndReason reason, Optional<Transfer> requested) {
     return with(
         draft -> {

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
-/** Explains to people why no renewal was confirmed within a lease. No decision depends on it. */
+/** Explains to operators why no renewal was confirmed within a lease. No decision depends on it. */
 public final class ExpiredLease {
 
   private ExpiredLease() {}
@@ -14,7 +14,7 @@ public final class ExpiredLease {
    * The most probable cause.
    *
    * @param last the last confirmed renewal
-   * @param standstill how much later than planned the event loop ran since then, at most
+   * @param standstill the longest stall of the event loop since then
    * @param failure why the store did not answer or refused, if that is known
    */
   public static String why(
@@ -27,7 +27,7 @@ public final class ExpiredLease {
         start.suspended().isPresent() && now.suspended().isPresent()
             ? OptionalLong.of(now.suspended().getAsLong() - start.suspended().getAsLong())
             : OptionalLong.empty();
-    // A shorter disturbance does not prevent the next renewal.
+    // A shorter disturbance would not have prevented the next renewal.
     long disturbance = lease / 4;
     if (suspended.orElse(0) > disturbance) {
       return "the machine was suspended for " + millis(suspended.getAsLong());

@@ -22,11 +22,11 @@ import java.util.Set;
  * <p>A request waits until the next leader is seen to renew its session. Then the work of this
  * leader stops. The handover is complete when the record shows that the next leader has confirmed.
  *
- * @param rules of the election, with what this node knows of the others
+ * @param rules of the election, which include what this node knows about the others
  */
 public record HandoverRules(ElectionRules rules) {
 
-  /** How far a request is. */
+  /** The stage that a request has reached. */
   public sealed interface Handover {
 
     HandoverRequest request();
@@ -42,11 +42,11 @@ public record HandoverRules(ElectionRules rules) {
     }
 
     /**
-     * It has not begun.
+     * The handover has not begun.
      *
-     * @param until when this node no longer waits for an obstacle to disappear
+     * @param until when this node stops waiting for an obstacle to disappear
      * @param recordIsFresh whether the record was read since the request
-     * @param obstacle what has prevented it so far, if it was tried
+     * @param obstacle what has prevented it so far, if anything
      */
     record Waiting(
         HandoverRequest request,
@@ -63,7 +63,7 @@ public record HandoverRules(ElectionRules rules) {
     }
 
     /**
-     * The work of this leader stops, and then the record names the next one.
+     * This leader is stopping its work. Afterwards it names the next leader in the record.
      *
      * @param target the next leader, if it can still take over then
      * @param epoch of the leader that hands over
@@ -108,7 +108,7 @@ public record HandoverRules(ElectionRules rules) {
   }
 
   public static Handover.Waiting accept(HandoverRequest request, Timing timing, long now) {
-    long until = now + timing.lease().toNanos(); // Living nodes renew their sessions by then.
+    long until = now + timing.lease().toNanos(); // Every live node renews its session by then.
     return new Handover.Waiting(request, now, until, false, Optional.empty());
   }
 
@@ -166,7 +166,7 @@ public record HandoverRules(ElectionRules rules) {
         false);
   }
 
-  /** Whether an operator no longer waits for this request. */
+  /** Whether the operator has cancelled this request. */
   private static boolean wasTakenBack(HandoverRequest request, ElectionRecord record) {
     return request.by().isPresent()
         && record.request().filter(open -> open.id().equals(request.id())).isEmpty();
@@ -179,7 +179,7 @@ public record HandoverRules(ElectionRules rules) {
     return rules.pauseEnds(state, record, nodes).isPresent();
   }
 
-  /** The target can have a longer lease than this node. */
+  /** Extends the deadline if the target has a longer lease than this node. */
   private static long until(Handover.Waiting waiting, ElectionRecord record) {
     return waiting
         .request()
@@ -245,7 +245,7 @@ public record HandoverRules(ElectionRules rules) {
     return peer.isAlive(candidate.incarnation(), rules.now()) && peer.lastSign() - requestedAt >= 0;
   }
 
-  // ---- After that
+  // ---- After the work has started to stop
 
   private Handover follow(Handover.Stopping stopping, boolean wasNamed, ElectionState state) {
     HandoverRequest request = stopping.request();

@@ -12,22 +12,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * The time until which this process may rely on its session.
  *
- * <p>The event loop extends the lease, every thread may read it. Once any thread has seen it
+ * <p>The event loop extends the lease, and any thread may read it. Once any thread has seen it
  * expired, it stays expired: a renewal that is confirmed too late extends nothing, so no leadership
  * ever resumes.
  *
  * <p>The lease counts from the moment when the last confirmed renewal was sent, on the monotonic
- * clock, which can stop while a machine is suspended. The wall clock, which is cheap to read, shows
- * that this may have happened. Then the uptime of the machine says for how long it was suspended,
- * and the lease is shorter by that time. Where the uptime is not known, the wall clock counts, too.
- * Neither can extend a lease.
+ * clock, which can stop while a machine is suspended. The wall clock, which is cheap to read,
+ * reveals that this may have happened. The machine's uptime then shows how long it was suspended,
+ * and the lease is shortened by that time. Where the uptime is not known, the wall clock counts,
+ * too. Neither can extend a lease.
  */
 public final class Lease {
 
-  /** Two clocks that agree can differ by this, because one is rounded and adjusted. */
+  /** Two healthy clocks can differ by this much, because the wall clock is rounded and slewed. */
   private static final long TOLERANCE = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** How much too low {@link TimeSource#uptimeNanos} can be. */
+  /** How far {@link TimeSource#uptimeNanos} can lag behind the real uptime. */
   private static final long UPTIME_RESOLUTION = TimeUnit.MILLISECONDS.toNanos(10);
 
   /**
@@ -35,13 +35,14 @@ public final class Lease {
    *
    * @param nanos on the monotonic clock; compare by difference only, because it may overflow
    * @param wallMillis on the wall clock
-   * @param suspended the uptime minus the monotonic clock, at most. It grows by the time for which
-   *     the machine is suspended. Empty if the uptime is not known
+   * @param suspended a lower bound for the uptime minus the monotonic clock. It grows while the
+   *     machine is suspended. Empty if the uptime is not known
    */
   public record Moment(long nanos, long wallMillis, OptionalLong suspended) {
 
     public static Moment now(TimeSource time) {
-      OptionalLong uptime = time.uptimeNanos(); // First, so that the difference is not too large.
+      // Read first, so that the difference is never overestimated.
+      OptionalLong uptime = time.uptimeNanos();
       long nanos = time.nanoTime();
       return new Moment(
           nanos,
@@ -56,17 +57,18 @@ public final class Lease {
     }
 
     /**
-     * For how long the machine was suspended between this moment and now, rather too much than too
-     * little; empty if that is not known.
+     * How long the machine was suspended since this moment, rounded up to be safe. Empty if that is
+     * not known.
      */
     OptionalLong suspendedUntil(TimeSource time) {
-      long now = time.nanoTime(); // First, so that the result is not too small.
+      long now = time.nanoTime(); // Read first, so that the result is never underestimated.
       OptionalLong uptime = time.uptimeNanos();
       if (suspended.isEmpty() || uptime.isEmpty()) {
         return OptionalLong.empty();
       }
       long length = uptime.getAsLong() + UPTIME_RESOLUTION - now - suspended.getAsLong();
-      return length < 0 ? OptionalLong.empty() : OptionalLong.of(length); // Not this machine's.
+      // A negative result means that the uptime comes from another machine.
+      return length < 0 ? OptionalLong.empty() : OptionalLong.of(length);
     }
   }
 
@@ -99,7 +101,9 @@ public final class Lease {
     return remainingNanos() > 0;
   }
 
-  /** The remaining time, on the clock that leaves less; 0 after the end. */
+  /**
+   * The remaining time, according to whichever clock leaves less. It is 0 once the lease has ended.
+   */
   public long remainingNanos() {
     while (true) {
       Moment until = expiry.get();
@@ -122,8 +126,8 @@ public final class Lease {
   }
 
   /**
-   * Replaces an end of the lease about which the clocks disagree by one about which they agree.
-   * Returns false if the time for which the machine was suspended is not known.
+   * Call this when the two clocks disagree. Shortens the lease by the time that the machine was
+   * suspended, and restates its end on the wall clock. Returns false if that time is not known.
    */
   private boolean corrected(Moment until) {
     OptionalLong suspended = until.suspendedUntil(time);
@@ -138,13 +142,13 @@ public final class Lease {
             nanos,
             time.wallMillis() + TimeUnit.NANOSECONDS.toMillis(left),
             OptionalLong.of(until.suspended().orElseThrow() + length));
-    if (expiry.compareAndSet(until, agreed)) { // Otherwise another thread has changed the end.
+    if (expiry.compareAndSet(until, agreed)) { // Otherwise another thread has changed the expiry.
       whenClocksDiffer.run();
     }
     return true;
   }
 
-  /** The last confirmed renewal, also after the end. */
+  /** The last confirmed renewal, even after the lease has ended. */
   public Renewal last() {
     return last;
   }
@@ -163,9 +167,9 @@ public final class Lease {
         return false;
       }
       if (sent.nanos() - last.sent().nanos() <= 0) {
-        return true; // It was confirmed before.
+        return true; // This renewal has already been counted.
       }
-      // A lease that becomes shorter ends at the same time as the one before it.
+      // A shorter lease never moves the expiry to an earlier time.
       Moment end = later.nanos() - until.nanos() < 0 ? until : later;
       if (expiry.compareAndSet(until, end)) {
         long growth = Math.max(0, lengthNanos - last.lengthNanos());
@@ -191,7 +195,9 @@ public final class Lease {
   private record Statistics(
       long count, long totalNanos, long lastNanos, long least, long leastBefore) {
 
-    /** After a longer lease, as much more would have been left before. */
+    /**
+     * If the lease has grown, earlier headrooms are raised by the same amount, to stay comparable.
+     */
     Statistics with(long latencyNanos, long headroomNanos, long growthNanos) {
       boolean newPeriod = count > 0 && count % Renewals.REMEMBERED == 0;
       return new Statistics(

@@ -10,15 +10,18 @@ import java.util.concurrent.TimeUnit;
  * Chooses the lease that the next renewal of a session should contain, and when the renewal after
  * it is due. A pure function. {@link Safety#leaseMillis} can lengthen this lease.
  *
- * @param timing with the longest lease, which every node has that does not lead
- * @param shortest lease of a leader; empty if the lease is fixed
+ * @param timing contains the longest lease, which all nodes use while they do not lead
+ * @param shortest the shortest lease of a leader; empty if the lease is fixed
  */
 public record LeaseRules(Timing timing, Optional<Duration> shortest) {
 
-  /** Seldom enough that other nodes, which read every renewal, do not burden the store. */
+  /**
+   * Every candidate reads every renewal. To limit the load on the store, the interval is at least
+   * this long per candidate.
+   */
   private static final long NANOS_PER_CANDIDATE = TimeUnit.MILLISECONDS.toNanos(25);
 
-  /** A renewal needs at most this part of the time until the next one. */
+  /** The interval is at least this many times as long as a renewal takes. */
   private static final int PART_OF_INTERVAL = 20;
 
   /** A leader renews this often even if its lease is long, so that it sees short interruptions. */
@@ -31,17 +34,17 @@ public record LeaseRules(Timing timing, Optional<Duration> shortest) {
    *
    * @param leads whether this node leads an election
    * @param interruptions of the renewals of this node and of those that it watches
-   * @param candidates how many nodes can read each renewal, with this one
+   * @param candidates how many nodes can read each renewal, including this one
    * @param renewalNanos how long a renewal takes on average
    */
   public record State(
       boolean leads, Interruptions interruptions, int candidates, long renewalNanos) {}
 
   /**
-   * The choice.
+   * The chosen lease and renewal interval.
    *
    * @param renewNanos from the next renewal to the one after it
-   * @param why the lease has this length, for people
+   * @param why why the lease has this length, for the log
    */
   public record Choice(long leaseMillis, long renewNanos, String why) {}
 

@@ -14,13 +14,13 @@ import java.util.concurrent.TimeUnit;
  * record for a lease while the store was answering.
  *
  * @param since when it was first seen
- * @param renewed whether a renewal was seen since. It is probably alive, which is reported, but not
- *     proven: the record could have been read late
+ * @param renewed whether a renewal has been seen since then. If so, the process is reported as
+ *     alive, although that is not proven: the record could have been read late
  * @param lateRenewals the renewals seen more than a lease after that, at most two. The last write
  *     of a dead process can arrive late, once; two prove that the process is alive
  * @param last its last open session
  * @param seenAt when the record was last read
- * @param answeredSince since when every read has been answered soon
+ * @param answeredSince since when the store has answered every read promptly
  */
 public record OtherProcess(
     String otherRun,
@@ -34,7 +34,7 @@ public record OtherProcess(
   private static final int ALIVE = 2;
 
   /**
-   * What is known of another process after the record was read once more.
+   * Updates what is known about another process after a read of the record.
    *
    * @param changed whether the record has changed since it was last read
    * @param outage the time between two reads that proves an outage of the store
@@ -62,12 +62,15 @@ public record OtherProcess(
     return known.map(p -> changed ? p.renewed(late) : p).map(p -> p.read(session, outage, now));
   }
 
-  /** Whether the same node certainly runs twice. */
+  /** Whether two processes are certainly running with the same node name. */
   boolean isAlive() {
     return lateRenewals >= ALIVE;
   }
 
-  /** Whether it has ended its last session itself, so that it needs no time to return. */
+  /**
+   * Whether it has closed its last session itself, so that there is no need to wait for it to
+   * return.
+   */
   boolean hasLeft(Peer record) {
     return record
         .session()
@@ -76,7 +79,7 @@ public record OtherProcess(
         .isPresent();
   }
 
-  /** Since when it could have written the record, and has not. */
+  /** Since when it has been silent although the store was available. */
   long silentSince(Peer record) {
     boolean outage = answeredSince - record.versionSince() > 0;
     return outage ? answeredSince : record.versionSince();

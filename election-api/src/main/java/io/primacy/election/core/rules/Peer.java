@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What this process has seen of a node's session record, and whether that node may still lead.
+ * What this process has observed in a node's session record, and whether that node may still lead.
  * Immutable.
  *
  * <p>A leader is gone only if the session record says so: it shows that incarnation closed, or a
@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
  * @param session the content, if there is any
  * @param versionSince when this version was first seen
  * @param firstIncarnationSince when a record with this first incarnation was first seen
- * @param renewals how often its owner was seen to renew it; {@link #MANY} also means more
+ * @param renewals how often its owner was seen to renew it, capped at about {@link #MANY}
  * @param lastSign when its owner was last seen to write it
  * @param damaged whether the present content cannot be read; the session is then not closed
  */
@@ -37,7 +37,7 @@ public record Peer(
     long lastSign,
     boolean damaged) {
 
-  /** Counting on would overflow after years. */
+  /** The count is capped, because it would overflow after some years. */
   private static final int MANY = 1_000;
 
   public static final Peer UNSEEN = new Peer(false, 0, Optional.empty(), 0, 0, 0, 0, false);
@@ -45,7 +45,7 @@ public record Peer(
   /** Whether a leader may still lead. */
   public sealed interface Status {
 
-    /** It will never lead again and does not assume that it leads. */
+    /** It knows that it no longer leads, and this incarnation will never lead again. */
     record Gone() implements Status {}
 
     /**
@@ -62,7 +62,9 @@ public record Peer(
     record Unseen() implements Status {}
   }
 
-  /** The peer after a read of its session record, or after a write that failed on this content. */
+  /**
+   * The state after a read of its session record, or after a conflict that returned this content.
+   */
   public Peer after(long newVersion, Optional<SessionRecord> content, long now) {
     if (seen && newVersion == version) {
       return this;

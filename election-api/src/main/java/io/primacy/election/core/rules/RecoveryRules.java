@@ -44,10 +44,13 @@ public record RecoveryRules(
     Findings found,
     SuspectRecords records) {
 
-  /** JSON readers and Prometheus represent the numbers below it exactly. */
+  /** JSON parsers and Prometheus represent only numbers below this limit exactly. */
   private static final long LIMIT = 1L << 53;
 
-  /** Progress with an older floor may come from a backup, and its tokens may have been granted. */
+  /**
+   * A floor expires after this time. Older progress may come from a backup, and its tokens may
+   * already have been granted.
+   */
   private static final Duration FLOOR_LASTS = Duration.ofMinutes(5);
 
   /** What to do next. */
@@ -81,7 +84,7 @@ public record RecoveryRules(
     MANUAL,
     /** The named sessions have not checked in. */
     MISSING_NODES,
-    /** The named sessions are of a release that would not stay out of the store. */
+    /** The named sessions belong to an older release, which would not wait for the recovery. */
     OLD_NODES,
     MISSING_PERMISSION,
     /** The floor would reach 2^53. */
@@ -110,11 +113,11 @@ public record RecoveryRules(
   }
 
   /**
-   * Decides.
+   * Decides the next step.
    *
    * @param cause why the store must be recovered; empty if it need not be
-   * @param quiet for how long before this inspection the same evidence has been in the store, with
-   *     no rival and no renewal of a session
+   * @param quiet how long the same evidence had been in the store before this inspection, with no
+   *     rival and no renewal of a session
    * @param newId for a recovery that begins now
    */
   public Decision next(Optional<String> cause, Duration quiet, String newId) {
@@ -127,7 +130,10 @@ public record RecoveryRules(
         .orElseGet(() -> begin(cause.get(), newId));
   }
 
-  /** Begins a recovery, even if one is under way. Of that one, it keeps only the predecessors. */
+  /**
+   * Begins a new recovery, even if one is in progress. It keeps the previous servers that the old
+   * one had recorded.
+   */
   public Decision begin(String cause, String id) {
     Servers servers = found.servers();
     if (safety.hasRival(servers)) {
@@ -141,7 +147,7 @@ public record RecoveryRules(
     stored()
         .filter(earlier -> !earlier.server().equals(servers.id()))
         .ifPresent(earlier -> previous.add(earlier.serverName()));
-    // Even the mark would stop the replication to a replica.
+    // Even writing the mark would break replication if this server is a replica.
     if (servers.mayBeReplica() && acceptance.isEmpty() && !safety.areReadOnly(previous, servers)) {
       return new Decision.Blocked(Obstacle.MAY_BE_REPLICA, List.of());
     }
@@ -176,7 +182,10 @@ public record RecoveryRules(
     return Optional.empty();
   }
 
-  /* Usually the clock is far ahead, and hundreds of nodes need not write what they remember. */
+  /*
+   * The clock is usually far ahead, which saves hundreds of nodes from writing the versions they
+   * have seen.
+   */
   private boolean raisesFloor(RecoveryProgress progress) {
     return found.remembered() > progress.remembered()
         && safety.aboveRemembered(found.remembered(), found.clock()) > floor(progress);
@@ -245,7 +254,10 @@ public record RecoveryRules(
     return safety.above(stored, records.writtenAt(now()), found.clock());
   }
 
-  /* The time of the recovery goes first: it dates the raised versions if all begins again. */
+  /*
+   * The time of the recovery is written first, because it dates the raised versions if the recovery
+   * has to start again.
+   */
   private Decision raise(RecoveryProgress progress, Floor floor) {
     byte[] note =
         RecoveryRecord.encode(

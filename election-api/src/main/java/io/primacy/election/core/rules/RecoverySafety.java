@@ -35,7 +35,8 @@ public class RecoverySafety {
   /**
    * Whether stored progress accounts for everything that this process has seen. Otherwise,
    * elections may have continued elsewhere since, and its check-ins and its evidence are outdated.
-   * On a server that it names already, a leap in the versions gives that away.
+   * If that happened on a server that the progress already names, a jump in the versions reveals
+   * it.
    *
    * @param stored the highest version in the records
    */
@@ -77,7 +78,7 @@ public class RecoverySafety {
     return remembered + GAP_MILLIS * clock.versionsPerMilli();
   }
 
-  /** Whether a record has been raised, so that no version from the lost writes can come again. */
+  /** Whether a record has been raised, so that no version from the lost writes can be reused. */
   public boolean isRaised(long version, long floor) {
     return version > floor;
   }

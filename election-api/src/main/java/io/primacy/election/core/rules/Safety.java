@@ -13,7 +13,7 @@ import java.util.Optional;
  * The checks that the safety proof in docs/internals/architecture.md relies on, and those that
  * enforce what operators decide. With a wrong result, two nodes can lead, or a node can ignore what
  * an operator has decided. The simulation replaces each check with a wrong one and must detect
- * that. Some parameters are used only by the wrong ones.
+ * that. Some parameters are used only by these mutants.
  *
  * <p>The proof also relies on the {@link Lease}.
  */
@@ -71,14 +71,15 @@ public class Safety {
    * the last one.
    *
    * @param wantedMillis the lease that suits this node now
-   * @param promisedNanos until the latest end of a lease in an earlier write; not positive if none
+   * @param promisedNanos the time until the last lease that an earlier write promised ends; not
+   *     positive if there is none
    */
   public long leaseMillis(long wantedMillis, long promisedNanos) {
     return Math.max(wantedMillis, -Math.floorDiv(-promisedNanos, NANOS_PER_MILLI)); // Rounded up.
   }
 
   /**
-   * For how long a confirmed renewal is valid. Nothing else extends a leadership.
+   * How long a confirmed renewal is valid. Nothing else extends a leadership.
    *
    * @param longestMillis the longest lease of this process
    * @param latestMillis the lease in the latest renewal, which may not be confirmed yet
@@ -111,7 +112,7 @@ public class Safety {
   }
 
   /**
-   * Whether a leadership was one of this process, and no operator has fenced the process since.
+   * Whether a leadership belonged to this process, and no operator has fenced the process since.
    * Only then may it lead again during a pause.
    */
   public boolean isOfThisProcess(long incarnation, long unbrokenSince) {
@@ -123,7 +124,7 @@ public class Safety {
     return directives.isDrained(node);
   }
 
-  /** When a leader may fail back to a better candidate that it has seen since a time. */
+  /** When a leader may fail back to a better candidate that it first saw at the given time. */
   public long failbackAllowedAt(long since, Failback failback) {
     return since + failback.holdOff().toNanos();
   }

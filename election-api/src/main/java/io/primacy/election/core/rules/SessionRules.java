@@ -20,7 +20,7 @@ import java.util.Set;
 public record SessionRules(
     Timing timing, Safety safety, String run, boolean takesFreeName, long outage, long now) {
 
-  /** What the node wants. Each wish replaces those before it. */
+  /** What the node wants. The wish only ever moves forward through this list. */
   public enum Wish {
     NOTHING,
     SESSION,
@@ -38,13 +38,15 @@ public record SessionRules(
    * @param seen the session record
    * @param other another process that has written the record
    * @param outcomeUnknown whether a write may still take effect that could have opened a session
-   * @param answerPending whether the store is still to answer; the answer leads to a new decision
+   * @param answerPending whether a call to the store is in flight; its answer triggers the next
+   *     decision
    * @param unreadable whether the record cannot be read
    * @param renewDue when the session is to be renewed
    * @param readDue when the record is to be read again, if another process may use it
-   * @param accessibleFrom when the store may be asked again
+   * @param accessibleFrom when the back-off after a failed call ends
    * @param wantedMillis the lease that the next write should contain
-   * @param promised until the latest end of a lease in an earlier write; not positive if none
+   * @param promised the time until the last lease that an earlier write promised ends; not positive
+   *     if there is none
    */
   public record State(
       Wish wish,
@@ -65,12 +67,12 @@ public record SessionRules(
   /** What to do next. */
   public sealed interface Decision {
 
-    /** Nothing until that time, unless something changes. */
+    /** Wait until that time, unless something changes first. */
     record Wait(long until) implements Decision {}
 
     record Read() implements Decision {}
 
-    /** Find a name that no living process uses. */
+    /** Find a name that no running process uses. */
     record FindName() implements Decision {}
 
     /** Create the record, to learn a version above all earlier ones. */
@@ -92,7 +94,7 @@ public record SessionRules(
   }
 
   /**
-   * The times of one attempt to renew the session.
+   * The timeout and the retry delay of one attempt to renew the session.
    *
    * @param waitNanos until the next attempt, if the store does not answer
    * @param pauseNanos from a failure until the next attempt
@@ -166,9 +168,8 @@ public record SessionRules(
   }
 
   /**
-   * The first attempt gets more than a third of the lease, so that a slow store is not burdened
-   * with further ones. After that, the request was probably lost, and attempts follow each other
-   * quickly.
+   * The first attempt gets more than a third of the lease, so that a slow store is not loaded with
+   * retries. After that, the request was probably lost, and retries follow quickly.
    *
    * @param leaseNanos the lease that is at stake, which can be much shorter than the configured one
    * @param sinceFirstAttempt how long ago the first attempt to replace this version was sent
@@ -185,7 +186,10 @@ public record SessionRules(
         : new Decision.Wait(Timer.earlier(until, state.readDue()));
   }
 
-  /** Until when another process may use the record; not in the future if there is none. */
+  /**
+   * Until when another process may use the record; a time that is not in the future if no other
+   * process uses it.
+   */
   private long usedUntil(State state) {
     Peer record = state.seen();
     if (record.session().filter(found -> found.run().equals(run)).isPresent()) {
@@ -220,11 +224,11 @@ public record SessionRules(
   }
 
   /**
-   * What the session record proves after it was read, or written, once more.
+   * What the session record proves after a read or a write.
    *
    * @param content of the record now
    * @param changed whether it has changed since {@code before}
-   * @param sent the numbers of the writes of this process that can still be seen
+   * @param sent the sequence numbers of this process's writes that can still be confirmed
    */
   public Finding find(
       State before, Optional<SessionRecord> content, boolean changed, Set<Long> sent) {
@@ -248,9 +252,9 @@ public record SessionRules(
   }
 
   /**
-   * Whether the record shows that this process has lost more than a lease: an operator has fenced
-   * it, or another process has used its name. It cannot miss either, because it opens each session
-   * on the condition of the version that it has seen.
+   * Whether the record shows that this process has lost its identity, and not just its lease: an
+   * operator has fenced it, or another process has used its name. It cannot miss either, because it
+   * opens each session on the condition of the version that it has seen.
    */
   public boolean showsBreak(SessionRecord session) {
     boolean ofOtherProcess =

@@ -85,7 +85,10 @@ public record SuspectRecords(
     return last;
   }
 
-  /** A session holds only its present lease, and an election the longest one of each candidate. */
+  /**
+   * Checks both kinds of record: a session holds only its current lease, but an election holds the
+   * longest lease of each candidate.
+   */
   long longestLeaseMillis(Timing own) {
     return LongStream.concat(
             sessions.values().stream()
@@ -99,7 +102,10 @@ public record SuspectRecords(
     return stored.values().stream().mapToLong(StoredRecord::version).max().orElse(0);
   }
 
-  /** When the last of these records was written, as far as they say; at most now. */
+  /**
+   * When the last of these records was written, according to their own timestamps, but no later
+   * than now.
+   */
   long writtenAt(long nowMillis) {
     long latest =
         LongStream.concat(

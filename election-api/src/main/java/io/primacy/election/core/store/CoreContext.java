@@ -22,7 +22,7 @@ public record CoreContext(
     Safety safety,
     Executor callbacks) {
 
-  /** The same with another entrance to the event loop. */
+  /** The same context with another view of the event loop, such as the urgent one. */
   public CoreContext withLoop(EventLoop other) {
     return new CoreContext(store, other, time, timing, safety, callbacks);
   }
@@ -54,7 +54,7 @@ public record CoreContext(
     return renewNanos() / 4;
   }
 
-  /** The pause after a call that the store did not answer. */
+  /** The delay before retrying a call that the store did not answer. */
   public long retryNanos() {
     return renewNanos() / 8;
   }

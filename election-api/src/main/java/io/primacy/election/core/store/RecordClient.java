@@ -17,9 +17,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One record of the store, as this node reads and writes it. Its content never gets older, at most
- * one write is awaited, and after an unknown outcome the next write waits for a while. Confined to
- * the event loop.
+ * One record of the store, as this node reads and writes it. It never goes back to an older
+ * version, waits for at most one write at a time, and backs off after an unknown outcome. Confined
+ * to the event loop.
  */
 public final class RecordClient<T> extends RecordReader {
 
@@ -39,7 +39,7 @@ public final class RecordClient<T> extends RecordReader {
     /** The outcome of a write is unknown. It expected this version and may still take effect. */
     void outcomeUnknown(long expectedVersion);
 
-    /** Something else wrote the record, or a later version did. */
+    /** The record cannot be decoded: something else wrote it, or a newer release did. */
     void unreadable();
 
     /** Called after the methods above: decide what to do next. */
@@ -58,7 +58,7 @@ public final class RecordClient<T> extends RecordReader {
   /**
    * Does not access the store yet.
    *
-   * @param urgent whether calls overtake others that wait
+   * @param urgent whether its calls skip the queue
    */
   public RecordClient(
       RecordKey key,
@@ -76,7 +76,7 @@ public final class RecordClient<T> extends RecordReader {
     return key;
   }
 
-  /** Ignores earlier versions than one that is known to exist. */
+  /** Ignores versions below one that is known to exist. */
   public void ignoreBefore(long version) {
     latest = version;
   }
@@ -121,9 +121,13 @@ public final class RecordClient<T> extends RecordReader {
     return readyAt;
   }
 
-  /** Writes the record if it has the expected version. Not while another write is pending. */
+  /**
+   * Writes the record if it has the expected version. Do not call this while another write is
+   * pending.
+   */
   public void write(long expectedVersion, T wanted) {
-    byte[] encoded = format.encoder().apply(wanted); // First: if this fails, no write is pending.
+    // Encode first, so that a failure leaves no write pending.
+    byte[] encoded = format.encoder().apply(wanted);
     long hints = beginWrite();
     context
         .store()
@@ -165,7 +169,8 @@ public final class RecordClient<T> extends RecordReader {
 
     private void overdue() {
       if (isOverdue) {
-        return; // A timer runs again after an exception, when another write can be under way.
+        // A timer is retried after an exception, and another write may be in flight by then.
+        return;
       }
       isOverdue = true;
       context.store().failures().renewalIsOverdue(key, attempt.waitNanos());
@@ -178,7 +183,7 @@ public final class RecordClient<T> extends RecordReader {
         endWrite(outcome, expectedVersion, wanted, hints, attempt.pauseNanos());
         return;
       }
-      // After another answer or a read, this one may be older than what is known.
+      // A late answer is used only if no other answer or read has shown a newer version.
       boolean isNews = latest == expectedVersion && !(outcome instanceof WriteOutcome.Unknown);
       if (isNews && !isClosed()) {
         handle(outcome, expectedVersion, wanted, 0);
@@ -193,8 +198,8 @@ public final class RecordClient<T> extends RecordReader {
   }
 
   /**
-   * @param hints from before the write
-   * @param pauseNanos until the next write, if the outcome is unknown
+   * @param hints the hints that arrived before the write
+   * @param pauseNanos the delay until the next write, if the outcome is unknown
    */
   private void endWrite(
       WriteOutcome outcome, long expectedVersion, T wanted, long hints, long pauseNanos) {
@@ -239,7 +244,8 @@ public final class RecordClient<T> extends RecordReader {
     long version = found.get().version();
     if (version == latest && content.isPresent()) {
       unreadable = false;
-      update(version, content); // One version has one content, so it is not decoded again.
+      // The content of a version never changes, so it is not decoded again.
+      update(version, content);
       return;
     }
     try {
@@ -257,7 +263,7 @@ public final class RecordClient<T> extends RecordReader {
           .store()
           .failures()
           .unreadable(key, e.getMessage() + effect + DamagedRecordException.remedy(key));
-      readWithin(context.renewNanos()); // The hint of its repair may be lost.
+      readWithin(context.renewNanos()); // Poll, because the hint about its repair may be lost.
       listener.unreadable();
       context.store().failures().log(Level.ERROR);
     }
@@ -265,10 +271,11 @@ public final class RecordClient<T> extends RecordReader {
 
   private void update(long version, Optional<T> found) {
     if (found.isPresent() && version < latest) {
-      pause(); // An older version, which a store must not show, is ignored.
+      pause(); // A store must never return an older version, so this one is ignored.
       return;
     }
-    if (version > latest && latest > 0) { // The first read can show an old version.
+    // The first read does not count, because it can show an old change.
+    if (version > latest && latest > 0) {
       context.store().changeSeen();
     }
     latest = version;

@@ -25,7 +25,7 @@ public abstract class RecordReader {
 
   private static final long NO_HINT = -1;
 
-  /* Saves an object for each of many thousand elections. */
+  /* Saves one AtomicLong for each of thousands of elections. */
   private static final AtomicLongFieldUpdater<RecordReader> HINTED =
       AtomicLongFieldUpdater.newUpdater(RecordReader.class, "hinted");
 
@@ -37,7 +37,7 @@ public abstract class RecordReader {
   private volatile long hinted = NO_HINT;
 
   private final Runnable takeHints =
-      this::takeHints; // Created early: a hint must not fail halfway.
+      this::takeHints; // Allocated up front, so that a hint cannot fail halfway.
   private List<Runnable> callers = List.of(); // Replaced as a whole.
   private @Nullable Timer retry; // Created when the store does not answer.
   private boolean reading;
@@ -45,7 +45,7 @@ public abstract class RecordReader {
   private long pendingHint = NO_HINT;
   private boolean closed;
 
-  /** Reads nothing yet. */
+  /** Does not read the record yet. */
   RecordReader(RecordKey key, CoreContext context, boolean urgent) {
     this.key = key;
     this.context = context;
@@ -57,9 +57,9 @@ public abstract class RecordReader {
 
   abstract void found(Optional<StoredRecord> record);
 
-  /** From any thread. All hints until the event loop handles them count as one. */
+  /** Any thread may call this. Hints are merged until the event loop handles them. */
   void hint(long version) {
-    // If a thread sees the reader held, its hint is stored, and the release handles it.
+    // While the reader is held, the hint is only stored, and release() handles it.
     if (HINTED.getAndAccumulate(this, version, RecordReader::latest) == NO_HINT && !held) {
       context.loop().execute(takeHints);
     }
@@ -76,8 +76,8 @@ public abstract class RecordReader {
   }
 
   /**
-   * Hints wait until {@link #release}. Takes those that are known by now, unless somebody waits for
-   * a read.
+   * Defers hints until {@link #release}. Takes and returns the hints received so far, because a
+   * successful write makes them obsolete, unless someone is waiting for a read.
    */
   long hold() {
     held = true;
@@ -89,7 +89,7 @@ public abstract class RecordReader {
     return before;
   }
 
-  /** Returns hints that {@link #hold} has taken. */
+  /** Restores the hints that {@link #hold} has taken. */
   void giveBack(long hints) {
     pendingHint = latest(pendingHint, hints);
   }
@@ -137,7 +137,8 @@ public abstract class RecordReader {
               try {
                 found(result);
               } finally {
-                answered.forEach(Runnable::run); // They may wait for nothing else.
+                // Even after an exception: nothing else would wake them.
+                answered.forEach(Runnable::run);
                 followHint();
               }
             });

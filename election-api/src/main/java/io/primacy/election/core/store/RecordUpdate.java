@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 /**
  * Changes a record that this node does not follow, or only reads it. To change it, this reads the
  * record, changes it, and writes it if its version is still the same. Repeats this until it
- * succeeds or the limit is over. Confined to the event loop.
+ * succeeds or times out. Confined to the event loop.
  *
  * <p>A read may be stale. So if it shows nothing to change, this asks for the present record, see
  * {@link #NO_VERSION}.
@@ -27,12 +27,12 @@ import java.util.function.Consumer;
  */
 public final class RecordUpdate<T> {
 
-  /** The limit for an update, in call timeouts. */
+  /** The timeout for an update, as a multiple of the call timeout. */
   public static final int MAX_CALLS = Operations.CALL_TIMEOUTS_PER_CHANGE;
 
   /**
    * No record has this version. A write that expects it has no effect and returns the present
-   * record, also if the server lags behind.
+   * record, even if the server lags behind.
    */
   private static final long NO_VERSION = Line.LARGEST_COUNT;
 
@@ -42,7 +42,7 @@ public final class RecordUpdate<T> {
     Optional<T> of(Optional<T> present);
 
     /**
-     * Called with the content that prevented a write. A read may be stale, but this content was in
+     * Called with the content that caused a conflict. A read may be stale, but this content was in
      * the store after the write was sent.
      *
      * @throws ElectionException to give up
@@ -63,7 +63,7 @@ public final class RecordUpdate<T> {
   private final Timer retry;
   private final long limit;
   private Optional<String> lastFailure = Optional.empty();
-  private boolean mayHaveEffect; // An earlier write whose outcome is unknown.
+  private boolean mayHaveEffect; // Set after a write with an unknown outcome.
 
   private RecordUpdate(
       RecordKey key,

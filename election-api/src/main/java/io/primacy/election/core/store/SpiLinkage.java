@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Finds a store that was compiled for another version of the SPI. Java links methods only when they
- * are called, so such a store would load, and its node would never lead.
+ * Detects a store that was compiled for another version of the SPI. Java links methods only when
+ * they are called, so such a store would load, and its node would never lead.
  */
 public final class SpiLinkage {
 
@@ -64,7 +64,10 @@ public final class SpiLinkage {
     }
   }
 
-  /* Without a class of another library, a store may work as long as it does not need it. */
+  /*
+   * A missing class of another library is not a mismatch: the store may work as long as it does not
+   * use it.
+   */
   private static Optional<String> lacking(Class<?> type, LinkageError e) {
     String missing = String.valueOf(e.getMessage()).replace('/', '.');
     return missing.contains("io.primacy.election.")

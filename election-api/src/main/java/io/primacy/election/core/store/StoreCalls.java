@@ -10,14 +10,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends calls to the backend: answers come back on the event loop, each exactly once and within a
- * bound, whatever the backend does. Confined to the event loop.
+ * time limit, whatever the backend does. Confined to the event loop.
  *
  * <p>If {@link #WINDOW} calls have no answer yet, further ones wait, except urgent ones. If {@link
  * #MOST_WAITING} wait, further ones fail.
  */
 final class StoreCalls {
 
-  /** Enough to fill a connection, few enough that answers arrive within the call timeout. */
+  /**
+   * Enough to saturate a connection, but few enough for answers to arrive within the call timeout.
+   */
   static final int WINDOW = 512;
 
   /** Enough for a node with 10,000 elections, each with a read and a write. */
@@ -28,7 +30,7 @@ final class StoreCalls {
   private final TimeSource time;
   private final long limitNanos;
   private final ArrayDeque<Call<?>> waiting = new ArrayDeque<>();
-  private final ArrayDeque<Call<?>> underWay = new ArrayDeque<>(); // In the order of the limits.
+  private final ArrayDeque<Call<?>> underWay = new ArrayDeque<>(); // Ordered by deadline.
   private int calls;
   private boolean limitWatched;
 
@@ -39,7 +41,7 @@ final class StoreCalls {
     this.loop = loop;
     this.urgentLoop = urgentLoop;
     this.time = time;
-    // The backend keeps the call timeout itself; this is for one that does not.
+    // The backend enforces the call timeout itself. This limit is a safety net in case it does not.
     this.limitNanos = callTimeout.toNanos() + callTimeout.toNanos() / 4;
   }
 
@@ -77,7 +79,7 @@ final class StoreCalls {
     }
   }
 
-  /* At each answer, so that no call keeps what it carried for longer than that. */
+  /* Runs after each answer, so that finished calls do not keep their data in memory. */
   private void forgetAnswered() {
     while (!underWay.isEmpty() && underWay.peek().answered) {
       underWay.remove();
@@ -95,8 +97,8 @@ final class StoreCalls {
   }
 
   /*
-   * Not compared with the present time: if the loop lags behind, answers to later calls may wait in
-   * it, and the next timer comes after them.
+   * Compares with the timer's deadline, not with the current time. If the loop lags, answers to
+   * later calls may still be queued, and the next timer runs after them.
    */
   private void giveUpOverdue(long due) {
     limitWatched = false;
@@ -128,8 +130,7 @@ final class StoreCalls {
             .send()
             .whenComplete((answer, error) -> answers.execute(() -> answer(answer, error)));
       } catch (VirtualMachineError e) {
-        throw e; // It may have interrupted the backend anywhere: the loop ends what this node
-        // leads.
+        throw e; // The backend may be in any state now, so the loop ends all leaderships.
       } catch (RuntimeException | Error e) {
         answers.execute(() -> answer(null, e));
       }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The store as the core sees it: answers come back on the event loop, see {@link StoreCalls}, and
- * impossible ones are not believed. {@link RecordClient} reads and writes one record with it.
+ * impossible answers are rejected. {@link RecordClient} reads and writes one record with it.
  * Confined to the event loop.
  */
 public final class StoreClient {
@@ -37,7 +37,7 @@ public final class StoreClient {
   private Optional<Diagnosis> diagnosis = Optional.empty();
   private long lastChangeSeen;
 
-  /** Knows more than the backend about why it refuses calls while the store must be recovered. */
+  /** Explains why the backend refuses calls while the store needs a recovery. */
   public interface Diagnosis {
 
     /** Whether the backend refuses calls for that reason. */
@@ -73,7 +73,10 @@ public final class StoreClient {
     return diagnosis.isPresent();
   }
 
-  /* The diagnosis logs what it finds. Only the backend knows whether a write had no effect. */
+  /*
+   * The diagnosis does its own logging. A refusal stays a refusal, because only the backend knows
+   * that the write had no effect.
+   */
   private void explain(Throwable cause, Consumer<Throwable> then) {
     Optional<Diagnosis> applying = diagnosis.filter(Diagnosis::applies);
     failures.mute(applying.isPresent());
@@ -164,7 +167,7 @@ public final class StoreClient {
     }
   }
 
-  /** Asks the store for warnings about its configuration; calls one of the two. */
+  /** Asks the store for warnings about its configuration. One of the two consumers is called. */
   public void warnings(
       String node, Consumer<List<String>> then, Consumer<ElectionException> failed) {
     ask("for warnings", store -> store.warnings(node), then, failed);
@@ -187,7 +190,7 @@ public final class StoreClient {
       asked = CompletableFuture.failedFuture(e);
     }
     if (asked.isDone() && !asked.isCompletedExceptionally()) {
-      then.accept(asked.join()); // Most stores know without a call.
+      then.accept(asked.join()); // Most stores can answer this without a remote call.
       return;
     }
     CompletionStage<T> pending = asked;
@@ -206,7 +209,7 @@ public final class StoreClient {
         });
   }
 
-  /* Without hints a record is read when this process has something to do with it, and not before. */
+  /* If the watch fails, the record is read only when this process needs it for another reason. */
   Registration watch(RecordKey key, Hint hint) {
     try {
       return backend.watch(key, hint);
@@ -216,7 +219,7 @@ public final class StoreClient {
     }
   }
 
-  /* A backend that breaks its contract must not be believed. */
+  /* Treats an answer that breaks the backend's contract as an unknown outcome. */
   private static WriteOutcome checked(RecordKey key, long expected, WriteOutcome outcome) {
     boolean wrong =
         outcome instanceof WriteOutcome.Committed committed

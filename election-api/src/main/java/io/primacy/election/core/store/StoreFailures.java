@@ -16,29 +16,30 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why the store did not answer, or refused, for messages to people. Changed on the event loop, read
- * on any thread.
+ * Remembers why calls to the store failed or were refused, for logs and status messages. Changed on
+ * the event loop, read on any thread.
  */
 public final class StoreFailures {
 
   private static final Logger LOG = System.getLogger(StoreFailures.class.getName());
 
-  /** After this time a cause that lasts is logged again. */
+  /** A failure that persists is logged again after this time. */
   private static final Duration LOG_AGAIN = Duration.ofHours(1);
 
-  /** Causes that are logged within that time: an outage concerns every record of a node. */
+  /** The most failures to log within that time. An outage affects every record of a node. */
   private static final int MOST_LOGGED = 100;
 
   private static final Pattern NUMBER = Pattern.compile("\\d+");
   private static final Pattern REQUEST = Pattern.compile("^Request '[^']*' failed: ");
 
   private final TimeSource time;
-  private final Map<String, Long> logged = new HashMap<>(); // When, by record and cause.
-  private volatile @Nullable Failure latest; // Until that record is read.
-  private volatile @Nullable Failure latestOfSession; // The same of the records of sessions only.
-  private volatile @Nullable Failure refusedRead; // The latest, until a read succeeds.
-  private volatile @Nullable Failure refusedWrite; // The latest, until a write is answered.
-  private volatile @Nullable Failure failedRenewal; // The latest, until a renewal is answered.
+  // When each record and cause was logged.
+  private final Map<String, Long> logged = new HashMap<>();
+  private volatile @Nullable Failure latest; // Cleared when that record is read.
+  private volatile @Nullable Failure latestOfSession; // The same, for session records only.
+  private volatile @Nullable Failure refusedRead; // Cleared when a read succeeds.
+  private volatile @Nullable Failure refusedWrite; // Cleared when a write is answered.
+  private volatile @Nullable Failure failedRenewal; // Cleared when a renewal is answered.
 
   private boolean isMuted;
 
@@ -54,7 +55,7 @@ public final class StoreFailures {
   /**
    * A call that failed.
    *
-   * @param refused whether only a person can remove the cause
+   * @param refused whether the failure lasts until someone fixes its cause
    */
   private record Failure(
       RecordKey key, String access, @Nullable String why, boolean refused, long at) {
@@ -93,7 +94,7 @@ public final class StoreFailures {
   }
 
   /**
-   * @param urgent of the session records, only that of this node is written urgently
+   * @param urgent identifies renewals: no other write of a session record is urgent
    */
   void written(RecordKey key, boolean urgent, WriteOutcome outcome) {
     boolean isRenewal = urgent && key.kind().equals(SessionRecord.KIND);
@@ -111,7 +112,10 @@ public final class StoreFailures {
     }
   }
 
-  /** A renewal has no answer yet. A cause that the store has named is more useful, so it stays. */
+  /**
+   * Records that a renewal has no answer yet. A cause that the store has already reported is kept,
+   * because it is more useful.
+   */
   void renewalIsOverdue(RecordKey key, long waitedNanos) {
     if (failedRenewal == null) {
       String why = "the store did not answer within " + waitedNanos / 1_000_000 + " ms";
@@ -134,8 +138,8 @@ public final class StoreFailures {
   }
 
   /**
-   * What the store refuses this process until a person changes something: a permission, a password,
-   * a setting.
+   * Why the store rejects this process until someone fixes the cause, such as a permission, a
+   * password or a setting.
    */
   public Optional<String> refusal() {
     return known(refusedWrite, refusedRead).map(Failure::toString).findFirst();
@@ -149,9 +153,9 @@ public final class StoreFailures {
   }
 
   /**
-   * Why the latest read of a session failed, or else the latest renewal, or else the latest read of
-   * another record, or else why the latest write was refused; empty if that was longer ago. Without
-   * its session, a node can do nothing.
+   * The most relevant recent failure, or empty if there is none. Session failures come first,
+   * because a node can do nothing without its session. The order is: a read of a session, a
+   * renewal, a read of another record, a refused write.
    */
   public Optional<String> latest(Duration within) {
     long now = time.nanoTime();
@@ -182,8 +186,8 @@ public final class StoreFailures {
     }
     long now = time.nanoTime();
     logged.values().removeIf(at -> now - at >= LOG_AGAIN.toNanos());
-    // Versions and times in a message change with every read; the cause does not. A refusal
-    // concerns all records.
+    // Numbers are masked, because versions and times differ between messages with the same cause. A
+    // refusal affects all records, so it is logged only once.
     String record = failure.refused ? "" : failure.key.toString();
     String why = String.valueOf(failure.why).replace(failure.key.toString(), "");
     String cause = record + " " + NUMBER.matcher(why).replaceAll("#");

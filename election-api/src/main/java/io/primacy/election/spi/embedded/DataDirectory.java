@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directory with a voter's log. One process at a time can use it, and only the voter that it
- * was created for.
+ * The directory that holds a voter's log. One process at a time can use it, and only the voter that
+ * it was created for.
  *
  * <p>It contains the files {@code lock} and {@code identity} and the directory {@code log}; a store
  * can add others.
@@ -80,9 +80,9 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Opens a directory and creates it if necessary. Only its owner can access a directory that this
-   * method creates. An existing one keeps its permissions, because it may contain other things, as
-   * /tmp does; then only the owner can access the files of the voter.
+   * Opens a directory and creates it if necessary. A directory that this method creates is
+   * accessible only to its owner. An existing one keeps its permissions, because it may contain
+   * other things, as /tmp does; then only the owner can access the files of the voter.
    *
    * @param initialFiles created empty in a new directory, before it gets its identity
    * @throws BackendException if it cannot be used; nothing in it has changed then
@@ -133,8 +133,8 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Removes the access of other users to the log, which must exist. It tells who leads where, and a
-   * process with a copy of it can act as this voter.
+   * Removes other users' access to the log, which must exist. The log reveals who leads which
+   * election, and a process with a copy of it can act as this voter.
    */
   public void restrictLog() {
     restrict(log(), PRIVATE_DIRECTORY);
@@ -157,7 +157,7 @@ public final class DataDirectory implements AutoCloseable {
       if (!permissions.equals(view.readAttributes().permissions())) {
         view.setPermissions(permissions);
       }
-    } catch (IOException e) { // For example on a volume of another user.
+    } catch (IOException e) { // For example on a volume that another user owns.
       LOGGER.log(
           Level.WARNING,
           "Other users of this machine may be able to read {0}, and the permissions cannot be"
@@ -177,8 +177,8 @@ public final class DataDirectory implements AutoCloseable {
   /**
    * Reads a file.
    *
-   * @throws IOException also if it does not fit into the memory of this process, which a damaged
-   *     file can have as its only symptom; nothing was read then
+   * @throws IOException if the file cannot be read, or would not fit into memory. An absurd size
+   *     can be the only symptom of a damaged file
    */
   public static byte[] read(Path file) throws IOException {
     long size = file.toFile().length();
@@ -192,7 +192,8 @@ public final class DataDirectory implements AutoCloseable {
               + most
               + ". If the file is not damaged, start Java with a higher -Xmx");
     }
-    try (FileInputStream in = new FileInputStream(file.toFile())) { // Survives an interrupt.
+    // Unlike a channel, it is not closed by an interrupt.
+    try (FileInputStream in = new FileInputStream(file.toFile())) {
       return in.readAllBytes();
     }
   }
@@ -204,7 +205,7 @@ public final class DataDirectory implements AutoCloseable {
   public static void replace(Path directory, String name, byte[] content) throws IOException {
     Path created = directory.resolve(name + ".new");
     try {
-      Files.deleteIfExists(created); // An earlier process can have left it.
+      Files.deleteIfExists(created); // An earlier process may have left it behind.
       Files.createFile(created, permissions(created, PRIVATE_FILE));
       try (FileOutputStream out = new FileOutputStream(created.toFile())) {
         out.write(content);
@@ -212,7 +213,7 @@ public final class DataDirectory implements AutoCloseable {
       }
       Files.move(created, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {
-      Files.deleteIfExists(created); // Otherwise it takes space on a full disk.
+      Files.deleteIfExists(created); // Do not waste space on a disk that may be full.
       throw e;
     }
     syncDirectory(directory);
@@ -300,7 +301,7 @@ public final class DataDirectory implements AutoCloseable {
         file.close();
       }
     } catch (IOException e) {
-      // The lock ends with the process at the latest.
+      // The lock is released when the process exits, at the latest.
     }
   }
 }

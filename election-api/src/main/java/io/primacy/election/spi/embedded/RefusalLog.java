@@ -10,8 +10,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Logs what a voter refuses. In one minute, it logs each reason once for an address, and a limited
- * number of reasons and addresses, so that a hostile client cannot fill the log. Thread-safe.
+ * Logs the connections and requests that a voter rejects. Per minute, it logs each reason once per
+ * address, and limits the number of reasons and addresses, so that a hostile client cannot fill the
+ * log. Thread-safe.
  */
 public final class RefusalLog {
 

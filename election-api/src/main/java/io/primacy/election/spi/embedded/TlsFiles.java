@@ -53,7 +53,7 @@ public final class TlsFiles<T> {
   public static final Setting<String> TRUSTSTORE_PASSWORD =
       Setting.text("tls-truststore-password", "the password of tls-truststore").secret().optional();
 
-  /** The bytes that a file with keys or certificates can have at most. Most have some thousand. */
+  /** The maximum size of a key or certificate file, in bytes. Most have only a few kilobytes. */
   public static final int LARGEST = 4 * 1024 * 1024;
 
   private static final Logger LOG = System.getLogger(TlsFiles.class.getName());
@@ -65,7 +65,7 @@ public final class TlsFiles<T> {
   private final char[] trustPassword;
   private final Consumer<X509Certificate> check;
   private final Factory<T> factory;
-  private List<String> state; // Of the files when they were read last. Guarded by this.
+  private List<String> state; // Timestamps and sizes at the last read. Guarded by this.
   private Loaded<T> loaded; // Guarded by this.
 
   /** Creates a TLS context. */
@@ -95,7 +95,7 @@ public final class TlsFiles<T> {
     this.loaded = load();
   }
 
-  /** The same for a store that accepts each certificate of a trusted authority. */
+  /** Like the other {@code open}, for a store that accepts any certificate from a trusted CA. */
   public static <T> Optional<TlsFiles<T>> open(
       Settings settings, String prefix, Factory<T> factory) {
     return open(settings, prefix, certificate -> {}, factory);
@@ -154,7 +154,7 @@ public final class TlsFiles<T> {
     return expiryWarning(keys, expiry(), Instant.now());
   }
 
-  /** The same for any key store. */
+  /** Like {@link #expiryWarning()}, for any key store. */
   public static Optional<String> expiryWarning(Path keys, Instant expiry, Instant now) {
     Duration left = Duration.between(now, expiry);
     if (left.compareTo(WARN_BEFORE) > 0) {
@@ -171,9 +171,10 @@ public final class TlsFiles<T> {
   }
 
   /**
-   * Names the certificate of the other side whose time is over, or has not begun on this machine.
+   * Describes a peer's certificate that has expired, or is not valid yet according to this
+   * machine's clock.
    *
-   * @param failure of a connection with TLS
+   * @param failure the failure of a TLS connection
    * @return a clause such as {@code its certificate CN=n1 expired on 2026-05-01}; empty if the
    *     connection failed for another reason
    */

@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** The settings that all stores with embedded voters have. */
+/** The settings that all stores with embedded voters share. */
 public final class VoterSettings {
 
   private static final String MEMBERS_FORM =
@@ -63,7 +63,7 @@ public final class VoterSettings {
 
   private VoterSettings() {}
 
-  /** What a process is to the cluster. */
+  /** The role of a process in the cluster. */
   public enum Role {
     /** Keeps the records and votes. */
     VOTER,
@@ -97,7 +97,8 @@ public final class VoterSettings {
     Role role =
         chosen.orElse(self.isPresent() || settings.find(ID).isPresent() ? Role.VOTER : Role.CLIENT);
     if (role == Role.CLIENT) {
-      // More likely a misspelt name than a client: its vote would be missed only when it is needed.
+      // This is more likely a misspelt name than a client, and the missing vote would go unnoticed
+      // until it is needed.
       if (chosen.isEmpty() && settings.find(directory).isPresent()) {
         throw new BackendException(
             notAMember(id, prefix, members)
@@ -156,7 +157,7 @@ public final class VoterSettings {
             });
   }
 
-  /** The value, or the nearest limit if it is outside of the limits. */
+  /** Clamps a duration to a range. */
   public static Duration within(Duration value, Duration least, Duration most) {
     if (value.compareTo(least) < 0) {
       return least;

@@ -1,6 +1,6 @@
 /**
  * For stores whose voters run inside the nodes: settings, data directory and TLS files of a voter.
- * Backends of a store with servers of its own need nothing of this, except {@link
+ * A backend for a store with separate servers needs none of this, except {@link
  * io.primacy.election.spi.embedded.TlsFiles} if their client uses certificates.
  */
 @NullMarked

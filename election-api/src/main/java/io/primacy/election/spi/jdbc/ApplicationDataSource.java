@@ -24,12 +24,12 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads from the data source of the application how it logs in to its database, and takes no
- * connection from it. Looks through data sources that only wrap another one.
+ * Reads the URL and credentials from the application's data source, without taking a connection
+ * from it. Unwraps data sources that only wrap another one.
  */
 public final class ApplicationDataSource {
 
-  private static final int MAX_LEVELS = 100; // Of data sources that wrap each other.
+  private static final int MAX_LEVELS = 100; // The maximum depth of nested wrappers.
 
   private static final String[] URL = {"getJdbcUrl", "getUrl", "getURL", "jdbcUrl"};
   private static final String[] USER = {"getUsername", "getUserName", "getUser"};
@@ -39,11 +39,13 @@ public final class ApplicationDataSource {
     "getDbProperties",
     "getConnectionProperties",
     "getProperties",
-    "jdbcProperties", // Of Agroal.
-    "exposeAsProperties" // Of MySQL Connector/J.
+    "jdbcProperties", // Agroal.
+    "exposeAsProperties" // MySQL Connector/J.
   };
 
-  /* Of a data source that chooses one for each thread: the threads of Primacy have no choice. */
+  /*
+   * A routing data source picks a target for each thread. Primacy's threads always use the default.
+   */
   private static final String DEFAULT_OF_ROUTES = "getResolvedDefaultDataSource";
 
   private static final String[] WRAPPED = {
@@ -55,8 +57,8 @@ public final class ApplicationDataSource {
   };
 
   /*
-   * What a wrapper without such a method can contain. Routes come first: they would answer for a pool
-   * with the one that they choose for this thread.
+   * The types to try with unwrap if a wrapper has no such getter. The routing data source comes
+   * first: asked for a pool, it would return whichever one it picks for the current thread.
    */
   private static final List<String> KNOWN =
       List.of(
@@ -69,7 +71,10 @@ public final class ApplicationDataSource {
           "oracle.ucp.jdbc.PoolDataSource",
           "org.springframework.jdbc.datasource.AbstractDriverBasedDataSource");
 
-  /** HikariCP then reads the credentials from the methods that it read before version 6. */
+  /**
+   * If this system property is set, HikariCP reads the credentials from the getters that it used
+   * before version 6.
+   */
   private static final String HIKARI_WITHOUT_CREDENTIALS =
       "com.zaxxer.hikari.legacy.supportUserPassDataSourceOverride";
 
@@ -89,7 +94,7 @@ public final class ApplicationDataSource {
       List<String> dataSources,
       Function<String, Optional<DataSource>> create) {}
 
-  /* The driver of a tool that observes the connections of the application, or chooses a server. */
+  /* URL prefixes of wrapper drivers, which trace connections or choose a server. */
   private static final Pattern WRAPPER = Pattern.compile("(?<=^jdbc:)(?:aws-wrapper|p6spy|otel):");
 
   private final DataSource source;
@@ -146,7 +151,10 @@ public final class ApplicationDataSource {
     return options == null ? optionsOfDbcp(source) : options;
   }
 
-  /* DBCP has no public getter, and without its options, a login could use no TLS. */
+  /*
+   * DBCP has no public getter for its options, and without them a connection might silently skip
+   * TLS.
+   */
   private static Properties optionsOfDbcp(DataSource source) {
     for (Class<?> type = source.getClass(); type != null; type = type.getSuperclass()) {
       if (type.getName().endsWith(".dbcp2.BasicDataSource")) {
@@ -156,7 +164,7 @@ public final class ApplicationDataSource {
             return found;
           }
         } catch (NoSuchMethodException e) {
-          break; // Another version, for which the options must be in the URL.
+          break; // In this version of DBCP, the options must be in the URL.
         }
       }
     }
@@ -252,7 +260,7 @@ public final class ApplicationDataSource {
     }
     if (wrapped == null
         && nested(outer, "getTargetSource", "getTarget") instanceof DataSource aop) {
-      return aop; // Behind a proxy of Spring, whose pool may not support unwrap.
+      return aop; // The target of a Spring proxy, which may not support unwrap.
     }
     return wrapped == null ? onlyFieldOf(outer) : wrapped;
   }
@@ -273,15 +281,19 @@ public final class ApplicationDataSource {
               found.add(value);
             }
           } catch (IllegalAccessException e) {
-            // As if it did not have the field.
+            // Treated as if the field did not exist.
           }
         }
       }
     }
-    return found.size() == 1 ? found.iterator().next() : null; // One of several could be a copy.
+    // With several fields, the wrong one could be a replica.
+    return found.size() == 1 ? found.iterator().next() : null;
   }
 
-  /* HikariCP and Agroal create it from its class and its properties, and do not expose it. */
+  /*
+   * HikariCP and Agroal create the driver's data source from a class name and properties, and do
+   * not expose it. So an equal one is created here.
+   */
   private @Nullable DataSource configuredIn(DataSource pool) {
     String type = property(String.class, pool, "getDataSourceClassName");
     Class<?> ofAgroal = property(Class.class, settings(pool), "connectionProviderClass");
@@ -335,8 +347,8 @@ public final class ApplicationDataSource {
   }
 
   /**
-   * What the first of these methods returns that exists and has a value of this type. Connection
-   * pools have such methods, but no common interface for them.
+   * Calls the getters in order, and returns the first value of the given type. Connection pools
+   * have such methods, but no common interface for them.
    */
   public static <T> Optional<T> find(Class<T> type, Object owner, String... getters) {
     return Optional.ofNullable(property(type, settings(owner), getters));
@@ -365,7 +377,7 @@ public final class ApplicationDataSource {
     try {
       return method.invoke(owner, arguments);
     } catch (IllegalAccessException e) {
-      return null; // As if it did not have the method.
+      return null; // Treated as if the method did not exist.
     } catch (InvocationTargetException e) {
       if (e.getCause() instanceof UnsupportedOperationException) {
         return null;
@@ -378,10 +390,10 @@ public final class ApplicationDataSource {
   private static @Nullable Method method(Object owner, String name, Class<?>... parameters) {
     try {
       Method method = owner.getClass().getMethod(name, parameters);
-      // The class of the application can be private, and its method public.
+      // The method can be public although the application's class is not.
       return method.trySetAccessible() ? method : null;
     } catch (NoSuchMethodException e) {
-      return null; // Another pool, with another name for this.
+      return null; // This pool has no getter with that name.
     }
   }
 }

@@ -3,8 +3,8 @@ package io.primacy.election.spi.jdbc;
 import io.primacy.election.spi.BackendContext;
 
 /**
- * How a database shows the connections of Primacy. By these names, administrators find them, and a
- * node finds what its earlier connections left behind.
+ * The name under which Primacy's connections appear in a database. Administrators use it to find
+ * them, and a node uses it to find what its earlier connections left behind.
  *
  * @param node equal for all runs of a node, and for all operator commands; at most 37 characters
  * @param run identifies this process
@@ -13,7 +13,7 @@ public record ConnectionName(String node, String run) {
 
   private static final int READABLE = 20; // Characters of the node's name.
 
-  /** The names for the connections of a backend. Each call returns another run. */
+  /** The names for the connections of a backend. Each call returns a new run id. */
   public static ConnectionName of(BackendContext context) {
     String node = context.node();
     String who =

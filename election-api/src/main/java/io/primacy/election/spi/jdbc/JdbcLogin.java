@@ -10,8 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The URL, the credentials and the options with which a connection is opened. Has no text form,
- * because it contains the password.
+ * The URL, the credentials and the options with which a connection is opened. It has no {@code
+ * toString}, because it contains the password.
  */
 public final class JdbcLogin {
 
@@ -35,7 +35,7 @@ public final class JdbcLogin {
     this.options = asText(options);
   }
 
-  /** A copy that also has the values that are not strings, such as {@code ssl = Boolean.TRUE}. */
+  /** A copy in which all values are strings, including those such as {@code ssl = Boolean.TRUE}. */
   static Properties asText(Properties options) {
     Properties copy = new Properties();
     options.stringPropertyNames().forEach(key -> copy.setProperty(key, options.getProperty(key)));
@@ -43,7 +43,7 @@ public final class JdbcLogin {
     return copy;
   }
 
-  /** Sets an option, also if the URL contains another value. */
+  /** Sets an option, overriding any value in the URL. */
   public JdbcLogin with(String option, String value) {
     String parameter = "(?<=[?&])" + Pattern.quote(option) + "=[^&]*(&|$)";
     url = url.replaceAll(parameter, "");
@@ -56,15 +56,15 @@ public final class JdbcLogin {
     return url;
   }
 
-  /** The options beside the URL. */
+  /** The options that are passed to the driver along with the URL. */
   public Properties options() {
     return options;
   }
 
   /**
-   * The same for each server that the URL names, in random order. Otherwise, a driver reports only
-   * why the last one is unsuitable, and can continue on another one. Empty if the URL does not
-   * contain the names of servers.
+   * One login for each server that the URL names, in random order. Given the whole list, a driver
+   * would report only why the last server is unsuitable, and could silently fail over to another
+   * one. Empty if the URL does not contain the names of servers.
    */
   public List<JdbcLogin> servers() {
     Matcher names = SERVERS.matcher(url);
@@ -97,8 +97,8 @@ public final class JdbcLogin {
    * accept writes.
    *
    * @param servers not empty
-   * @throws SQLException why none is suitable: what a server answered says more than that another
-   *     one does not answer, or is not the primary
+   * @throws SQLException if none is suitable. An error that a server returned takes precedence over
+   *     a server that is unreachable or is not the primary
    */
   public static <T> T openFirst(List<JdbcLogin> servers, Opener<T> opener) throws SQLException {
     List<SQLException> refusals = new ArrayList<>();

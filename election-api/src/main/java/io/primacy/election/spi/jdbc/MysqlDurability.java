@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What keeps the commits of a MySQL or MariaDB server when it fails. The store and the fence both
- * judge a server by this rule.
+ * What makes the commits of a MySQL or MariaDB server survive its failure. The store and the fence
+ * both judge a server by this rule.
  */
 public enum MysqlDurability {
   /** {@link #MANAGED} on Amazon Aurora, and {@link #REPLICATION} on all other servers. */

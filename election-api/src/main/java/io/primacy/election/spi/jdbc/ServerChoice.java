@@ -8,8 +8,8 @@ import java.util.stream.Collectors;
 
 /**
  * Chooses the server that holds the elections when a URL lists several. Accepting writes does not
- * make a server the primary: so do a replica with default settings and a former primary. Nodes that
- * chose different ones would each elect a leader.
+ * make a server the primary: a replica with default settings and a former primary accept them too.
+ * Nodes that chose different ones would each elect a leader.
  */
 public final class ServerChoice {
 
@@ -58,11 +58,11 @@ public final class ServerChoice {
 
   /**
    * Connects to all servers at once, and closes every connection but the chosen one. A server that
-   * fails or stays silent takes no part in the choice.
+   * fails or does not answer is ignored.
    *
    * @param servers not empty
-   * @param opener called on several threads; must write nothing, and limit its waits
-   * @throws SQLException why no server is suitable
+   * @param opener called on several threads; must not write anything, and must use timeouts
+   * @throws SQLException if no server is suitable
    * @throws BackendException if several servers could be the primary
    */
   public <C extends Candidate<C>> C open(List<JdbcLogin> servers, JdbcLogin.Opener<C> opener)
@@ -72,7 +72,7 @@ public final class ServerChoice {
     }
   }
 
-  /** Which server or cluster this returns does not depend on the order of the list. */
+  /** The result does not depend on the order of the list. */
   <C extends Candidate<C>> C choose(List<C> writable) {
     List<C> current =
         writable.stream().filter(each -> writable.stream().noneMatch(each::isReplacedBy)).toList();

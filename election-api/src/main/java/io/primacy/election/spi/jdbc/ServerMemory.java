@@ -24,7 +24,7 @@ public final class ServerMemory {
    */
   public ServerMemory(String database, Duration lease) {
     this.database = database;
-    this.secondsToWait = 1 + lease.toMillis() * 5 / 4000; // Clocks differ.
+    this.secondsToWait = 1 + lease.toMillis() * 5 / 4000; // A margin for clock drift.
   }
 
   private ServerMemory(ServerMemory original) {
@@ -44,7 +44,10 @@ public final class ServerMemory {
     return highest;
   }
 
-  /** How long an administrator waits until no node leads that cannot reach the new server. */
+  /**
+   * How long an administrator must wait until nodes that cannot reach the new server have stopped
+   * leading.
+   */
   public long secondsToWait() {
     return secondsToWait;
   }
@@ -54,7 +57,7 @@ public final class ServerMemory {
     return known.entrySet().containsAll(versions.entrySet());
   }
 
-  /** Finds a version that is lower than before, and says so. */
+  /** Describes a record whose version is lower than before, if there is one. */
   public Optional<String> contradiction(Map<String, Long> versions) {
     for (Map.Entry<String, Long> read : versions.entrySet()) {
       long before = known.getOrDefault(read.getKey(), 0L);

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Connects to several servers at once, so that a silent one cannot hold up the others. Owns the
- * connections, including those that open after it was closed.
+ * Connects to several servers at once, so that an unresponsive one cannot hold up the others. Owns
+ * the connections, including those that open after it was closed.
  */
 final class ServerSurvey<C extends Candidate<C>> implements AutoCloseable {
 
@@ -32,7 +32,7 @@ final class ServerSurvey<C extends Candidate<C>> implements AutoCloseable {
   /**
    * Returns the servers that accept writes, at least one. Call it once.
    *
-   * @throws SQLException why there is none
+   * @throws SQLException if there is none
    */
   List<C> writable(Duration callTimeout) throws SQLException {
     for (JdbcLogin server : servers) {
@@ -48,7 +48,7 @@ final class ServerSurvey<C extends Candidate<C>> implements AutoCloseable {
 
   private synchronized List<C> answers(long callTimeout) throws SQLException, InterruptedException {
     while (writable.isEmpty() && isPending()) {
-      wait(); // The timeouts of the driver limit this.
+      wait(); // The driver's timeouts limit this wait.
     }
     long firstAnswer = System.nanoTime();
     while (isPending()) {
