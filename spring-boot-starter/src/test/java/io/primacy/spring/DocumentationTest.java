@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.postgres.PostgresServer;
+import io.primacy.testing.JavaCommand;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,11 +42,8 @@ final class DocumentationTest {
           .filter(entry -> !entry.matches(".*(hibernate|spring-data|spring-web|servlet-api).*"))
           .collect(Collectors.joining(File.pathSeparator));
 
-  private static final List<String> JAVA =
-      List.of(
-          Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-          "-XX:TieredStopAtLevel=1",
-          "-XX:+UseSerialGC");
+  private static final List<String> JVM_OPTIONS =
+      List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
   private static final int START_SECONDS = 60;
 
@@ -132,11 +130,14 @@ final class DocumentationTest {
   /* As the launcher ./primacy runs a command. */
   private String command(String command) {
     Path program = Path.of("..", "election-node", "target", "dist").toAbsolutePath().normalize();
-    List<String> line = new ArrayList<>(JAVA);
-    line.add("-Dprimacy.backends=" + program.resolve("backends"));
-    line.addAll(List.of("-cp", program.resolve("lib") + "/*", "io.primacy.election.node.Main"));
-    line.addAll(List.of(command.split(" ")));
-    ProcessBuilder start = new ProcessBuilder(line).directory(directory.toFile());
+    ProcessBuilder start =
+        JavaCommand.of("io.primacy.election.node.Main")
+            .options(JVM_OPTIONS)
+            .options("-Dprimacy.backends=" + program.resolve("backends"))
+            .classPath(program.resolve("lib") + "/*")
+            .arguments(command.split(" "))
+            .toProcessBuilder()
+            .directory(directory.toFile());
     start.environment().putAll(store);
     try {
       Process process = start.redirectErrorStream(true).start();
@@ -158,9 +159,12 @@ final class DocumentationTest {
 
   private Path start(String name) throws IOException {
     Path output = directory.resolve(name + ".log");
-    List<String> line = new ArrayList<>(JAVA);
-    line.addAll(List.of("-cp", directory + File.pathSeparator + CLASS_PATH, "payments.Payments"));
-    ProcessBuilder start = new ProcessBuilder(line).directory(directory.toFile());
+    ProcessBuilder start =
+        JavaCommand.of("payments.Payments")
+            .options(JVM_OPTIONS)
+            .classPath(directory + File.pathSeparator + CLASS_PATH)
+            .toProcessBuilder()
+            .directory(directory.toFile());
     start.environment().put("PGPASSWORD", store.get("PGPASSWORD"));
     processes.add(start.redirectErrorStream(true).redirectOutput(output.toFile()).start());
     return output;

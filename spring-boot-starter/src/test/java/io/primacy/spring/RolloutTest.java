@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.kubernetes.KubernetesProcesses;
 import io.primacy.kubernetes.KubernetesServer;
+import io.primacy.testing.JavaCommand;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -121,15 +122,12 @@ final class RolloutTest {
   private void start() throws Exception {
     Path log = directory.resolve("pod-" + pods.size() + ".log");
     List<String> command =
-        List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:TieredStopAtLevel=1",
-            "-XX:+UseSerialGC",
-            "-cp",
-            classPath(),
-            Payments.class.getName(),
-            "--spring.application.name=payments",
-            "--primacy.election.provider=kubernetes");
+        JavaCommand.of(Payments.class)
+            .options("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
+            .classPath(classPath())
+            .arguments(
+                "--spring.application.name=payments", "--primacy.election.provider=kubernetes")
+            .toList();
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().put("KUBECONFIG", directory.resolve("pod.yaml").toString());
     Pod pod = new Pod(builder.redirectOutput(log.toFile()).start(), log);

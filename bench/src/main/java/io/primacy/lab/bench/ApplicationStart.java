@@ -5,6 +5,7 @@ import io.primacy.lab.bench.report.Comparison.Row;
 import io.primacy.lab.bench.report.Lease;
 import io.primacy.lab.bench.report.Result.Figure;
 import io.primacy.postgres.PostgresServer;
+import io.primacy.testing.JavaCommand;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -124,17 +125,12 @@ final class ApplicationStart extends Measurement {
   static ProcessBuilder application(
       String program, Predicate<Path> libraries, PostgresServer server, String... arguments)
       throws IOException {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                classPath(libraries),
-                program,
-                "--spring.application.name=payments",
-                "--spring.datasource.url=" + server.url()));
-    command.addAll(List.of(arguments));
-    return new ProcessBuilder(command);
+    return JavaCommand.of(program)
+        .classPath(classPath(libraries))
+        .arguments("--spring.application.name=payments")
+        .arguments("--spring.datasource.url=" + server.url())
+        .arguments(arguments)
+        .toProcessBuilder();
   }
 
   private static String classPath(Predicate<Path> wanted) throws IOException {

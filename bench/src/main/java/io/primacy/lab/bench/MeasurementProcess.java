@@ -10,6 +10,7 @@ import io.primacy.election.service.health.ProcessTree;
 import io.primacy.lab.bench.report.Result;
 import io.primacy.lab.bench.report.Result.Figure;
 import io.primacy.lab.cluster.Threads;
+import io.primacy.testing.JavaCommand;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -18,7 +19,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -51,17 +51,17 @@ final class MeasurementProcess implements AutoCloseable {
   /** Starts the process. */
   MeasurementProcess(String measurement, BenchSettings settings) throws IOException {
     scratch = Files.createTempDirectory("primacy-bench");
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.add("-Dprimacy.log=ERROR"); // Warnings of the measured libraries are no results.
-    command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-    command.add("-Djdk.serialFilter="); // JMH sends serialized objects between its processes.
-    command.add("-D" + ScratchFolders.PARENT_PROPERTY + "=" + scratch);
-    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    command.add(MeasureCommand.class.getName());
-    command.addAll(settings.asArguments());
-    command.add(measurement);
-    process = new ProcessBuilder(command).inheritIO().start();
+    process =
+        JavaCommand.of(MeasureCommand.class)
+            .options("-Dprimacy.log=ERROR") // Warnings of the measured libraries are not results.
+            .options(ManagementFactory.getRuntimeMXBean().getInputArguments())
+            .options("-Djdk.serialFilter=") // JMH sends serialized objects between its processes.
+            .options("-D" + ScratchFolders.PARENT_PROPERTY + "=" + scratch)
+            .arguments(settings.asArguments())
+            .arguments(measurement)
+            .toProcessBuilder()
+            .inheritIO()
+            .start();
     hook = Threads.create("ends-measurement", this::abort);
     Runtime.getRuntime().addShutdownHook(hook);
   }

@@ -3,6 +3,7 @@ package io.primacy.lab.bench;
 import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.election.service.health.ProcessTree;
 import io.primacy.lab.cluster.Threads;
+import io.primacy.testing.JavaCommand;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -55,16 +56,13 @@ abstract class Participant implements AutoCloseable {
       throws IOException {
     this.name = name;
     this.log = folder.resolve(name + ".log");
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     // Many of these processes share few processors, so the JVM uses no threads for G1 and for C2.
-    command.addAll(
-        List.of("-Xshare:auto", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m"));
-    command.addAll(InstalledBackends.asOption());
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), program.getName()));
-    command.addAll(arguments);
     process =
-        new ProcessBuilder(command)
+        JavaCommand.of(program)
+            .options("-Xshare:auto", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m")
+            .options(InstalledBackends.asOption())
+            .arguments(arguments)
+            .toProcessBuilder()
             .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
             .start();
     reader = Threads.daemon("reads-" + name, this::read);

@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.election.service.health.ProcessTree;
+import io.primacy.testing.JavaCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -74,16 +74,13 @@ class MeasurementProcessTest {
   private void start(String... arguments) throws IOException {
     Files.createDirectory(folder.resolve("installed"));
     Files.createDirectory(folder.resolve("tmp"));
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.add("-D" + InstalledBackends.DIRECTORIES + "=" + folder.resolve("installed"));
-    command.add("-Djava.io.tmpdir=" + folder.resolve("tmp"));
-    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    command.addAll(List.of(BenchMain.class.getName(), "bench", "--quick"));
-    command.addAll(List.of("--out", folder.resolve("figures").toString()));
-    command.addAll(List.of(arguments));
     bench =
-        new ProcessBuilder(command)
+        JavaCommand.of(BenchMain.class)
+            .options("-D" + InstalledBackends.DIRECTORIES + "=" + folder.resolve("installed"))
+            .options("-Djava.io.tmpdir=" + folder.resolve("tmp"))
+            .arguments("bench", "--quick", "--out", folder.resolve("figures").toString())
+            .arguments(arguments)
+            .toProcessBuilder()
             .redirectErrorStream(true)
             .redirectOutput(folder.resolve("output").toFile())
             .start();

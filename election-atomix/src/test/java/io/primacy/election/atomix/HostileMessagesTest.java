@@ -12,6 +12,7 @@ import io.atomix.protocols.raft.ReadConsistency;
 import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
 import io.atomix.protocols.raft.protocol.OpenSessionRequest;
 import io.atomix.utils.serializer.Serializer;
+import io.primacy.testing.JavaCommand;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -53,20 +54,17 @@ final class HostileMessagesTest {
 
   private String after(String messages) throws Exception {
     Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        JavaCommand.of(Target.class)
+            .options(
                 "-Xmx96m",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+ExitOnOutOfMemoryError",
                 "--add-opens",
                 "java.base/java.util=ALL-UNNAMED",
                 "--add-opens",
-                "java.base/java.util.concurrent.atomic=ALL-UNNAMED",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Target.class.getName(),
-                directory.toString(),
-                messages)
+                "java.base/java.util.concurrent.atomic=ALL-UNNAMED")
+            .arguments(directory.toString(), messages)
+            .toProcessBuilder()
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     String said =

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.atomix.AtomixProvider.JavaAccess;
 import io.primacy.election.spi.BackendException;
+import io.primacy.testing.JavaCommand;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -21,13 +21,7 @@ final class JavaAccessTest {
   @Test
   void aMissingFlagIsNamed() throws Exception {
     Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                WithoutTheFlag.class.getName())
-            .redirectErrorStream(true)
-            .start();
+        JavaCommand.of(WithoutTheFlag.class).toProcessBuilder().redirectErrorStream(true).start();
     String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
     assertTrue(process.waitFor(30, TimeUnit.SECONDS));

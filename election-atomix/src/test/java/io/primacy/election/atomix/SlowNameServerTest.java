@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.embedded.VoterAddress;
+import io.primacy.testing.JavaCommand;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
@@ -42,22 +43,21 @@ final class SlowNameServerTest {
       voters.awaitLeader();
       voters.ids().forEach(voters::stop);
       Process process =
-          new ProcessBuilder(
-                  Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+          JavaCommand.of(WithoutNames.class)
+              .options(
                   "-Xmx96m",
                   "-XX:TieredStopAtLevel=1",
                   "--add-opens",
                   "java.base/java.util=ALL-UNNAMED",
                   "--add-opens",
                   "java.base/java.util.concurrent.atomic=ALL-UNNAMED",
-                  "-Djdk.net.hosts.file=" + pipe,
-                  "-cp",
-                  System.getProperty("java.class.path"),
-                  WithoutNames.class.getName(),
+                  "-Djdk.net.hosts.file=" + pipe)
+              .arguments(
                   voters.members().replace("w=127.0.0.1", "w=" + hostOfThird),
                   voters.directory("n1").toString(),
                   voters.directory("n2").toString(),
                   strangers)
+              .toProcessBuilder()
               .redirectError(ProcessBuilder.Redirect.INHERIT)
               .start();
       try {

@@ -1,6 +1,7 @@
 package io.primacy.election.kubernetes;
 
 import io.primacy.kubernetes.KubernetesServer;
+import io.primacy.testing.JavaCommand;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
@@ -33,16 +34,13 @@ final class PlainPort {
   /** Starts the process, and waits until it listens. It ends with this one. */
   static Process open(int port, KubernetesServer server) throws IOException {
     Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                PlainPort.class.getName(),
+        JavaCommand.of(PlainPort.class)
+            .options("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
+            .arguments(
                 Integer.toString(port),
                 Integer.toString(server.port()),
                 server.directory().resolve("ca.crt").toString())
+            .toProcessBuilder()
             .redirectError(Redirect.INHERIT)
             .start();
     if (process.getInputStream().read() < 0) {

@@ -10,6 +10,7 @@ import io.primacy.election.raft.Command.RequestId;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import io.primacy.testing.JavaCommand;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,16 +57,10 @@ final class FullDiskTest {
   @Tag("service")
   void anEntryThatIsStoredPartiallyIsNotAcknowledged() throws Exception {
     Process process =
-        new ProcessBuilder(
-                "bash",
-                "-c",
-                "ulimit -f " + KILOBYTES + " && exec \"$@\"",
-                "log",
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                FullDiskTest.class.getName(),
-                directory.toString())
+        JavaCommand.of(FullDiskTest.class)
+            .wrappedIn("bash", "-c", "ulimit -f " + KILOBYTES + " && exec \"$@\"", "log")
+            .arguments(directory.toString())
+            .toProcessBuilder()
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -11,9 +11,9 @@ import io.primacy.election.Timing;
 import io.primacy.election.service.LifecycleSettings.WhenStuck;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
+import io.primacy.testing.JavaCommand;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -118,13 +118,7 @@ class StuckNodeTest {
   @Test
   void byPolicyTheProcessEndsWithItsCodeAndWithoutItsShutdownHooks() throws Exception {
     Process child =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                StuckNode.class.getName())
-            .redirectErrorStream(true)
-            .start();
+        JavaCommand.of(StuckNode.class).toProcessBuilder().redirectErrorStream(true).start();
     try {
       child.getOutputStream().close();
       String said = read(child);

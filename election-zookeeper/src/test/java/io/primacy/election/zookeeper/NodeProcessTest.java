@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.tck.wire.TcpProxy;
+import io.primacy.testing.JavaCommand;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
@@ -128,18 +129,13 @@ final class NodeProcessTest {
         command.addAll(List.of("--inh-caps=+dac_read_search", "--ambient-caps=+dac_read_search"));
       }
       command.addAll(
-          List.of(
-              Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-              "-Xmx40m",
-              "-XX:+UseSerialGC",
-              "-XX:TieredStopAtLevel=1",
-              "-XX:-UsePerfData",
-              "-Djava.util.logging.config.file="
-                  + System.getProperty("java.util.logging.config.file", ""),
-              "-cp",
-              System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-              NodeProcess.class.getName(),
-              proxy.connect()));
+          JavaCommand.of(NodeProcess.class)
+              .options("-Xmx40m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData")
+              .options(
+                  "-Djava.util.logging.config.file="
+                      + System.getProperty("java.util.logging.config.file", ""))
+              .arguments(proxy.connect())
+              .toList());
       process = new ProcessBuilder(command).redirectErrorStream(true).start();
       nodes.add(this);
       commands = process.outputWriter(StandardCharsets.US_ASCII);

@@ -4,6 +4,7 @@ import static io.primacy.testing.Await.await;
 
 import io.primacy.election.tck.wire.FreePorts;
 import io.primacy.election.tck.wire.PowerLoss;
+import io.primacy.testing.JavaCommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -102,18 +103,16 @@ final class TestEnsemble implements AutoCloseable {
 
   /** The command that runs a server with this configuration. */
   static List<String> command(Path config) {
-    return List.of(
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "-Xmx128m",
-        "-XX:+UseSerialGC",
-        "-XX:TieredStopAtLevel=1",
-        "-XX:-UsePerfData",
-        "-Dzookeeper.jmx.log4j.disable=true",
-        "-Dzookeeper.snapCount=" + SNAP_COUNT,
-        "-cp",
-        System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-        ServerProcess.class.getName(),
-        config.toString());
+    return JavaCommand.of(ServerProcess.class)
+        .options(
+            "-Xmx128m",
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:-UsePerfData",
+            "-Dzookeeper.jmx.log4j.disable=true",
+            "-Dzookeeper.snapCount=" + SNAP_COUNT)
+        .arguments(config.toString())
+        .toList();
   }
 
   /** Waits until every running server is part of a quorum. */

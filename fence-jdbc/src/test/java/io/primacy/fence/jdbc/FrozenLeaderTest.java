@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.primacy.mysql.MysqlServer;
 import io.primacy.postgres.PostgresServer;
+import io.primacy.testing.JavaCommand;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.time.Duration;
@@ -135,13 +135,9 @@ class FrozenLeaderTest {
   }
 
   private static Process start(String url, String way) throws Exception {
-    return new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-cp",
-            System.getProperty("java.class.path"),
-            Master.class.getName(),
-            url,
-            way)
+    return JavaCommand.of(Master.class)
+        .arguments(url, way)
+        .toProcessBuilder()
         .redirectError(ProcessBuilder.Redirect.INHERIT)
         .start();
   }

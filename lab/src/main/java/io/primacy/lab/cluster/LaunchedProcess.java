@@ -1,5 +1,6 @@
 package io.primacy.lab.cluster;
 
+import io.primacy.testing.JavaCommand;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -82,9 +83,7 @@ class LaunchedProcess {
   void writeThreads(Path file) throws InterruptedException {
     try {
       Process dump =
-          new ProcessBuilder(
-                  Path.of(System.getProperty("java.home"), "bin", "jstack").toString(),
-                  Long.toString(pid()))
+          new ProcessBuilder(JavaCommand.jdkTool("jstack"), Long.toString(pid()))
               .redirectErrorStream(true)
               .redirectOutput(file.toFile())
               .start();

@@ -1,5 +1,6 @@
 package io.primacy.lab.cluster;
 
+import io.primacy.testing.JavaCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,7 +36,7 @@ interface ProcessLauncher extends AutoCloseable {
 
   /** The {@code java} command that runs this program. */
   static String java() {
-    return Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    return JavaCommand.jdkTool("java");
   }
 
   /** Starts a command with the environment, log and output of {@link #start}. */

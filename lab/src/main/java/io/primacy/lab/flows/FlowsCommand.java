@@ -9,10 +9,10 @@ import io.primacy.fence.jdbc.JdbcFence;
 import io.primacy.lab.cluster.ParentWatch;
 import io.primacy.mysql.MysqlServer;
 import io.primacy.postgres.PostgresServer;
+import io.primacy.testing.JavaCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.lang.ProcessBuilder.Redirect;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -103,14 +103,11 @@ public final class FlowsCommand implements Callable<Integer> {
   }
 
   private static Process start(String node, String url) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-Xshare:auto", "-XX:TieredStopAtLevel=1", "-Xmx256m"));
-    command.add("-Dprimacy.log=ERROR");
-    command.addAll(InstalledBackends.asOption());
-    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    command.addAll(List.of(ParentWatch.class.getName(), FlowNode.class.getName(), node, url));
-    return new ProcessBuilder(command)
+    return JavaCommand.of(ParentWatch.class)
+        .options("-Xshare:auto", "-XX:TieredStopAtLevel=1", "-Xmx256m", "-Dprimacy.log=ERROR")
+        .options(InstalledBackends.asOption())
+        .arguments(FlowNode.class.getName(), node, url)
+        .toProcessBuilder()
         .redirectOutput(Redirect.INHERIT)
         .redirectError(Redirect.INHERIT)
         .start();

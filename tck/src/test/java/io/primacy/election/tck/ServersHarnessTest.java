@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
+import io.primacy.testing.JavaCommand;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -36,13 +37,9 @@ class ServersHarnessTest {
     protected List<String> command(Server server) {
       return isBroken
           ? List.of("sh", "-c", "echo cannot read the configuration; exit 1")
-          : List.of(
-              Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-              "-cp",
-              System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-              Program.class.getName(),
-              Integer.toString(server.port()),
-              file(server.number()).toString());
+          : JavaCommand.of(Program.class)
+              .arguments(Integer.toString(server.port()), file(server.number()).toString())
+              .toList();
     }
 
     Path file(int number) {

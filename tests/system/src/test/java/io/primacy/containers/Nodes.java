@@ -2,6 +2,7 @@ package io.primacy.containers;
 
 import io.primacy.election.tck.wire.FreePorts;
 import io.primacy.testing.Await;
+import io.primacy.testing.JavaCommand;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -10,7 +11,6 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -142,14 +142,12 @@ final class Nodes implements AutoCloseable {
 
   private static Process primacy(Path log, String... arguments) throws IOException {
     Path dist = Path.of(System.getProperty("primacy.dist")).normalize();
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1"));
-    command.add("-Dprimacy.backends=" + dist.resolve("backends"));
-    command.addAll(List.of("-cp", dist.resolve("lib") + "/*"));
-    command.add("io.primacy.election.node.Main");
-    command.addAll(List.of(arguments));
-    return new ProcessBuilder(command)
+    return JavaCommand.of("io.primacy.election.node.Main")
+        .options("-Xmx256m", "-XX:TieredStopAtLevel=1")
+        .options("-Dprimacy.backends=" + dist.resolve("backends"))
+        .classPath(dist.resolve("lib") + "/*")
+        .arguments(arguments)
+        .toProcessBuilder()
         .redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
         .start();

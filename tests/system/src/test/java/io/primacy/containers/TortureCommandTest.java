@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.primacy.testing.JavaCommand;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -23,19 +24,11 @@ class TortureCommandTest {
     Path dist = Path.of(System.getProperty("primacy.dist")).normalize();
     Path lab = Path.of(System.getProperty("lab.dist")).normalize();
     Process torture =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Dprimacy.backends=" + dist.resolve("backends"),
-                "-cp",
-                lab.resolve("lib") + "/*",
-                "io.primacy.lab.Main",
-                "torture",
-                "--json",
-                "--containers",
-                "--minutes",
-                "0.5",
-                "--seed",
-                SEED)
+        JavaCommand.of("io.primacy.lab.Main")
+            .options("-Dprimacy.backends=" + dist.resolve("backends"))
+            .classPath(lab.resolve("lib") + "/*")
+            .arguments("torture", "--json", "--containers", "--minutes", "0.5", "--seed", SEED)
+            .toProcessBuilder()
             .redirectErrorStream(true)
             .start();
     List<String> lines = torture.inputReader().lines().toList();

@@ -5,6 +5,7 @@ import static io.primacy.testing.Await.await;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.tck.wire.FreePorts;
 import io.primacy.election.tck.wire.PowerLoss;
+import io.primacy.testing.JavaCommand;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -117,23 +118,12 @@ public abstract class VoterProcesses implements AutoCloseable {
   }
 
   private List<String> command(String id) {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    program.options().forEach(option -> command.add(option.replace("ID", id)));
-    command.addAll(
-        List.of(
-            "-Xmx96m",
-            "-XX:TieredStopAtLevel=1",
-            "-XX:-UsePerfData",
-            "-ea",
-            "-cp",
-            System.getProperty("java.class.path"),
-            program.main().getName(),
-            id,
-            members(),
-            directory(id).toString(),
-            Long.toString(program.lease().toMillis())));
-    return command;
+    return JavaCommand.of(program.main())
+        .options(program.options().stream().map(option -> option.replace("ID", id)).toList())
+        .options("-Xmx96m", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-ea")
+        .arguments(id, members(), directory(id).toString())
+        .arguments(Long.toString(program.lease().toMillis()))
+        .toList();
   }
 
   private void start(String id, List<String> command) {

@@ -12,6 +12,7 @@ import io.primacy.election.ElectionsConfig;
 import io.primacy.election.Providers;
 import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.election.service.health.CheckConfig;
+import io.primacy.testing.JavaCommand;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -252,16 +253,13 @@ class DifficultValuesTest {
     }
     Path file = Files.writeString(directory.resolve("variables"), script + "exec \"$@\"\n");
     Process process =
-        new ProcessBuilder(
-                "sh",
-                file.toString(),
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        JavaCommand.of(WithVariables.class)
+            .wrappedIn("sh", file.toString())
+            .options(
                 "-XX:TieredStopAtLevel=1",
-                "-Dprimacy.backends=" + System.getProperty("primacy.backends", ""),
-                "-cp",
-                System.getProperty("java.class.path"),
-                WithVariables.class.getName(),
-                directory.toString())
+                "-Dprimacy.backends=" + System.getProperty("primacy.backends", ""))
+            .arguments(directory.toString())
+            .toProcessBuilder()
             .redirectErrorStream(true)
             .start();
     process.getOutputStream().close();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.primacy.election.node.console.Json;
+import io.primacy.testing.JavaCommand;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,19 +42,13 @@ class ConfigReloadTest {
   void aNodeReadsItsFileAgainAndGoesOn() throws Exception {
     Path file = Files.writeString(directory.resolve("node.conf"), FILE);
     Process node =
-        new ProcessBuilder(
+        JavaCommand.of("io.primacy.election.node.Main")
+            .wrappedIn(
                 // Whoever runs the tests may have it ignored, as nohup does.
-                "env",
-                "--default-signal=HUP",
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Dprimacy.backends=" + System.getProperty("primacy.backends"),
-                "-cp",
-                System.getProperty("java.class.path"),
-                "io.primacy.election.node.Main",
-                "run",
-                "--json",
-                "--config",
-                file.toString())
+                "env", "--default-signal=HUP")
+            .options("-Dprimacy.backends=" + System.getProperty("primacy.backends"))
+            .arguments("run", "--json", "--config", file.toString())
+            .toProcessBuilder()
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
     try (BufferedReader said = node.inputReader()) {
