@@ -1,6 +1,7 @@
 package io.primacy.election.atomix;
 
 import static io.primacy.testing.Await.await;
+import static io.primacy.testing.Certificates.PASSWORD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,8 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import io.primacy.testing.Certificates;
 import io.primacy.voters.RecordedLog;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -19,7 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,9 +30,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("jdk")
 final class TlsTest {
 
-  private static final String PASSWORD = "not a secret";
+  private Certificates certificates;
 
-  @TempDir Path directory;
+  @BeforeEach
+  void useDirectory(@TempDir Path directory) {
+    certificates = new Certificates(directory);
+  }
 
   @Test
   void votersAndClientsWithKeysWorkAndOthersDoNot() throws Exception {
@@ -179,33 +183,11 @@ final class TlsTest {
   }
 
   private String keys(String name) throws Exception {
-    String file = directory.resolve(name + ".p12").toString();
-    Process made =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-                "-genkeypair",
-                "-alias",
-                "voter",
-                "-keyalg",
-                "EC",
-                "-dname",
-                "CN=voter",
-                "-storetype",
-                "PKCS12",
-                "-storepass",
-                PASSWORD,
-                "-keystore",
-                file)
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .start();
-    assertTrue(made.waitFor(20, TimeUnit.SECONDS));
-    assertEquals(0, made.exitValue());
-    return file;
+    return certificates.selfSigned(name, "CN=voter").toString();
   }
 
   private String file(String name) {
-    return directory.resolve(name + ".p12").toString();
+    return certificates.file(name).toString();
   }
 
   private Map<String, String> ofAuthority(String name) {
@@ -216,36 +198,9 @@ final class TlsTest {
 
   /* Those of n2 and alice have expired. */
   private void makeCertificates() throws Exception {
-    String commands =
-        """
-        keytool -genkeypair -alias ca -dname CN=CA -ext bc:c -keyalg EC -keystore ca.p12
-        keytool -exportcert -rfc -alias ca -file ca.pem -keystore ca.p12
-        keytool -importcert -noprompt -alias ca -file ca.pem -keystore trusted.p12
-        for name in n1 n2 alice; do
-          start=-9d
-          [ $name = n1 ] && start=-1d
-          keytool -genkeypair -alias key -dname "CN=$name" -keyalg EC -keystore $name.p12
-          keytool -certreq -alias key -keystore $name.p12 |
-            keytool -gencert -rfc -alias ca -startdate $start -validity 5 -keystore ca.p12 >$name.pem
-          cat $name.pem ca.pem | keytool -importcert -noprompt -alias key -keystore $name.p12
-        done
-        """
-            .replaceAll("keytool (-\\w+)", "keytool $1 -storepass:env PASSWORD");
-    Path log = directory.resolve("log");
-    ProcessBuilder bash =
-        new ProcessBuilder("bash", "-euo", "pipefail", "-c", commands)
-            .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile());
-    bash.environment().put("PASSWORD", PASSWORD);
-    assertEquals(0, bash.start().waitFor(), () -> read(log));
-  }
-
-  private static String read(Path log) {
-    try {
-      return Files.readString(log);
-    } catch (IOException e) {
-      return e.toString();
-    }
+    certificates.issued("n1", "CN=n1", "-startdate", "-1d", "-validity", "5");
+    certificates.issued("n2", "CN=n2", "-startdate", "-9d", "-validity", "5");
+    certificates.issued("alice", "CN=alice", "-startdate", "-9d", "-validity", "5");
+    certificates.trustStore("trusted", Certificates.CA);
   }
 }

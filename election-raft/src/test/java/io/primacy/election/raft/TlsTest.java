@@ -1,6 +1,7 @@
 package io.primacy.election.raft;
 
 import static io.primacy.testing.Await.await;
+import static io.primacy.testing.Certificates.PASSWORD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -22,17 +23,14 @@ import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.Settings;
 import io.primacy.election.spi.embedded.TlsFiles;
 import io.primacy.election.tck.wire.TcpProxy;
+import io.primacy.testing.Certificates;
 import io.primacy.voters.RecordedLog;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.security.KeyStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -46,6 +44,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,14 +54,18 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("jdk")
 final class TlsTest {
 
-  private static final String PASSWORD = "not a secret";
-
   @TempDir Path directory;
+  private Certificates certificates;
+
+  @BeforeEach
+  void useDirectory() {
+    certificates = new Certificates(directory);
+  }
 
   @Test
   void votersAndClientsWithKeysWorkAndOthersDoNot() throws Exception {
-    makeKeys("voter", "CN=n1,OU=primacy-voter");
-    trust("voter");
+    certificates.selfSigned("voter", "CN=n1,OU=primacy-voter");
+    certificates.trustStore("trusted", "voter");
     try (TestVoters voters = votersWith("voter")) {
       assertEquals(1, TestVoters.commit(voters.voter("n1"), "x", 0, "first"));
 
@@ -78,8 +81,8 @@ final class TlsTest {
 
   @Test
   void aClientConnectsAlthoughTheHandshakeTakesLongerThanTheIntervalOfItsPings() throws Exception {
-    makeKeys("voter", "CN=n1,OU=primacy-voter");
-    trust("voter");
+    certificates.selfSigned("voter", "CN=n1,OU=primacy-voter");
+    certificates.trustStore("trusted", "voter");
     try (TestVoters voters = TestVoters.of("n1").with("handshake-timeout", "10s")) {
       settings("voter").forEach(voters::with);
       voters.startAll();
@@ -99,8 +102,8 @@ final class TlsTest {
   /* Otherwise a client could finish it later, and wait for a voter that is closed. */
   @Test
   void aVoterThatClosesEndsHandshakes() throws Exception {
-    makeKeys("voter", "CN=n1,OU=primacy-voter");
-    trust("voter");
+    certificates.selfSigned("voter", "CN=n1,OU=primacy-voter");
+    certificates.trustStore("trusted", "voter");
     try (TestVoters voters = TestVoters.of("n1").with("handshake-timeout", "60s")) {
       settings("voter").forEach(voters::with);
       voters.startAll();
@@ -118,11 +121,11 @@ final class TlsTest {
 
   @Test
   void theRoleInACertificateLimitsWhatItsOwnerCanDo() throws Exception {
-    makeKeys("voter", "CN=n1,OU=primacy-voter,O=Bank");
-    makeKeys("writer", "CN=backup,OU=primacy-writer,O=Bank");
-    makeKeys("reader", "CN=dashboard,OU=primacy-reader,O=Bank");
-    makeKeys("unknown", "CN=x,OU=primacy-king,O=Bank");
-    trust("voter", "writer", "reader", "unknown");
+    certificates.selfSigned("voter", "CN=n1,OU=primacy-voter,O=Bank");
+    certificates.selfSigned("writer", "CN=backup,OU=primacy-writer,O=Bank");
+    certificates.selfSigned("reader", "CN=dashboard,OU=primacy-reader,O=Bank");
+    certificates.selfSigned("unknown", "CN=x,OU=primacy-king,O=Bank");
+    certificates.trustStore("trusted", "voter", "writer", "reader", "unknown");
     try (TestVoters voters = votersWith("voter");
         RecordedLog log = new RecordedLog()) {
       try (ElectionBackend writer = client(voters, "writer")) {
@@ -150,10 +153,10 @@ final class TlsTest {
 
   @Test
   void votersKnowUnderWhichCertificateSomebodyAsked() throws Exception {
-    makeKeys("voter", "CN=n1,OU=primacy-voter");
-    makeKeys("alice", "CN=alice,OU=primacy-writer");
-    makeKeys("mallory", "CN=mallory,OU=primacy-writer");
-    trust("voter", "alice", "mallory");
+    certificates.selfSigned("voter", "CN=n1,OU=primacy-voter");
+    certificates.selfSigned("alice", "CN=alice,OU=primacy-writer");
+    certificates.selfSigned("mallory", "CN=mallory,OU=primacy-writer");
+    certificates.trustStore("trusted", "voter", "alice", "mallory");
     Actor patch = new Actor("alice", "a patch");
     Actor disk = new Actor("alice", "a new disk");
     try (TestVoters voters = votersWith("voter")) {
@@ -180,9 +183,9 @@ final class TlsTest {
   @Test
   @Tag("soak")
   void clientsWithoutARoleTakeNoPlaceOfOthers() throws Exception {
-    makeKeys("voter", "CN=n1,OU=primacy-voter");
-    makeKeys("unknown", "CN=x");
-    trust("voter", "unknown");
+    certificates.selfSigned("voter", "CN=n1,OU=primacy-voter");
+    certificates.selfSigned("unknown", "CN=x");
+    certificates.trustStore("trusted", "voter", "unknown");
     SSLContext unknown = context("unknown");
     try (TestVoters voters = votersWith("voter")) {
       for (int i = 0; i < 501; i++) { // An address may have 500 connections.
@@ -203,8 +206,8 @@ final class TlsTest {
 
   @Test
   void aConnectionCanBeClosedThoughTheOtherSideReadsNothing() throws Exception {
-    makeKeys("voter", "CN=n1,OU=primacy-voter");
-    trust("voter");
+    certificates.selfSigned("voter", "CN=n1,OU=primacy-voter");
+    certificates.trustStore("trusted", "voter");
     RaftTls tls = tls("voter");
     ExecutorService other = Executors.newSingleThreadExecutor();
     try (ServerSocket listening = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
@@ -249,11 +252,11 @@ final class TlsTest {
 
   @Test
   void certificatesAreRenewedWithoutARestart() throws Exception {
-    makeKeys("voter", "CN=old,OU=primacy-voter");
-    trust("voter");
+    certificates.selfSigned("voter", "CN=old,OU=primacy-voter");
+    certificates.trustStore("trusted", "voter");
     try (TestVoters voters = votersWith("voter")) {
-      makeKeys("voter", "CN=new,OU=primacy-voter");
-      trust("voter"); // Nobody trusts the old certificate any more.
+      certificates.selfSigned("voter", "CN=new,OU=primacy-voter");
+      certificates.trustStore("trusted", "voter"); // Nobody trusts the old certificate any more.
 
       try (ElectionBackend client = client(voters, "voter")) {
         assertEquals(1, TestVoters.commit(client, "x", 0, "first"));
@@ -266,8 +269,8 @@ final class TlsTest {
 
   @Test
   void aCertificateThatExpiresSoonIsReportedUntilItIsRenewed() throws Exception {
-    makeKeys("client", "CN=client,OU=primacy-writer", 20);
-    trust("client");
+    certificates.selfSigned("client", "CN=client,OU=primacy-writer", "-validity", "20");
+    certificates.trustStore("trusted", "client");
     Map<String, String> settings = settings("client");
     settings.put("connect", "127.0.0.1:9");
     try (ElectionBackend client = TestVoters.open("client", settings)) {
@@ -276,7 +279,7 @@ final class TlsTest {
       String warning = client.warnings("n1").toCompletableFuture().join().get(0);
       assertThat(warning).contains("client.p12 expires on");
 
-      makeKeys("client", "CN=client,OU=primacy-writer", 90);
+      certificates.selfSigned("client", "CN=client,OU=primacy-writer", "-validity", "90");
       assertEquals(List.of(), client.warnings("n1").toCompletableFuture().join());
     }
   }
@@ -306,15 +309,15 @@ final class TlsTest {
 
   @Test
   void aVoterDoesNotStartWithTheCertificateOfAWriter() throws Exception {
-    makeKeys("writer", "CN=backup,OU=primacy-writer");
-    trust("writer");
+    certificates.selfSigned("writer", "CN=backup,OU=primacy-writer");
+    certificates.trustStore("trusted", "writer");
     Map<String, String> settings = settings("writer");
     settings.put("members", "n1=127.0.0.1:9");
     settings.put("log-dir", directory.resolve("log").toString());
 
     requireRefusal(
         "The certificate in "
-            + file("writer")
+            + certificates.file("writer")
             + " (CN=backup,OU=primacy-writer) has the role writer, but a voter needs the role"
             + " voter. Use one with OU=primacy-voter; docs/operate/security.md shows how to create it.",
         "n1",
@@ -324,14 +327,14 @@ final class TlsTest {
 
   @Test
   void aClientDoesNotStartWithACertificateWithoutARole() throws Exception {
-    makeKeys("unknown", "CN=x,OU=primacy-king");
-    trust("unknown");
+    certificates.selfSigned("unknown", "CN=x,OU=primacy-king");
+    certificates.trustStore("trusted", "unknown");
     Map<String, String> settings = settings("unknown");
     settings.put("connect", "127.0.0.1:9");
 
     requireRefusal(
         "The certificate in "
-            + file("unknown")
+            + certificates.file("unknown")
             + " (CN=x,OU=primacy-king) has no role, so voters refuse it. Use one with"
             + " OU=primacy-reader or OU=primacy-writer or OU=primacy-voter; docs/operate/security.md shows"
             + " how to create it.",
@@ -341,12 +344,12 @@ final class TlsTest {
 
   @Test
   void aRenewedCertificateWithAnotherRoleIsNotUsed() throws Exception {
-    makeKeys("voter", "CN=n1,OU=primacy-voter");
-    trust("voter");
+    certificates.selfSigned("voter", "CN=n1,OU=primacy-voter");
+    certificates.trustStore("trusted", "voter");
     RaftTls tls = RaftTls.of(checked("voter"), RaftTls.Role.VOTER).orElseThrow();
     Instant expiry = tls.files().expiry();
     try (RecordedLog log = new RecordedLog()) {
-      makeKeys("voter", "CN=n1,OU=primacy-writer", 20);
+      certificates.selfSigned("voter", "CN=n1,OU=primacy-writer", "-validity", "20");
 
       assertEquals(expiry, tls.files().expiry());
       awaitLog(log, "has the role writer, but a voter needs the role voter");
@@ -355,14 +358,14 @@ final class TlsTest {
 
   @Test
   void commandsReportThatANodeCannotVoteWithItsCertificate() throws Exception {
-    makeKeys("writer", "CN=alice,OU=primacy-writer");
-    trust("writer");
+    certificates.selfSigned("writer", "CN=alice,OU=primacy-writer");
+    certificates.trustStore("trusted", "writer");
     Map<String, String> raw = settings("writer");
     raw.put("members", "n1=127.0.0.1:9");
     assertEquals(
         List.of(
             "The certificate in "
-                + file("writer")
+                + certificates.file("writer")
                 + " (CN=alice,OU=primacy-writer) has the role writer, but a voter needs the role"
                 + " voter. Use one with OU=primacy-voter; docs/operate/security.md shows how to create it."
                 + " The node n1 cannot start with this configuration. If only commands use it, set"
@@ -387,9 +390,9 @@ final class TlsTest {
 
   @Test
   void clientsAndVotersSayWhyTheyCannotConnect() throws Exception {
-    makeKeys("voter", "CN=n1,OU=primacy-voter");
-    makeKeys("stranger", "CN=stranger,OU=primacy-writer");
-    trust("voter");
+    certificates.selfSigned("voter", "CN=n1,OU=primacy-voter");
+    certificates.selfSigned("stranger", "CN=stranger,OU=primacy-writer");
+    certificates.trustStore("trusted", "voter");
     try (TestVoters voters = TestVoters.of("n1");
         RecordedLog log = new RecordedLog()) {
       settings("voter").forEach(voters::with);
@@ -406,7 +409,7 @@ final class TlsTest {
       requireReason("it refuses the certificate of this process (", plain);
       awaitLog(log, "it showed no certificate that is signed by an authority in tls-truststore");
 
-      trust("stranger");
+      certificates.trustStore("trusted", "stranger");
       requireReason("its certificate is not signed by an authority in tls-truststore", plain);
     }
   }
@@ -415,31 +418,11 @@ final class TlsTest {
   @Test
   @Tag("soak")
   void bothSidesNameAnExpiredCertificate() throws Exception {
-    Path log = directory.resolve("log");
-    String authority =
-        """
-        keytool -genkeypair -alias ca -dname CN=CA -ext bc:c -keyalg EC -keystore ca.p12
-        keytool -exportcert -rfc -alias ca -file ca.pem -keystore ca.p12
-        keytool -importcert -noprompt -alias ca -file ca.pem -keystore trusted.p12
-        certificate() { # NAME ROLE START
-          keytool -genkeypair -alias key -dname "CN=$1,OU=primacy-$2" -keyalg EC -keystore "$1.p12"
-          keytool -certreq -alias key -keystore "$1.p12" |
-            keytool -gencert -rfc -alias ca -startdate "$3" -validity 5 -keystore ca.p12 >"$1.pem"
-          cat "$1.pem" ca.pem | keytool -importcert -noprompt -alias key -keystore "$1.p12"
-        }
-        certificate n1 voter -1d
-        certificate n2 voter -9d
-        certificate alice writer -9d
-        """
-            .replaceAll("keytool (-\\w+)", "keytool $1 -storepass:env PASSWORD");
-    ProcessBuilder bash =
-        new ProcessBuilder("bash", "-euo", "pipefail", "-c", authority)
-            .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile());
-    bash.environment().put("PASSWORD", PASSWORD);
-    int status = bash.start().waitFor();
-    assertEquals(0, status, Files.readString(log));
+    certificates.issued("n1", "CN=n1,OU=primacy-voter", "-startdate", "-1d", "-validity", "5");
+    certificates.issued("n2", "CN=n2,OU=primacy-voter", "-startdate", "-9d", "-validity", "5");
+    certificates.issued(
+        "alice", "CN=alice,OU=primacy-writer", "-startdate", "-9d", "-validity", "5");
+    certificates.trustStore("trusted", Certificates.CA);
     try (TestVoters voters = TestVoters.of("n1");
         RecordedLog refusals = new RecordedLog()) {
       settings("n1").forEach(voters::with);
@@ -447,7 +430,7 @@ final class TlsTest {
       voters.awaitLeader();
       Map<String, String> alice = settings("alice");
       alice.put("members", voters.members());
-      requireReason("The certificate in " + file("alice") + " expired on ", alice);
+      requireReason("The certificate in " + certificates.file("alice") + " expired on ", alice);
       awaitLog(refusals, "its certificate CN=alice,OU=primacy-writer expired on ");
     }
     try (TestVoters voters = TestVoters.of("n1")) {
@@ -461,8 +444,8 @@ final class TlsTest {
 
   @Test
   void aClientWithTlsSaysThatTheVoterMayHaveNone() throws Exception {
-    makeKeys("client", "CN=client,OU=primacy-writer");
-    trust("client");
+    certificates.selfSigned("client", "CN=client,OU=primacy-writer");
+    certificates.trustStore("trusted", "client");
     try (TestVoters voters = TestVoters.started("n1");
         RecordedLog log = new RecordedLog()) {
       Map<String, String> settings = settings("client");
@@ -496,19 +479,19 @@ final class TlsTest {
 
   @Test
   void aFileWithoutAKeyOrWithoutAnAuthorityIsRefused() throws Exception {
-    makeKeys("client", "CN=client,OU=primacy-writer");
-    trust("client");
+    certificates.selfSigned("client", "CN=client,OU=primacy-writer");
+    certificates.trustStore("trusted", "client");
     Map<String, String> settings = settings("client");
     settings.put("connect", "127.0.0.1:9");
-    settings.put("tls-keystore", file("trusted").toString());
+    settings.put("tls-keystore", certificates.file("trusted").toString());
     BackendException noKey =
         assertThrows(BackendException.class, () -> TestVoters.open("client", settings));
     assertThat(noKey.getMessage())
         .as(noKey::toString)
         .contains("trusted.p12 contains no private key");
 
-    trust();
-    settings.put("tls-keystore", file("client").toString());
+    certificates.trustStore("trusted");
+    settings.put("tls-keystore", certificates.file("client").toString());
     BackendException none =
         assertThrows(BackendException.class, () -> TestVoters.open("client", settings));
     assertThat(none.getMessage())
@@ -587,52 +570,12 @@ final class TlsTest {
     return new HashMap<>(
         Map.of(
             "tls-keystore",
-            file(keys).toString(),
+            certificates.file(keys).toString(),
             "tls-keystore-password",
             PASSWORD,
             "tls-truststore",
-            file("trusted").toString(),
+            certificates.file("trusted").toString(),
             "tls-truststore-password",
             PASSWORD));
-  }
-
-  private Path file(String keys) {
-    return directory.resolve(keys + ".p12");
-  }
-
-  private void trust(String... owners) throws Exception {
-    KeyStore trusted = KeyStore.getInstance("PKCS12");
-    trusted.load(null, null);
-    for (String owner : owners) {
-      KeyStore keys = KeyStore.getInstance("PKCS12");
-      try (InputStream in = Files.newInputStream(file(owner))) {
-        keys.load(in, PASSWORD.toCharArray());
-      }
-      trusted.setCertificateEntry(owner, keys.getCertificate("key"));
-    }
-    try (OutputStream out = Files.newOutputStream(file("trusted"))) {
-      trusted.store(out, PASSWORD.toCharArray());
-    }
-  }
-
-  private void makeKeys(String owner, String subject) throws Exception {
-    makeKeys(owner, subject, 90);
-  }
-
-  private void makeKeys(String owner, String subject, int days) throws Exception {
-    Path made = directory.resolve("made.p12");
-    Path tool = Path.of(System.getProperty("java.home"), "bin", "keytool");
-    List<String> command = new ArrayList<>(List.of(tool.toString(), "-genkeypair"));
-    command.addAll(List.of("-alias", "key", "-keyalg", "EC", "-dname", subject));
-    command.addAll(List.of("-validity", Integer.toString(days)));
-    command.addAll(List.of("-keystore", made.toString(), "-storepass", PASSWORD));
-    Process process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .start();
-    assertTrue(process.waitFor(120, TimeUnit.SECONDS));
-    assertEquals(0, process.exitValue());
-    Files.move(made, file(owner), StandardCopyOption.REPLACE_EXISTING);
   }
 }

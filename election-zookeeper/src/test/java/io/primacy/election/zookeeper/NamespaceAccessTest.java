@@ -19,6 +19,7 @@ import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.testing.Certificates;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -397,8 +398,7 @@ final class NamespaceAccessTest {
 
   /** The warnings of a node whose certificate expires soon. */
   private List<String> warningsWithCertificate(ZookeeperBackend backend) throws Exception {
-    Path keys = directory.resolve("short.p12");
-    TlsTest.keytool("-genkeypair -alias own -keyalg EC -dname CN=x -validity 20", keys.toString());
+    Path keys = new Certificates(directory).selfSigned("short", "CN=x", "-validity", "20");
     BackendContext context =
         Nodes.context(
             ensemble.connect(),
@@ -411,7 +411,7 @@ final class NamespaceAccessTest {
             "tls-keystore",
             keys.toString(),
             "tls-keystore-password",
-            TlsTest.PASSWORD);
+            Certificates.PASSWORD);
     CompletableFuture<List<String>> warnings = new CompletableFuture<>();
     new NamespaceAccess(
             backend.connection(),

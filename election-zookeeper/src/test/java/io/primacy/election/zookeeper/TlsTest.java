@@ -6,13 +6,14 @@ import static io.primacy.election.zookeeper.Nodes.text;
 import static io.primacy.election.zookeeper.Nodes.unknown;
 import static io.primacy.election.zookeeper.Nodes.write;
 import static io.primacy.testing.Await.await;
+import static io.primacy.testing.Certificates.PASSWORD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.Settings;
 import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.testing.Certificates;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,7 +27,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -46,9 +46,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("jdk")
 final class TlsTest {
 
-  static final String PASSWORD = "not a secret";
-
   @TempDir static Path directory;
+  private static Certificates certificates;
   private static String trusted;
   private static String stranger;
   private static String mail;
@@ -57,11 +56,11 @@ final class TlsTest {
 
   @BeforeAll
   static void startServer() throws Exception {
+    certificates = new Certificates(directory);
     trusted = keys("trusted");
     stranger = keys("stranger");
-    mail = keys("mail", "-dname CN=n1,EMAILADDRESS=ops@example.com");
-    String certificate = directory.resolve("mail.cer").toString();
-    keytool("-importcert -noprompt -alias mail -file " + certificate, trustOf(trusted));
+    mail = keys("mail", "CN=n1,EMAILADDRESS=ops@example.com");
+    certificates.trustStore("trusted-trust", "trusted", "mail");
     int port = FreePorts.one();
     secure = "127.0.0.1:" + port;
     ensemble =
@@ -110,7 +109,7 @@ final class TlsTest {
 
   @Test
   void theCertificateOfAServerMustNameItsHost() throws Exception {
-    String server = keys("elsewhere", "-dname CN=127.0.0.1 -ext SAN=DNS:zk1.example.com");
+    String server = keys("elsewhere", "CN=127.0.0.1", "-ext", "SAN=DNS:zk1.example.com");
     String problem = problemWith(server);
     assertThat(problem).contains(" cannot be used with TLS: ");
     assertThat(problem).contains("127.0.0.1");
@@ -175,25 +174,11 @@ final class TlsTest {
 
   /** Creates a key store whose certificate has expired, and a trust store with its authority. */
   private static String expiredKeys() throws Exception {
-    String authority = directory.resolve("ca.p12").toString();
-    String keys = directory.resolve("old.p12").toString();
-    String request = directory.resolve("old.csr").toString();
-    String signed = directory.resolve("old.cer").toString();
-    String root = directory.resolve("ca.cer").toString();
-    keytool("-genkeypair -alias ca -keyalg EC -dname CN=ca -ext bc:c", authority);
-    keytool("-exportcert -alias ca -file " + root, authority);
-    keytool("-genkeypair -alias own -keyalg EC -dname CN=old", keys);
-    keytool("-certreq -alias own -file " + request, keys);
-    keytool(
-        "-gencert -alias ca -startdate -9d -validity 2 -ext SAN=IP:127.0.0.1 -infile "
-            + request
-            + " -outfile "
-            + signed,
-        authority);
-    keytool("-importcert -noprompt -alias ca -file " + root, keys);
-    keytool("-importcert -noprompt -alias own -file " + signed, keys);
-    keytool("-importcert -noprompt -alias ca -file " + root, trustOf(keys));
-    return keys;
+    Path keys =
+        certificates.issued(
+            "old", "CN=old", "-startdate", "-9d", "-validity", "2", "-ext", "SAN=IP:127.0.0.1");
+    certificates.trustStore("old-trust", Certificates.CA);
+    return keys.toString();
   }
 
   private static String why(ZookeeperBackend backend) {
@@ -218,8 +203,7 @@ final class TlsTest {
 
   @Test
   void aCertificateThatExpiresSoonIsReported() throws Exception {
-    String keys = directory.resolve("short.p12").toString();
-    keytool("-genkeypair -alias own -keyalg EC -dname CN=x -validity 20", keys);
+    String keys = certificates.selfSigned("short", "CN=x", "-validity", "20").toString();
     Map<String, String> raw =
         Map.of("connect", secure, "tls-keystore", keys, "tls-keystore-password", PASSWORD);
     Settings settings =
@@ -258,33 +242,16 @@ final class TlsTest {
 
   /** Creates a key store with a new key, and a trust store with its certificate. */
   private static String keys(String name) throws Exception {
-    return keys(name, "-dname CN=x -ext SAN=IP:127.0.0.1,DNS:localhost");
+    return keys(name, "CN=x", "-ext", "SAN=IP:127.0.0.1,DNS:localhost");
   }
 
-  private static String keys(String name, String subject) throws Exception {
-    String keys = directory.resolve(name + ".p12").toString();
-    String certificate = directory.resolve(name + ".cer").toString();
-    keytool("-genkeypair -alias own -keyalg EC " + subject, keys);
-    keytool("-exportcert -alias own -file " + certificate, keys);
-    keytool("-importcert -noprompt -alias own -file " + certificate, trustOf(keys));
-    return keys;
+  private static String keys(String name, String subject, String... options) throws Exception {
+    Path keys = certificates.selfSigned(name, subject, options);
+    certificates.trustStore(name + "-trust", name);
+    return keys.toString();
   }
 
   private static String trustOf(String keys) {
     return keys.replace(".p12", "-trust.p12");
-  }
-
-  static void keytool(String arguments, String store) throws Exception {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
-    command.addAll(List.of(arguments.split(" ")));
-    command.addAll(List.of("-storetype", "PKCS12", "-storepass", PASSWORD, "-keystore", store));
-    Process process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .start();
-    assertTrue(process.waitFor(2, TimeUnit.MINUTES));
-    assertEquals(0, process.exitValue());
   }
 }
