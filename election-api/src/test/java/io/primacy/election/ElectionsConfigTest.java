@@ -5,15 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.primacy.testing.LogCapture;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.logging.Handler;
 import java.util.logging.Level;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
-import java.util.logging.StreamHandler;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -146,23 +142,14 @@ class ElectionsConfigTest extends LakeConfigurations {
 
   @Test
   void spacesAroundATextAreIgnoredWithAWarning() {
-    List<String> warnings = new ArrayList<>();
-    Handler handler =
-        new StreamHandler() {
-          @Override
-          public synchronized void publish(LogRecord line) {
-            warnings.add(String.valueOf(line.getParameters()[0]));
-          }
-        };
-    Logger log = Logger.getLogger(ConfigReader.class.getName());
-    log.addHandler(handler);
-    log.setLevel(Level.WARNING); // Most tests of this module run without a log.
-    ElectionsConfig config =
-        parse(with("election.namespace", " demo", "election.timing.lease", " 4s "));
-    log.removeHandler(handler);
-    log.setLevel(null);
-    assertEquals("demo", config.namespace());
-    assertEquals(List.of("election.namespace"), warnings);
+    try (LogCapture log = LogCapture.of(Level.WARNING, ConfigReader.class)) {
+      ElectionsConfig config =
+          parse(with("election.namespace", " demo", "election.timing.lease", " 4s "));
+      assertEquals("demo", config.namespace());
+      assertThat(log.records())
+          .extracting(line -> line.getParameters()[0])
+          .containsExactly("election.namespace");
+    }
   }
 
   @Test

@@ -20,6 +20,7 @@ import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.TimeSource;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.spring.JobSchedule.Every;
+import io.primacy.testing.LogCapture;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
@@ -33,11 +34,8 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Filter;
-import java.util.logging.Handler;
-import java.util.logging.LogRecord;
+import java.util.logging.Level;
 import java.util.logging.Logger;
-import java.util.logging.SimpleFormatter;
-import java.util.logging.StreamHandler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
@@ -277,32 +275,24 @@ final class JobRunnerTest {
 
   @Test
   void withoutARecordOfItsStartAJobDoesNotBegin() throws Exception {
-    Queue<String> logged = new ConcurrentLinkedQueue<>();
-    Logger log = Logger.getLogger(JobRunner.class.getName());
-    Handler handler =
-        new StreamHandler() {
-          @Override
-          public synchronized void publish(LogRecord entry) {
-            logged.add(new SimpleFormatter().formatMessage(entry));
-          }
-        };
-    Filter before = log.getFilter(); // That of an application which another test has left open.
-    log.setFilter(null);
-    log.addHandler(handler);
+    Logger logger = Logger.getLogger(JobRunner.class.getName());
+    Filter before = logger.getFilter(); // That of an application which another test has left open.
+    logger.setFilter(null);
+    LogCapture log = LogCapture.of(Level.INFO, JobRunner.class);
     damage();
     try (Leader leader = new Leader("n1")) {
       leader.passUntil(START.plus(HOUR));
       assertEquals(List.of(), runs);
-      assertEquals(1, logged.size(), logged::toString);
+      assertThat(log.messages()).hasSize(1);
       String report = "Job daily of ledger is due and does not begin, because ";
-      assertThat(logged.element()).startsWith(report);
+      assertThat(log.messages().get(0)).startsWith(report);
       store.deleteRecord("default", JOBS);
       leader.passUntil(START.plus(HOUR.multipliedBy(5)));
       assertEquals(1, runs.size());
       assertEquals("n1", leader.last().node());
     } finally {
-      log.removeHandler(handler);
-      log.setFilter(before);
+      log.close();
+      logger.setFilter(before);
     }
   }
 

@@ -13,19 +13,14 @@ import io.primacy.election.Leadership;
 import io.primacy.election.NotLeadingException;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
+import io.primacy.testing.LogCapture;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.logging.Handler;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
-import java.util.logging.SimpleFormatter;
-import java.util.logging.StreamHandler;
+import java.util.logging.Level;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -305,24 +300,13 @@ final class LeaderOnlyTest {
 
   @Test
   void aWarningSaysThatScheduledMethodsDoNotRun() {
-    Queue<String> warnings = new ConcurrentLinkedQueue<>();
-    Logger log = Logger.getLogger(LeaderOnlyProcessor.class.getName());
-    Handler handler =
-        new StreamHandler() {
-          @Override
-          public synchronized void publish(LogRecord entry) {
-            warnings.add(new SimpleFormatter().formatMessage(entry));
-          }
-        };
-    log.addHandler(handler);
-    try {
+    LogCapture log = LogCapture.of(Level.INFO, LeaderOnlyProcessor.class);
+    try (log) {
       Instance.start(store, "n1", Application.class).close();
       Instance.start(store, "n2", WithoutScheduling.class).close();
-    } finally {
-      log.removeHandler(handler);
     }
     List<String> ofTheseClasses =
-        warnings.stream().filter(text -> text.matches(".*(Jobs|Forgotten)[.].*")).toList();
+        log.messages().stream().filter(text -> text.matches(".*(Jobs|Forgotten)[.].*")).toList();
     assertEquals(
         List.of(
             "@Scheduled has no effect on void io.primacy.spring.LeaderOnlyTest$Forgotten.run()."

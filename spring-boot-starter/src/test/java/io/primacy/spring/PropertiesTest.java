@@ -15,21 +15,18 @@ import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.tck.sim.SimulatedStore;
+import io.primacy.testing.LogCapture;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.logging.Handler;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
-import java.util.logging.StreamHandler;
+import java.util.logging.Level;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -206,29 +203,21 @@ final class PropertiesTest {
         "primacy.election.node | `n1 ` | are ignored"
       })
   void aDoubtfulPropertyIsNamedAndTheApplicationStarts(String key, String value, String doubt) {
-    List<String> warnings = new ArrayList<>();
-    Handler handler =
-        new StreamHandler() {
-          @Override
-          public synchronized void publish(LogRecord line) {
-            warnings.add(String.valueOf(line.getParameters()[0]));
-          }
-        };
-    Logger log = Logger.getLogger(PrimacyAutoConfiguration.class.getName());
-    log.addHandler(handler);
-    application
-        .withBean(ElectionProvider.class, StoreWithSetting::new)
-        .withPropertyValues("primacy.election.simulated.key-file=/etc/key")
-        .withInitializer(
-            context ->
-                context
-                    .getEnvironment()
-                    .getPropertySources()
-                    .addFirst(new MapPropertySource("application", Map.of(key, value))))
-        .run(context -> assertNull(context.getStartupFailure()));
-    log.removeHandler(handler);
-    assertEquals(1, warnings.size(), warnings::toString);
-    String warning = warnings.get(0);
+    LogCapture log = LogCapture.of(Level.INFO, PrimacyAutoConfiguration.class);
+    try (log) {
+      application
+          .withBean(ElectionProvider.class, StoreWithSetting::new)
+          .withPropertyValues("primacy.election.simulated.key-file=/etc/key")
+          .withInitializer(
+              context ->
+                  context
+                      .getEnvironment()
+                      .getPropertySources()
+                      .addFirst(new MapPropertySource("application", Map.of(key, value))))
+          .run(context -> assertNull(context.getStartupFailure()));
+    }
+    assertThat(log.messages()).hasSize(1);
+    String warning = String.valueOf(log.records().get(0).getParameters()[0]);
     assertThat(warning).startsWith(key).contains(doubt);
     assertThat(warning).doesNotContain("secret");
   }

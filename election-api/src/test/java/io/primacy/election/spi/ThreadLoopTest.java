@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.primacy.testing.LogCapture;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
@@ -13,7 +14,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
@@ -118,38 +118,19 @@ class ThreadLoopTest {
 
   @Test
   void anErrorOfOneTaskIsReportedAndTheLoopContinues() throws InterruptedException {
-    Logger logger = Logger.getLogger(ThreadLoop.class.getName());
-    Handler handler =
-        new Handler() {
-          @Override
-          public void publish(LogRecord line) {
-            ran.add(line.getThrown());
-          }
 
-          @Override
-          public void flush() {}
-
-          @Override
-          public void close() {}
-        };
     List<Throwable> thrown =
         List.of(
             new IllegalStateException("thrown by a test"),
             new AssertionError("thrown by a test"),
             new NoClassDefFoundError("thrown by a test"));
-    Level before = logger.getLevel();
-    logger.setLevel(Level.ALL);
-    logger.addHandler(handler);
-    try {
+    try (LogCapture log = LogCapture.of(Level.ALL, ThreadLoop.class)) {
       for (Throwable error : thrown) {
         loop.execute(() -> ThreadLoopTest.<RuntimeException>sneak(error));
       }
       settle();
-    } finally {
-      logger.removeHandler(handler);
-      logger.setLevel(before);
+      assertEquals(thrown, log.records().stream().map(LogRecord::getThrown).toList());
     }
-    assertEquals(thrown, List.copyOf(ran));
   }
 
   @Test

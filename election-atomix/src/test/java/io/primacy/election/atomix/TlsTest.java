@@ -11,7 +11,7 @@ import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.testing.Certificates;
-import io.primacy.voters.RecordedLog;
+import io.primacy.testing.LogCapture;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -83,7 +83,7 @@ final class TlsTest {
   void anExpiredCertificateIsNamedAndMarkedAsARefusal() throws Exception {
     makeCertificates();
     try (TestVoters voters = TestVoters.of("n1");
-        RecordedLog log = new RecordedLog()) {
+        LogCapture log = TestVoters.captureLog()) {
       ofAuthority("n1").forEach(voters::with);
       voters.startAll();
       voters.awaitLeader();
@@ -99,7 +99,7 @@ final class TlsTest {
       }
     }
     try (TestVoters voters = TestVoters.of("n1");
-        RecordedLog log = new RecordedLog()) {
+        LogCapture log = TestVoters.captureLog()) {
       ofAuthority("n2").forEach(voters::with);
       voters.startAll();
       Map<String, String> client = ofAuthority("n1");

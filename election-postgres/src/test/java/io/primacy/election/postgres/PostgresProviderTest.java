@@ -5,17 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.primacy.election.spi.Settings;
 import io.primacy.election.spi.jdbc.JdbcLogin;
+import io.primacy.testing.LogCapture;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
-import java.util.logging.Handler;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
-import java.util.logging.SimpleFormatter;
-import java.util.logging.StreamHandler;
+import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,24 +67,12 @@ final class PostgresProviderTest {
         "jdbc:postgresql://host/app?password=secret"
       })
   void aPasswordInARefusedUrlIsNeitherReportedNorLogged(String url) {
-    StringBuilder logged = new StringBuilder();
-    Logger log = Logger.getLogger("org.postgresql");
-    Handler handler =
-        new StreamHandler() {
-          @Override
-          public synchronized void publish(LogRecord entry) {
-            logged.append(new SimpleFormatter().format(entry));
-          }
-        };
-    log.addHandler(handler);
-    try {
+    try (LogCapture log = LogCapture.of(Level.INFO, "org.postgresql")) {
       List<String> problems = problems(url);
       assertEquals(1, problems.size());
       assertThat(problems.get(0)).doesNotContain("secret");
-    } finally {
-      log.removeHandler(handler);
+      assertEquals(List.of(), log.messages());
     }
-    assertEquals("", logged.toString());
   }
 
   /** A connection pool with the methods of HikariCP. */

@@ -3,7 +3,7 @@ package io.primacy.election.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.primacy.election.raft.ClientListener.AuditLog;
-import io.primacy.voters.RecordedLog;
+import io.primacy.testing.LogCapture;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +20,7 @@ final class AuditLogTest {
 
   @Test
   void renewalsOfSessionsAreNotLogged() {
-    try (RecordedLog log = new RecordedLog()) {
+    try (LogCapture log = TestVoters.captureLog()) {
       audit.changed("prod/sessions/n1", 16, bytes("primacy/1\nsession lease=9ms state=open\n"));
       audit.changed("prod/elections/ledger", 17, CONTENT);
       audit.changed("prod/sessions/n1", 18, bytes("primacy/1\nsession lease=9ms state=closed\n"));
@@ -35,7 +35,7 @@ final class AuditLogTest {
 
   @Test
   void aFaultyClientDoesNotFillTheLog() {
-    try (RecordedLog log = new RecordedLog()) {
+    try (LogCapture log = TestVoters.captureLog()) {
       IntStream.range(0, 1000)
           .forEach(version -> audit.changed("prod/elections/x", version, CONTENT));
 

@@ -24,7 +24,7 @@ import io.primacy.election.spi.Settings;
 import io.primacy.election.spi.embedded.TlsFiles;
 import io.primacy.election.tck.wire.TcpProxy;
 import io.primacy.testing.Certificates;
-import io.primacy.voters.RecordedLog;
+import io.primacy.testing.LogCapture;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -127,7 +127,7 @@ final class TlsTest {
     certificates.selfSigned("unknown", "CN=x,OU=primacy-king,O=Bank");
     certificates.trustStore("trusted", "voter", "writer", "reader", "unknown");
     try (TestVoters voters = votersWith("voter");
-        RecordedLog log = new RecordedLog()) {
+        LogCapture log = TestVoters.captureLog()) {
       try (ElectionBackend writer = client(voters, "writer")) {
         assertEquals(1, TestVoters.commit(writer, "x", 0, "first"));
         awaitLog(log, "CN=backup,OU=primacy-writer,O=Bank at 127.0.0.1 changed test/tests/x to");
@@ -348,7 +348,7 @@ final class TlsTest {
     certificates.trustStore("trusted", "voter");
     RaftTls tls = RaftTls.of(checked("voter"), RaftTls.Role.VOTER).orElseThrow();
     Instant expiry = tls.files().expiry();
-    try (RecordedLog log = new RecordedLog()) {
+    try (LogCapture log = TestVoters.captureLog()) {
       certificates.selfSigned("voter", "CN=n1,OU=primacy-writer", "-validity", "20");
 
       assertEquals(expiry, tls.files().expiry());
@@ -394,7 +394,7 @@ final class TlsTest {
     certificates.selfSigned("stranger", "CN=stranger,OU=primacy-writer");
     certificates.trustStore("trusted", "voter");
     try (TestVoters voters = TestVoters.of("n1");
-        RecordedLog log = new RecordedLog()) {
+        LogCapture log = TestVoters.captureLog()) {
       settings("voter").forEach(voters::with);
       voters.startAll();
       voters.awaitLeader();
@@ -424,7 +424,7 @@ final class TlsTest {
         "alice", "CN=alice,OU=primacy-writer", "-startdate", "-9d", "-validity", "5");
     certificates.trustStore("trusted", Certificates.CA);
     try (TestVoters voters = TestVoters.of("n1");
-        RecordedLog refusals = new RecordedLog()) {
+        LogCapture refusals = TestVoters.captureLog()) {
       settings("n1").forEach(voters::with);
       voters.startAll();
       voters.awaitLeader();
@@ -447,7 +447,7 @@ final class TlsTest {
     certificates.selfSigned("client", "CN=client,OU=primacy-writer");
     certificates.trustStore("trusted", "client");
     try (TestVoters voters = TestVoters.started("n1");
-        RecordedLog log = new RecordedLog()) {
+        LogCapture log = TestVoters.captureLog()) {
       Map<String, String> settings = settings("client");
       settings.put("members", voters.members());
       requireReason(
@@ -525,7 +525,7 @@ final class TlsTest {
     return TestVoters.open("client", settings);
   }
 
-  private void requireNoVoter(int port, String keys, RecordedLog log) throws Exception {
+  private void requireNoVoter(int port, String keys, LogCapture log) throws Exception {
     RaftTls tls = tls(keys);
     try (Socket connection = new ClientEndpoint("127.0.0.1", port).connect(2000)) {
       Socket socket = tls.over(connection);
@@ -561,7 +561,7 @@ final class TlsTest {
     return context.getSocketFactory().createSocket(plain, "127.0.0.1", plain.getPort(), true);
   }
 
-  private static void awaitLog(RecordedLog log, String part) {
+  private static void awaitLog(LogCapture log, String part) {
     await("a log message with " + part)
         .until(() -> log.messages().stream().anyMatch(message -> message.contains(part)));
   }

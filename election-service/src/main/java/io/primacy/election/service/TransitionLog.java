@@ -16,16 +16,11 @@ final class TransitionLog implements LifecycleListener {
   public static final String NAME = "primacy.transitions";
 
   private final Supplier<String> node;
-  private final Logger log;
+  private final Logger log = System.getLogger(NAME);
 
   /** A log for a node, whose name can change. */
   public TransitionLog(Supplier<String> node) {
-    this(node, System.getLogger(NAME));
-  }
-
-  TransitionLog(Supplier<String> node, Logger log) {
     this.node = node;
-    this.log = log;
   }
 
   @Override

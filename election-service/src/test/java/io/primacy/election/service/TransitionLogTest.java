@@ -6,16 +6,22 @@ import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
+import io.primacy.testing.LogCapture;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.ResourceBundle;
-import org.jspecify.annotations.Nullable;
+import java.util.logging.Level;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** What programs that read logs rely on. */
 class TransitionLogTest {
 
-  private final List<String> lines = new ArrayList<>();
+  private final LogCapture log = LogCapture.of(Level.ALL, TransitionLog.NAME);
+
+  @AfterEach
+  void stopCapturing() {
+    log.close();
+  }
 
   @Test
   void everyTransitionIsOneLine() throws Exception {
@@ -25,7 +31,7 @@ class TransitionLogTest {
     LifecycleSettings settings =
         LifecycleSettings.defaults(elections.config().timing().drainLimit());
     Lifecycle lifecycle = Lifecycle.of(elections, "ledger", List.of(journal), () -> settings);
-    lifecycle.onChange(new TransitionLog(() -> "n1", new Lines()));
+    lifecycle.onChange(new TransitionLog(() -> "n1"));
 
     FakeLeadership first = new FakeLeadership(7);
     lifecycle.granted(first);
@@ -51,31 +57,7 @@ class TransitionLogTest {
             "WARNING election=ledger node=n1 token=9 from=ACTIVATING to=FAILED"
                 + " reason=\"journal did not start: java.lang.IllegalStateException:"
                 + " a \\\"quote\\\" and a line\""),
-        lines);
+        log.records().stream().map(line -> line.getLevel() + " " + line.getMessage()).toList());
     store.close();
-  }
-
-  private final class Lines implements System.Logger {
-    @Override
-    public String getName() {
-      return TransitionLog.NAME;
-    }
-
-    @Override
-    public boolean isLoggable(Level level) {
-      return true;
-    }
-
-    @Override
-    public void log(
-        Level level, @Nullable ResourceBundle bundle, String message, @Nullable Throwable thrown) {
-      lines.add(level + " " + message);
-    }
-
-    @Override
-    public void log(
-        Level level, @Nullable ResourceBundle bundle, String format, Object @Nullable ... with) {
-      lines.add(level + " " + format);
-    }
   }
 }

@@ -65,7 +65,7 @@ final class AuthenticationTest {
 
   @Test
   void aClientWorksAgainAfterItsKeyServerWasDown() throws Exception {
-    try (var logged = new Logged();
+    try (var logged = Nodes.captureWarnings();
         var proxy = new TcpProxy(ensemble.clientPorts().get(0));
         var backend =
             Nodes.open(
@@ -130,7 +130,7 @@ final class AuthenticationTest {
 
   @Test
   void invalidCredentialsAreReportedOnceAndFailEachCall() throws Exception {
-    try (var logged = new Logged();
+    try (var logged = Nodes.captureWarnings();
         var backend =
             Nodes.open(
                 ensemble.connect(),

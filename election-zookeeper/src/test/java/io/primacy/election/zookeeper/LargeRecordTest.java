@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import io.primacy.testing.LogCapture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -38,7 +39,7 @@ final class LargeRecordTest {
       committed(write(before, "ledger", 0, "before"));
       operator.zooKeeper().setData(RECORD, new byte[TOO_LARGE], -1);
     }
-    try (Logged logged = new Logged();
+    try (LogCapture logged = Nodes.captureWarnings();
         ZookeeperBackend node = Nodes.open(ensemble.connect())) {
       StoredRecord large = read(node, "ledger").orElseThrow();
       assertThat(large.value().length).isGreaterThan(StoredRecord.MAX_BYTES);
@@ -52,7 +53,7 @@ final class LargeRecordTest {
 
   @Test
   void aNodeThatHasReadTheRecordBeforeLosesItsConnectionOnlyOnce() throws Exception {
-    try (Logged logged = new Logged();
+    try (LogCapture logged = Nodes.captureWarnings();
         ZookeeperBackend node = Nodes.open(ensemble.connect());
         Operator operator = new Operator(ensemble.connect())) {
       operator.deleteAll(RECORD);

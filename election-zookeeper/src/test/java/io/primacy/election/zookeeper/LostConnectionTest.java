@@ -169,7 +169,7 @@ final class LostConnectionTest {
 
   @Test
   void oneWarningIsLoggedWhenTheServerChangesTheSessionTimeout() throws Exception {
-    try (var logged = new Logged();
+    try (var logged = Nodes.captureWarnings();
         var backend =
             Nodes.open(
                 ensemble.connect(),

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.testing.LogCapture;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -64,7 +65,7 @@ final class ManyReadsTest {
 
   @Test
   void theLargestRecordsFitIntoTheAnswers() throws Exception {
-    try (Logged logged = new Logged();
+    try (LogCapture logged = Nodes.captureWarnings();
         ZookeeperBackend writer = open("full");
         ZookeeperBackend node = open("full")) {
       String largest = "x".repeat(StoredRecord.MAX_BYTES);
@@ -82,7 +83,7 @@ final class ManyReadsTest {
   /** Each of the two fits into an answer, so a node reads them again and again. */
   @Test
   void znodesThatAreTooLargeTogetherInterruptTheConnectionOnlyOnce() throws Exception {
-    try (Logged logged = new Logged();
+    try (LogCapture logged = Nodes.captureWarnings();
         ZookeeperBackend node = open("large");
         Operator operator = new Operator(ensemble.connect())) {
       for (int i = LAST - 2; i <= LAST; i++) {
@@ -146,7 +147,7 @@ final class ManyReadsTest {
         .orElseThrow();
   }
 
-  private static long losses(Logged logged) {
+  private static long losses(LogCapture logged) {
     return logged.messages().stream().filter(message -> message.contains("lost")).count();
   }
 }

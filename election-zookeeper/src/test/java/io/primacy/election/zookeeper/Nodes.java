@@ -10,6 +10,7 @@ import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.Settings;
+import io.primacy.testing.LogCapture;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.logging.Level;
 
 /** Opens backends, and waits for the results of their operations. */
 final class Nodes {
@@ -133,5 +135,9 @@ final class Nodes {
       return unknown.cause();
     }
     throw new AssertionError("Expected Unknown, found " + outcome);
+  }
+
+  static LogCapture captureWarnings() {
+    return LogCapture.of(Level.WARNING, "io.primacy.election.zookeeper");
   }
 }

@@ -48,7 +48,7 @@ final class PermissionsTest {
     String sentence =
         "Request 'create /primacy' failed: permission denied (NoAuth). Allow this client to read,"
             + " write and create below /primacy, or set election.zookeeper.auth.";
-    try (var logged = new Logged();
+    try (var logged = Nodes.captureWarnings();
         var backend = Nodes.open(ensemble.connect() + "/locked")) {
       assertEquals(sentence, unknown(write(backend, "ledger", 0, "one")).getMessage());
       assertEquals(sentence, unknown(write(backend, "other", 0, "one")).getMessage());

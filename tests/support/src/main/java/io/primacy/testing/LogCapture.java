@@ -78,6 +78,17 @@ public final class LogCapture implements AutoCloseable {
         .toList();
   }
 
+  /** Returns all messages so far, and fails if one of them has another level. */
+  public List<String> messagesAllAt(Level level) {
+    List<LogRecord> all = records();
+    for (LogRecord record : all) {
+      if (!record.getLevel().equals(level)) {
+        throw new AssertionError("Expected " + level + ", but found " + FORMATTER.format(record));
+      }
+    }
+    return all.stream().map(FORMATTER::formatMessage).toList();
+  }
+
   /** Returns whether a message so far contains the text. */
   public boolean contains(String text) {
     return messages().stream().anyMatch(message -> message.contains(text));

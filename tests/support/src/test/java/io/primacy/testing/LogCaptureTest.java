@@ -1,6 +1,7 @@
 package io.primacy.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -22,5 +23,7 @@ class LogCaptureTest {
     assertThat(logger.getHandlers()).isEmpty();
     assertThat(log.messages()).containsExactly("n1 leads", "the store is slow");
     assertThat(log.messages(Level.INFO)).containsExactly("n1 leads");
+    assertThatThrownBy(() -> log.messagesAllAt(Level.INFO))
+        .hasMessageContaining("the store is slow");
   }
 }

@@ -7,6 +7,7 @@ import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.testing.LogCapture;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.logging.Level;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
@@ -230,6 +232,11 @@ public abstract class LocalVoters<B extends ElectionBackend> implements AutoClos
   }
 
   // ---- For all tests
+
+  /** Records what the store and its audit log report. */
+  public static LogCapture captureLog() {
+    return LogCapture.of(Level.INFO, "io.primacy.election", "primacy.audit");
+  }
 
   public static void delete(@Nullable Path directory) {
     if (directory == null) {

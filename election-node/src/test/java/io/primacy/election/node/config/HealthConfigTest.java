@@ -10,19 +10,14 @@ import io.primacy.election.ConfigurationException;
 import io.primacy.election.service.health.CheckConfig;
 import io.primacy.election.service.health.DatabaseConfig;
 import io.primacy.election.service.health.Schedule;
+import io.primacy.testing.LogCapture;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.logging.Handler;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
-import java.util.logging.SimpleFormatter;
-import java.util.logging.StreamHandler;
+import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -260,23 +255,12 @@ class HealthConfigTest {
   /* The log of java.util.logging goes to standard error, whatever Logback is told. */
   @Test
   void theDriverDoesNotLogAnAddressThatMayHoldAPassword() {
-    List<String> logged = new CopyOnWriteArrayList<>();
-    Handler handler =
-        new StreamHandler(OutputStream.nullOutputStream(), new SimpleFormatter()) {
-          @Override
-          public synchronized void publish(LogRecord entry) {
-            logged.add(getFormatter().format(entry));
-          }
-        };
-    Logger.getLogger("").addHandler(handler);
-    try {
+    try (LogCapture log = LogCapture.of(Level.INFO, "")) {
       for (String url : List.of("h1?password=s3cret", "h1:s3cret/db", "/u:s3cret@h1/db")) {
         problems("database { servers { pg1 { url = \"jdbc:postgresql://" + url + "\" } } }");
       }
-    } finally {
-      Logger.getLogger("").removeHandler(handler);
+      assertEquals(List.of(), log.messages());
     }
-    assertEquals(List.of(), logged);
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.primacy.election.SessionView;
 import io.primacy.election.ShardGroup;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.tck.sim.TestProvider;
+import io.primacy.testing.LogCapture;
 import java.time.Duration;
 import java.util.List;
 import java.util.logging.Level;
@@ -38,17 +39,14 @@ class AdaptiveLeaseTest extends ManualNodeFixture {
 
   @Test
   void theLeaseOfALeaderBecomesShortAndItsFailoverFast() {
-    LoggedLines lines = new LoggedLines("primacy.lease", Level.INFO);
-    lines.begin();
-    try {
+
+    try (LogCapture lines = LogCapture.of(Level.ALL, "primacy.lease")) {
       leadAfterACalmWeek();
       assertEquals(
           List.of(
               "The lease changes from 10000 ms to 1000 ms: renewals were interrupted for at most"
                   + " 40 ms"),
-          lines.lines());
-    } finally {
-      lines.end();
+          lines.messagesAllAt(Level.INFO));
     }
     Node next = openAdaptive("a2");
     next.election("ledger").campaign(Candidacy.plain(), nobody);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.ShardGroup;
+import io.primacy.testing.LogCapture;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
@@ -73,15 +74,13 @@ class ElectionListTest extends ManualNodeFixture {
   void aNodeWithMoreElectionsThanFitListsTheFirstOnesAndSaysSo() {
     List<String> names = IntStream.range(1_000, 1_500).mapToObj(i -> "e" + i).toList();
     names.forEach(name -> node.election(name).campaign(Candidacy.plain(), nobody));
-    LoggedLines lines = new LoggedLines(ElectionList.class, Level.WARNING);
-    lines.begin();
-    try {
+
+    LogCapture lines = LogCapture.of(Level.ALL, ElectionList.class);
+    try (lines) {
       aMinute();
-    } finally {
-      lines.end();
     }
     assertEquals(names.subList(0, ElectionList.LIMIT), listed());
-    assertThat(lines.lines().get(0)).contains("is full with 450 names");
+    assertThat(lines.messagesAllAt(Level.WARNING).get(0)).contains("is full with 450 names");
   }
 
   @Test

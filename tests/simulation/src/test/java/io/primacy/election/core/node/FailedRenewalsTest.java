@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.primacy.election.Candidacy;
 import io.primacy.election.core.store.StoreFailures;
 import io.primacy.election.spi.BackendException;
+import io.primacy.testing.LogCapture;
 import java.util.List;
 import java.util.logging.Level;
 import org.junit.jupiter.api.AfterEach;
@@ -17,21 +18,21 @@ class FailedRenewalsTest extends ManualNodeFixture {
 
   private static final String NOT_WRITTEN = "The record sessions/n1 cannot be written: ";
 
-  private final LoggedLines failures = new LoggedLines(StoreFailures.class, Level.WARNING);
-  private final LoggedLines losses = new LoggedLines(Session.class, Level.WARNING);
+  private LogCapture failures;
+  private LogCapture losses;
 
   @BeforeEach
   void lead() {
     node.election("ledger").campaign(Candidacy.plain(), nobody);
     pass(2_100);
-    failures.begin();
-    losses.begin();
+    failures = LogCapture.of(Level.ALL, StoreFailures.class);
+    losses = LogCapture.of(Level.ALL, Session.class);
   }
 
   @AfterEach
   void stopRecording() {
-    failures.end();
-    losses.end();
+    failures.close();
+    losses.close();
   }
 
   @Test
@@ -40,9 +41,9 @@ class FailedRenewalsTest extends ManualNodeFixture {
     pass(10_000);
 
     String cause = NOT_WRITTEN + "the webhook timed out";
-    assertEquals(List.of(cause), failures.lines());
-    assertEquals(1, losses.lines().size());
-    assertThat(losses.lines().get(0)).endsWith(cause);
+    assertEquals(List.of(cause), failures.messagesAllAt(Level.WARNING));
+    assertEquals(1, losses.messagesAllAt(Level.WARNING).size());
+    assertThat(losses.messagesAllAt(Level.WARNING).get(0)).endsWith(cause);
     assertThat(node.session().detail()).contains(cause);
 
     store.writeFailure = null;
@@ -55,8 +56,8 @@ class FailedRenewalsTest extends ManualNodeFixture {
     store.ignoresWrites = true;
     pass(4_000);
 
-    assertEquals(1, losses.lines().size());
-    assertThat(losses.lines().get(0)).contains(NOT_WRITTEN);
-    assertThat(losses.lines().get(0)).contains("did not answer within");
+    assertEquals(1, losses.messagesAllAt(Level.WARNING).size());
+    assertThat(losses.messagesAllAt(Level.WARNING).get(0)).contains(NOT_WRITTEN);
+    assertThat(losses.messagesAllAt(Level.WARNING).get(0)).contains("did not answer within");
   }
 }

@@ -21,6 +21,7 @@ import io.primacy.election.core.store.StoreFailures;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.testing.LogCapture;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -166,33 +167,28 @@ class NodeTest extends ManualNodeFixture {
     node.election("other").campaign(Candidacy.plain(), nobody);
     pass(100);
     assertEquals(Optional.empty(), node.session().refusal());
-    LoggedLines refusals = new LoggedLines(StoreFailures.class, Level.WARNING);
-    LoggedLines losses = new LoggedLines(Session.class, Level.WARNING);
-    refusals.begin();
-    losses.begin();
-    try {
+
+    try (LogCapture refusals = LogCapture.of(Level.ALL, StoreFailures.class);
+        LogCapture losses = LogCapture.of(Level.ALL, Session.class)) {
       store.writeFailure = BackendException.refused("permission denied. Grant it");
       pass(10_000);
       String refusal = "The record sessions/n1 cannot be written: permission denied. Grant it";
       assertEquals(Optional.of(refusal), node.session().refusal());
-      assertEquals(List.of(refusal), refusals.lines());
+      assertEquals(List.of(refusal), refusals.messagesAllAt(Level.WARNING));
       assertEquals(
           List.of(
               "Node n1 lost its session, and leads nothing until it has a new one: the store"
                   + " confirmed no renewal for 4000 ms. "
                   + refusal),
-          losses.lines());
+          losses.messagesAllAt(Level.WARNING));
 
       pass(Duration.ofMinutes(61).toMillis());
-      assertEquals(List.of(refusal, refusal), refusals.lines());
+      assertEquals(List.of(refusal, refusal), refusals.messagesAllAt(Level.WARNING));
 
       store.writeFailure = null;
       pass(10_000);
       assertEquals(Optional.empty(), node.session().refusal());
       assertThat(ledger().leadership()).isPresent();
-    } finally {
-      refusals.end();
-      losses.end();
     }
   }
 

@@ -7,6 +7,7 @@ import io.primacy.election.Candidacy;
 import io.primacy.election.FencingToken;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.testing.LogCapture;
 import java.util.Optional;
 import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
@@ -68,20 +69,18 @@ class OldRecordTest extends ManualNodeFixture {
     String backup = text(LEDGER);
     withdraw();
     long lost = lead(ledger);
-    LoggedLines log = new LoggedLines(Participation.class, Level.WARNING);
-    log.begin();
-    try {
+
+    LogCapture log = LogCapture.of(Level.ALL, Participation.class);
+    try (log) {
       store.put(LEDGER, backup);
       pass(4_000);
       assertEquals(Optional.empty(), ledger.leadership());
       pass(2_000);
-    } finally {
-      log.end();
     }
 
     assertThat(token(ledger)).isGreaterThan(lost);
-    assertEquals(1, log.lines().size(), log.lines().toString());
-    assertThat(log.lines().get(0)).contains("went back from token " + lost);
+    assertThat(log.messagesAllAt(Level.WARNING)).hasSize(1);
+    assertThat(log.messagesAllAt(Level.WARNING).get(0)).contains("went back from token " + lost);
   }
 
   @Test

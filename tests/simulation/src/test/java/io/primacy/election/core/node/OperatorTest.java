@@ -15,6 +15,7 @@ import io.primacy.election.HandoverOutcome;
 import io.primacy.election.NodeView;
 import io.primacy.election.Timing;
 import io.primacy.election.core.record.ElectionRecord;
+import io.primacy.testing.LogCapture;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -289,17 +290,16 @@ class OperatorTest {
 
   @Test
   void aCandidateSaysOnceThatNobodyLeadsBecauseOfAPause() {
-    LoggedLines lines = new LoggedLines(PausedElections.class, Level.WARNING);
-    lines.begin();
-    try {
+
+    try (LogCapture lines = LogCapture.of(Level.ALL, PausedElections.class)) {
       pause("n1", 20);
       cluster.runFor(3 * Simulation.LEASE);
-      assertEquals(List.of(), lines.lines());
+      assertEquals(List.of(), lines.messagesAllAt(Level.WARNING));
 
       leader.kill();
       cluster.runFor(3 * Simulation.LEASE);
-      assertEquals(1, lines.lines().size());
-      String line = lines.lines().get(0);
+      assertEquals(1, lines.messagesAllAt(Level.WARNING).size());
+      String line = lines.messagesAllAt(Level.WARNING).get(0);
       assertThat(line)
           .matches(
               "Nobody leads ledger, and no node takes over before \\S+Z, because alice has paused"
@@ -307,9 +307,7 @@ class OperatorTest {
                   + " ledger --node n1'\\.");
 
       cluster.runFor(10 * Simulation.LEASE);
-      assertEquals(1, lines.lines().size());
-    } finally {
-      lines.end();
+      assertEquals(1, lines.messagesAllAt(Level.WARNING).size());
     }
   }
 

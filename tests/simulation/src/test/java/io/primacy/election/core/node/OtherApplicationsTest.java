@@ -9,6 +9,7 @@ import io.primacy.election.SessionView;
 import io.primacy.election.Timing;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.tck.sim.TestProvider;
+import io.primacy.testing.LogCapture;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -23,18 +24,21 @@ class OtherApplicationsTest extends ManualNodeFixture {
 
   private static final RecordKey LEDGER = new RecordKey("elections", "ledger");
 
-  private final LoggedLines log = new LoggedLines(OtherApplications.class, Level.SEVERE);
-  private final List<String> errors = log.lines();
+  private LogCapture log;
+
+  private List<String> errors() {
+    return log.messagesAllAt(Level.SEVERE);
+  }
 
   @BeforeEach
   void listen() {
-    log.begin();
+    log = LogCapture.of(Level.ALL, OtherApplications.class);
     store.applicationSchemas = Set.of("north");
   }
 
   @AfterEach
   void stopListening() {
-    log.end();
+    log.close();
   }
 
   /** A node of the application "portal" in the schema north. */
@@ -97,14 +101,14 @@ class OtherApplicationsTest extends ManualNodeFixture {
             + " to \"portal\" (schema \"south\"), this node to \"portal\" (schema \"north\"). Stop"
             + " all instances of one application, and give it another primacy.election.namespace."
             + " If they share the election on purpose, set primacy.election.shared = true.";
-    assertEquals(List.of(error), errors);
+    assertEquals(List.of(error), errors());
     assertEquals(error, node.session().detail() + ".");
     for (int i = 0; i < 3_600; i++) {
       putLeader(of("portal", "south"));
       loop.pass(2_000);
       threads.pass(2_000);
     }
-    assertEquals(List.of(error, error, error), errors);
+    assertEquals(List.of(error, error, error), errors());
   }
 
   @Test
@@ -115,14 +119,14 @@ class OtherApplicationsTest extends ManualNodeFixture {
     assertThat(node.election("ledger").leadership()).isPresent();
     store.put(LEDGER, text(LEDGER) + candidate("n1", 1));
     renewLeader(of("shop", "north"));
-    assertEquals(1, errors.size(), errors::toString);
-    assertThat(errors.get(0)).as(errors::toString).contains("node n1 belongs to \"shop\"");
+    assertThat(errors()).hasSize(1);
+    assertThat(errors().get(0)).contains("node n1 belongs to \"shop\"");
   }
 
   @Test
   void theReportEndsWithTheOtherApplication() {
     Node node = follow(of("shop", "north"));
-    assertEquals(1, errors.size(), errors::toString);
+    assertThat(errors()).hasSize(1);
     for (int i = 0; i < 12; i++) {
       pass(1_000); // The leader is dead.
     }
@@ -133,7 +137,7 @@ class OtherApplicationsTest extends ManualNodeFixture {
   @Test
   void theSameApplicationIsNotReported() {
     assertEquals("", follow(of("portal", "north")).session().detail());
-    assertEquals(List.of(), errors);
+    assertEquals(List.of(), errors());
   }
 
   /** One instance began before the schema of their role was created. */
@@ -141,20 +145,20 @@ class OtherApplicationsTest extends ManualNodeFixture {
   void instancesWithTheSameRoleAreNotReportedWhenItsSchemaIsCreated() {
     store.applicationSchemas = Set.of("app");
     assertEquals("", follow(of("portal", "app,public")).session().detail());
-    assertEquals(List.of(), errors);
+    assertEquals(List.of(), errors());
   }
 
   @Test
   void nothingIsReportedOfALeaderThatDoesNotNameItsApplication() {
     assertEquals("", follow("").session().detail());
     renewLeader(" application=shop process-run=earlier");
-    assertEquals(List.of(), errors);
+    assertEquals(List.of(), errors());
   }
 
   @Test
   void applicationsCanShareAnElectionOnPurpose() {
     assertEquals("", follow(of("shop", "north"), "election.shared").session().detail());
-    assertEquals(List.of(), errors);
+    assertEquals(List.of(), errors());
     String own = text(new RecordKey("sessions", "n2"));
     assertThat(own).doesNotContain("application=");
   }

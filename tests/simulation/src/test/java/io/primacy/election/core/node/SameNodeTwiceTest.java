@@ -6,13 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.primacy.election.Candidacy;
 import io.primacy.election.SessionView.State;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
-import java.util.ArrayList;
+import io.primacy.testing.LogCapture;
 import java.util.Collections;
 import java.util.List;
-import java.util.logging.Handler;
 import java.util.logging.Level;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,35 +21,17 @@ class SameNodeTwiceTest extends ManualNodeFixture {
   private static final long LEASE = 4_000;
   private static final String OTHER = "run=other";
 
-  private final Logger logger = Logger.getLogger(Session.class.getName());
-  private final List<String> errors = new ArrayList<>();
-  private final Handler handler =
-      new Handler() {
-        @Override
-        public void publish(LogRecord line) {
-          if (line.getLevel().equals(Level.SEVERE)) {
-            errors.add(line.getMessage());
-          }
-        }
-
-        @Override
-        public void flush() {}
-
-        @Override
-        public void close() {}
-      };
+  private LogCapture log;
   private int written;
 
   @AfterEach
   void stopListening() {
-    logger.removeHandler(handler);
-    logger.setLevel(null);
+    log.close();
   }
 
   @BeforeEach
   void letTheOtherRun() {
-    logger.addHandler(handler);
-    logger.setLevel(Level.SEVERE); // Most tests of this module run without a log.
+    log = LogCapture.of(Level.SEVERE, Session.class);
     node.election("ledger").campaign(Candidacy.plain(), nobody);
     for (int i = 0; i < 8; i++) {
       other("open");
@@ -67,24 +46,24 @@ class SameNodeTwiceTest extends ManualNodeFixture {
         "Node n1 cannot open its session: another process runs as this node (4711@host-a,"
             + " incarnation 3); this one takes over when that one ends. If both should run, give"
             + " one of them another election.node";
-    assertEquals(List.of(error), errors);
+    assertEquals(List.of(error), log.messages());
     for (int i = 0; i < 120; i++) {
       other("open");
       pass(1_000);
     }
-    assertEquals(Collections.nCopies(3, error), errors);
+    assertEquals(Collections.nCopies(3, error), log.messages());
   }
 
   @Test
   void theFirstRenewalOfTheOtherIsReported() {
-    errors.clear();
+    log.clear();
     Node second = open("n1");
     second.election("ledger").campaign(Candidacy.plain(), nobody);
     pass(500);
-    assertEquals(List.of(), errors, "the other one may be dead");
+    assertEquals(List.of(), log.messages(), "the other one may be dead");
     other("open");
     pass(200);
-    assertEquals(1, errors.size(), errors.toString());
+    assertEquals(1, log.messages().size(), log.messages().toString());
     assertEquals(State.REFUSED, second.session().state());
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.spi.BackendException;
+import io.primacy.testing.LogCapture;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,17 +20,20 @@ class StoreWarningsTest extends ManualNodeFixture {
 
   private static final String OPEN = "Everybody may write {0}. Restrict access to it.";
 
-  private final LoggedLines log = new LoggedLines(Node.class, Level.WARNING);
-  private final List<String> logged = log.lines();
+  private LogCapture log;
+
+  private List<String> logged() {
+    return log.messagesAllAt(Level.WARNING);
+  }
 
   @BeforeEach
   void listen() {
-    log.begin();
+    log = LogCapture.of(Level.ALL, Node.class);
   }
 
   @AfterEach
   void stopListening() {
-    log.end();
+    log.close();
   }
 
   private void campaign() {
@@ -40,9 +44,9 @@ class StoreWarningsTest extends ManualNodeFixture {
   @Test
   void aWarningIsLoggedWhenTheSessionOpensAndNotAgainAfterAnOutage() {
     store.warnings = () -> CompletableFuture.completedFuture(List.of(OPEN, "Another."));
-    assertEquals(List.of(), logged);
+    assertEquals(List.of(), logged());
     campaign();
-    assertEquals(List.of(OPEN, "Another."), logged);
+    assertEquals(List.of(OPEN, "Another."), logged());
 
     long incarnation = node.session().incarnation();
     store.ignoresWrites = true;
@@ -52,7 +56,7 @@ class StoreWarningsTest extends ManualNodeFixture {
     assertThat(node.session().incarnation())
         .as("another session is open")
         .isGreaterThan(incarnation);
-    assertEquals(2, logged.size(), logged.toString());
+    assertEquals(2, logged().size(), logged().toString());
   }
 
   @Test
@@ -61,9 +65,9 @@ class StoreWarningsTest extends ManualNodeFixture {
     campaign();
     store.warnings = () -> CompletableFuture.completedFuture(List.of(OPEN, "29 days are left."));
     loop.pass(Duration.ofHours(23));
-    assertEquals(List.of(OPEN, "30 days are left."), logged);
+    assertEquals(List.of(OPEN, "30 days are left."), logged());
     loop.pass(Duration.ofHours(1));
-    assertEquals(List.of(OPEN, "30 days are left.", "29 days are left."), logged);
+    assertEquals(List.of(OPEN, "30 days are left.", "29 days are left."), logged());
   }
 
   @Test
@@ -72,10 +76,10 @@ class StoreWarningsTest extends ManualNodeFixture {
     store.silent = true;
     campaign();
     pass(20_000);
-    assertEquals(List.of(), logged);
+    assertEquals(List.of(), logged());
     store.silent = false;
     pass(10_000);
-    assertEquals(List.of(OPEN), logged);
+    assertEquals(List.of(OPEN), logged());
   }
 
   @Test
@@ -85,14 +89,14 @@ class StoreWarningsTest extends ManualNodeFixture {
     assertThat(node.election("ledger").leadership()).isPresent();
     String failure =
         "The request to the store for warnings failed: No answer. This is repeated until it succeeds.";
-    assertEquals(List.of(failure), logged);
+    assertEquals(List.of(failure), logged());
     store.warnings = CompletableFuture::new; // Never answers, and blocks nothing.
     pass(90_000);
     assertThat(node.election("ledger").leadership()).isPresent();
-    assertEquals(List.of(failure), logged);
+    assertEquals(List.of(failure), logged());
     store.warnings = () -> CompletableFuture.completedFuture(List.of(OPEN));
     pass(60_000);
-    assertEquals(List.of(failure, OPEN), logged);
+    assertEquals(List.of(failure, OPEN), logged());
   }
 
   @Test
@@ -102,7 +106,7 @@ class StoreWarningsTest extends ManualNodeFixture {
     assertFalse(told.isDone());
     pass(10);
     assertEquals(List.of(OPEN), told.join());
-    assertEquals(List.of(), logged, "the operator says it");
+    assertEquals(List.of(), logged(), "the operator says it");
 
     store.warnings = () -> CompletableFuture.failedFuture(new BackendException("No answer."));
     var failed = node.operations().storeWarnings();

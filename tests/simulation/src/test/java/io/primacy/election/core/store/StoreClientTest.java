@@ -1,5 +1,6 @@
 package io.primacy.election.core.store;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -10,6 +11,7 @@ import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.tck.sim.ManualLoop;
 import io.primacy.election.tck.sim.ManualStore;
+import io.primacy.testing.LogCapture;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,10 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
-import java.util.logging.Handler;
 import java.util.logging.Level;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -149,34 +148,26 @@ class StoreClientTest {
 
   @Test
   void aFailedReadIsLoggedOncePerRecordAndCauseAndAgainAfterAnHour() {
-    List<String> logged = new ArrayList<>();
-    Handler handler = handler(logged);
-    Logger logger = Logger.getLogger(StoreFailures.class.getName());
-    logger.addHandler(handler);
-    logger.setLevel(Level.ALL);
-    try {
+    try (LogCapture log = LogCapture.of(Level.ALL, StoreFailures.class)) {
       for (int version = 1; version <= 3; version++) {
         failToRead(KEY, "its version is " + version + " where 9 was seen before");
       }
       String first =
           "The record elections/ledger cannot be read: its version is 1 where 9 was seen";
-      assertEquals(List.of(first + " before"), logged);
+      assertEquals(List.of(first + " before"), log.messages());
       failToRead(KEY, "access denied");
       failToRead(new RecordKey("sessions", "n1"), "access denied");
-      assertEquals(3, logged.size(), logged.toString());
+      assertThat(log.messages()).hasSize(3);
       loop.pass(Duration.ofMinutes(59));
       failToRead(KEY, "access denied");
-      assertEquals(3, logged.size(), logged.toString());
+      assertThat(log.messages()).hasSize(3);
       loop.pass(Duration.ofMinutes(1));
       failToRead(KEY, "access denied");
-      assertEquals(4, logged.size(), logged.toString());
+      assertThat(log.messages()).hasSize(4);
       for (int i = 0; i < 1_000; i++) {
         failToRead(new RecordKey("elections", "e" + i), "access denied");
       }
-      assertEquals(104, logged.size(), "an outage concerns every record");
-    } finally {
-      logger.removeHandler(handler);
-      logger.setLevel(null);
+      assertEquals(104, log.messages().size(), "an outage concerns every record");
     }
   }
 
@@ -184,21 +175,6 @@ class StoreClientTest {
     backend.onRead = () -> CompletableFuture.failedFuture(new BackendException(why));
     store.read(key, false, found -> store.failures().log(System.Logger.Level.WARNING));
     loop.run();
-  }
-
-  private static Handler handler(List<String> logged) {
-    return new Handler() {
-      @Override
-      public void publish(LogRecord line) {
-        logged.add(line.getMessage());
-      }
-
-      @Override
-      public void flush() {}
-
-      @Override
-      public void close() {}
-    };
   }
 
   @Test
