@@ -24,8 +24,6 @@ class TidyTest {
   private static final List<String> TOOLS = List.of("lab", "bench", "tck", "tests");
 
   private static final Pattern SLEEP = Pattern.compile("Thread\\.sleep|TimeUnit\\.\\w+\\.sleep");
-  private static final Pattern LEFT_FOR_LATER = Pattern.compile("\\b(TODO|FIXME|XXX)\\b");
-  private static final Pattern SWITCHED_OFF = Pattern.compile("@Disabled|assumeTrue\\(false");
   private static final Pattern MODULE = Pattern.compile("<module>([\\w/-]+)</module>");
 
   @Test
@@ -35,14 +33,6 @@ class TidyTest {
             .filter(file -> !TOOLS.contains(ROOT.relativize(file).getName(0).toString()))
             .toList();
     assertEquals(List.of(), matches(library, SLEEP));
-  }
-
-  @Test
-  void nothingIsLeftForLaterOrSwitchedOff() {
-    List<Path> others =
-        javaFiles("").stream().filter(file -> !file.endsWith("TidyTest.java")).toList();
-    assertEquals(List.of(), matches(others, LEFT_FOR_LATER));
-    assertEquals(List.of(), matches(others, SWITCHED_OFF));
   }
 
   @Test

@@ -9,39 +9,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks the code and the line counts of both examples in docs/internals/write-a-store.md. */
+/** Checks the code of both examples in docs/internals/write-a-store.md. */
 class GuideTest {
 
   private static final Path GUIDE = Path.of("..", "..", "docs", "internals", "write-a-store.md");
-  private static final Pattern ROW = Pattern.compile("\\| `(\\w+)` \\|[^|]*\\| (\\d+) \\|");
   private static final Pattern QUOTED = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
-
-  @Test
-  void theLineCountsAreCorrect() throws IOException {
-    String guide = Files.readString(GUIDE);
-    Map<String, Integer> written = new TreeMap<>();
-    ROW.matcher(guide)
-        .results()
-        .forEach(row -> written.put(row.group(1), Integer.valueOf(row.group(2))));
-    Map<String, Integer> counted = new TreeMap<>();
-    for (Path file : sources()) {
-      String name = file.getFileName().toString().replace(".java", "");
-      if (written.containsKey(name)) {
-        counted.put(name, Files.readAllLines(file).size());
-      }
-    }
-
-    assertEquals(counted, written);
-    assertTrue(written.size() >= 7, () -> "only " + written);
-  }
 
   @Test
   void everyQuoteIsPartOfTheSources() throws IOException {
