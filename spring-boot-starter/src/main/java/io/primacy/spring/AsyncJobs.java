@@ -17,7 +17,7 @@ final class AsyncJobs implements MethodInterceptor {
 
   private static final String ATTRIBUTE = AsyncJobs.class.getName();
 
-  /** The part of a run that happens on the executor. */
+  /** The part of a job's run that happens on the {@code @Async} executor. */
   record Moved(JobCall job, CompletableFuture<Boolean> end) {
 
     @Nullable Object run(Callable<@Nullable Object> work) throws Exception {
@@ -32,7 +32,7 @@ final class AsyncJobs implements MethodInterceptor {
     }
   }
 
-  /** Puts this in front of the advice of {@code @Async}, if a bean has any. */
+  /** Inserts this interceptor before the {@code @Async} advice, if the bean has any. */
   static void addTo(Object bean) {
     if (bean instanceof Advised proxy && !proxy.isFrozen()) {
       for (Advisor advisor : Proxies.advisors(proxy, AsyncExecutionInterceptor.class)) {
@@ -43,7 +43,7 @@ final class AsyncJobs implements MethodInterceptor {
     }
   }
 
-  /** The run that a call has brought to this thread. */
+  /** The job run that {@code @Async} moved to this thread with the call, if any. */
   static @Nullable Moved movedWith(MethodInvocation call) {
     return (Moved) ((ProxyMethodInvocation) call).getUserAttribute(ATTRIBUTE);
   }
@@ -60,7 +60,7 @@ final class AsyncJobs implements MethodInterceptor {
     try {
       return call.proceed();
     } catch (Throwable e) {
-      moved.end().completeExceptionally(e); // The executor has rejected it.
+      moved.end().completeExceptionally(e); // The executor rejected the task.
       throw e;
     }
   }

@@ -8,7 +8,10 @@ import org.springframework.web.context.request.RequestAttributes;
 import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.servlet.HandlerMapping;
 
-/** Whether this thread runs a controller, whose caller would take silence for success. */
+/**
+ * Detects whether this thread runs a controller, whose client would mistake a skipped method for
+ * success.
+ */
 final class ControllerDetector {
 
   private static final boolean HAS_CONTROLLERS =
@@ -16,7 +19,10 @@ final class ControllerDetector {
   private static final boolean HAS_REACTIVE_CONTROLLERS =
       isPresent("org.springframework.web.reactive.HandlerMapping");
 
-  /* These classes of WebFlux call annotated methods and functions. No thread belongs to a request. */
+  /*
+   * WebFlux does not bind requests to threads, so look on the stack for the classes that call its
+   * controllers.
+   */
   private static final Set<String> REACTIVE_CALLERS =
       Set.of(
           "org.springframework.web.reactive.result.method.InvocableHandlerMethod",
@@ -44,7 +50,7 @@ final class ControllerDetector {
           && (has(request, HandlerMapping.BEST_MATCHING_HANDLER_ATTRIBUTE)
               || has(request, HandlerMapping.BEST_MATCHING_PATTERN_ATTRIBUTE));
     } catch (IllegalStateException e) {
-      return false; // This thread has inherited a request that is over.
+      return false; // This thread inherited a request that has already completed.
     }
   }
 

@@ -7,17 +7,17 @@ import org.springframework.beans.factory.BeanCurrentlyInCreationException;
 import org.springframework.beans.factory.BeanFactory;
 
 /**
- * A bean that exists when Flyway, Liquibase or the SQL scripts of the application have run. Primacy
- * creates its tables only after that: in a database that is not empty, Flyway fails, or takes the
- * tables for a baseline and skips the first migration.
+ * A marker bean that Spring creates after Flyway, Liquibase or the application's SQL scripts have
+ * run. Primacy waits for it before creating its tables: in a non-empty database, Flyway either
+ * fails, or treats the tables as a baseline and skips the first migration.
  */
 final class DatabaseMigrations {
 
   private static final Logger LOG = System.getLogger(DatabaseMigrations.class.getName());
 
   /**
-   * Runs the migrations now, unless they need the bean that is being created. A declared dependency
-   * would stop such an application with a circular reference.
+   * Runs the migrations now, unless they depend on the bean that is being created. A declared
+   * dependency would make such an application fail with a circular reference.
    */
   static void runIn(BeanFactory beans) {
     try {

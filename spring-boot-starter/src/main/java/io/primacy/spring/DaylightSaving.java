@@ -21,8 +21,8 @@ import org.springframework.scheduling.support.CronExpression;
 import org.springframework.scheduling.support.CronTrigger;
 
 /**
- * Finds the times of a cron expression that a change of the clocks skips or repeats. Spring then
- * runs a nightly job not at all or twice, and says nothing.
+ * Finds cron times that a daylight saving change skips or repeats. Spring would silently skip such
+ * a job, or run it twice.
  */
 final class DaylightSaving {
 
@@ -31,8 +31,8 @@ final class DaylightSaving {
   private DaylightSaving() {}
 
   /**
-   * The warning for a schedule of a method. A trigger does not reveal its zone, so this looks for
-   * one that gives the same times, among those of the annotations and the scheduler.
+   * The warning for one of a method's schedules. A trigger does not expose its time zone, so this
+   * tries the zones of the annotations and of the scheduler until one gives the same times.
    */
   static Optional<String> warning(Cron cron, Method method, Environment properties, Instant now) {
     String expression = cron.trigger().getExpression();
@@ -76,7 +76,7 @@ final class DaylightSaving {
       return Optional.empty();
     }
     if (matches(cron, time.minusHours(1)) && matches(cron, time.plusHours(1))) {
-      return Optional.empty(); // A job that runs every hour keeps its rhythm.
+      return Optional.empty(); // An hourly job keeps its interval.
     }
     if (change.isGap()) {
       return Optional.of("will not run at " + time);

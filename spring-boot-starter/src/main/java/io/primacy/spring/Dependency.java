@@ -2,7 +2,7 @@ package io.primacy.spring;
 
 import org.springframework.util.ClassUtils;
 
-/** What an application can exclude from the starter, or leave out, if it does not need it. */
+/** The dependencies that an application can exclude or omit if it does not need them. */
 enum Dependency {
   POSTGRES("io.primacy:primacy-election-postgres", "io.primacy.election.postgres.PostgresProvider"),
   POSTGRES_DRIVER("org.postgresql:postgresql", "org.postgresql.Driver"),
@@ -26,7 +26,7 @@ enum Dependency {
   }
 
   /**
-   * Refuses an application without it.
+   * Fails the startup if the dependency is missing.
    *
    * @param user what needs it, for the message
    */

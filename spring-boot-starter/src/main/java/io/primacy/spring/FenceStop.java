@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Reports that the fence of one election has stopped this instance. That is the fence doing its
- * job, so the log gets one sentence, and the stack traces are left for the debug level.
+ * Reports that an election's fence has rejected this instance. The fence is working as intended, so
+ * this logs a single line, and stack traces only at debug level.
  */
 final class FenceStop {
 
@@ -32,20 +32,20 @@ final class FenceStop {
     this.fence = fence;
   }
 
-  /** Logs the stop once for each leadership, and returns the exception for the caller. */
+  /** Logs the rejection once per leadership, and returns the exception for the caller. */
   NotLeadingException stopped(Leadership leadership, Exception cause) {
     NotLeadingException stop = NotLeadingException.fenced(election.name(), leadership.token());
     if (reportedToken.getAndSet(leadership.token().value()) != leadership.token().value()) {
       LOG.log(Level.WARNING, "{0}", stop.getMessage());
     }
     LOG.log(Level.DEBUG, "The failure of the fenced transaction", cause);
-    stop.setStackTrace(new StackTraceElement[0]); // A scheduler would print it.
+    stop.setStackTrace(new StackTraceElement[0]); // A scheduler would log the stack trace.
     return stop;
   }
 
   /**
-   * Explains a transaction whose connection was closed: a new leader ends the connections of a
-   * former one, but so does an outage of the database.
+   * Finds out why a transaction lost its connection. A new leader terminates the previous leader's
+   * connections, but a database outage looks the same.
    *
    * @return the same failure if no later leader has entered
    */
@@ -57,7 +57,10 @@ final class FenceStop {
     return stopped(leadership, failure);
   }
 
-  /* On another thread, because this one is often interrupted, and a pool can wait very long. */
+  /*
+   * Uses another thread, because this one has often been interrupted, and a connection pool can
+   * block for a long time.
+   */
   private Optional<FencingToken> highestToken() {
     CompletableFuture<Optional<FencingToken>> result = new CompletableFuture<>();
     Thread lookup = StarterThreads.daemon("fence-lookup", () -> result.complete(floor()));

@@ -41,9 +41,9 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Guards each transaction that a method with {@code @LeaderOnly(fenced = true)} begins, so that the
- * database rejects its commit after another leader has begun. Every transaction is guarded on its
- * own, whatever its propagation is.
+ * Guards every transaction that a {@code @LeaderOnly(fenced = true)} method begins, so that the
+ * database rejects the commit once another leader has taken over. Each transaction is guarded
+ * separately, whatever its propagation.
  */
 final class FencedTransactions implements NodeExtension {
 
@@ -54,7 +54,7 @@ final class FencedTransactions implements NodeExtension {
   /* Set when a transaction of the fenced method on this thread has lost its connection. */
   private static final ThreadLocal<@Nullable Boolean> LOST = new ThreadLocal<>();
 
-  /* As the drivers name them. */
+  /* The product names that the JDBC drivers report. */
   private static final Set<String> MYSQL = Set.of("MySQL", "MariaDB");
 
   private final Elections elections;
@@ -62,22 +62,28 @@ final class FencedTransactions implements NodeExtension {
   private final PlatformTransactionManager manager;
   private final DataSource source;
   private final MysqlDurability durability;
-  private final boolean inDatabase; // False in development or a test with another database.
+  private final boolean inDatabase; // False if development or a test uses a database such as H2.
   private final Map<String, FenceEntry> entries = new ConcurrentHashMap<>(); // By election.
   private final Map<String, FenceStop> stops = new ConcurrentHashMap<>(); // By election.
 
-  /* The open transactions in MySQL, where a deadlock, DDL or a procedure ends a guard unnoticed. */
+  /*
+   * The open MySQL transactions. There, a deadlock, DDL or a stored procedure can silently release
+   * a guard.
+   */
   private final Map<ConnectionHolder, Guarded> guarded =
       Collections.synchronizedMap(new WeakHashMap<>());
 
-  /** A fenced method that runs on this thread, perhaps called by one of another election. */
+  /**
+   * A fenced method that is running on this thread. {@code outer} is the fenced method that called
+   * it, which may belong to another election.
+   */
   private record Scope(Leadership leadership, @Nullable FenceEntry entry, @Nullable Scope outer) {}
 
   /** The connection of a transaction, and the methods that have guarded it. */
   private record Guarded(Connection connection, Set<Scope> scopes) {}
 
   /**
-   * Creates the table of the fence, and observes all transactions.
+   * Creates the fence's table, and registers a listener with every transaction manager.
    *
    * @param fenced the elections with fenced methods
    * @param beans contains the transaction managers; fenced methods use the default one
@@ -107,7 +113,10 @@ final class FencedTransactions implements NodeExtension {
     }
   }
 
-  /* The database can be fenced although the elections are in another store. */
+  /*
+   * The durability setting also applies when only the fence is in MySQL, and the elections are in
+   * another store.
+   */
   private static MysqlDurability durability(Elections elections, Environment environment) {
     if (elections.config().provider().name().equals("mysql")) {
       return elections.config().settings().get(MysqlDurability.SETTING);
@@ -155,7 +164,7 @@ final class FencedTransactions implements NodeExtension {
             + " PostgreSQL, MySQL or MariaDB, or remove fenced = true.");
   }
 
-  /** Rejects the tokens of earlier leaders before the work of a new one begins. */
+  /** Enters the fence, which locks out earlier leaders, before the new leader's work begins. */
   @Override
   public Contender wrap(String election, Contender contender) {
     if (!fenced.contains(election) || !inDatabase) {
@@ -183,13 +192,16 @@ final class FencedTransactions implements NodeExtension {
         });
   }
 
-  /** Runs a method. Guards its transactions, and the one in which it is called, if there is one. */
+  /**
+   * Runs a method, guarding the transactions that it begins and the one that is already active, if
+   * any.
+   */
   @Nullable Object call(Leadership leadership, Callable<@Nullable Object> method) throws Exception {
     Scope outer = SCOPES.get();
     FenceEntry entry = entries.get(leadership.election());
     if (inDatabase
         && !requireNonNull(entry, "No fence was entered.").token().equals(leadership.token())) {
-      // A method that did not stop in time.
+      // The caller belongs to an earlier leadership and did not stop in time.
       throw NotLeadingException.before(leadership.election(), leadership.token());
     }
     Scope scope = new Scope(leadership, entry, outer);
@@ -224,14 +236,16 @@ final class FencedTransactions implements NodeExtension {
     ConnectionHolder holder = holder();
     Connection connection = holder.getConnection();
     if (MYSQL.contains(connection.getMetaData().getDatabaseProductName())) {
-      // First, because a refused guard rolls back: the rest of the transaction must not commit.
+      // Register the transaction first: a rejected guard rolls back, and what follows must not
+      // commit.
       guarded
           .computeIfAbsent(holder, transaction -> new Guarded(connection, new HashSet<>()))
           .scopes
           .add(scope);
       scope.entry.guardUntilReleased(connection);
     } else if (readOnly) {
-      // The guard locks a row, which such a transaction cannot do. Then it must not write at all.
+      // A read-only transaction cannot lock the fence's row, so make sure that it cannot write
+      // either.
       try (Statement statement = connection.createStatement()) {
         statement.execute("set transaction read only");
       }
@@ -249,7 +263,7 @@ final class FencedTransactions implements NodeExtension {
 
   private final class Guard implements TransactionExecutionListener {
 
-    /* An exception here prevents the transaction. */
+    /* Throwing here prevents the transaction from beginning. */
     @Override
     public void beforeBegin(TransactionExecution transaction) {
       for (Scope scope = SCOPES.get(); scope != null; scope = scope.outer) {
@@ -259,8 +273,10 @@ final class FencedTransactions implements NodeExtension {
       }
     }
 
-    /* An exception alone would leave the transaction open, and the next one on this thread would
-    join it. Therefore, roll it back first, or close its connection so that it cannot commit. */
+    /*
+     * Just throwing would leave the transaction open, and the next one on this thread would join
+     * it. So roll back first, or close the connection so that it cannot commit.
+     */
     @Override
     public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
       if (failure != null || !transaction.isNewTransaction()) {
@@ -271,7 +287,8 @@ final class FencedTransactions implements NodeExtension {
           guard(scope, transaction.isReadOnly());
         } catch (StaleTokenException e) {
           NotLeadingException stopped = stop(scope).stopped(scope.leadership, e);
-          // After an exception, Spring resumes a suspended transaction, and so would a rollback.
+          // Both the exception and the rollback would resume a suspended transaction, so do this
+          // only if there is none.
           if (transaction instanceof DefaultTransactionStatus status
               && status.getSuspendedResources() == null) {
             manager.rollback(status);
@@ -289,11 +306,13 @@ final class FencedTransactions implements NodeExtension {
       }
     }
 
-    /* An exception here rolls back, unless it is a TransactionException: after that, the next use of
-    the connection would commit the transaction. */
+    /*
+     * Throwing here causes a rollback, except for a TransactionException: after that, the next use
+     * of the connection would commit the transaction.
+     */
     @Override
     public void beforeCommit(TransactionExecution transaction) {
-      // Only after the lease has expired, because the check costs a round trip.
+      // Check the connection only after the lease has expired, because it costs a round trip.
       Scope present = SCOPES.get();
       if (present != null && !present.leadership.isHeld() && endIfLost(transaction)) {
         throw new IllegalStateException("The connection was closed before the commit.");
@@ -319,7 +338,10 @@ final class FencedTransactions implements NodeExtension {
       endIfLost(transaction);
     }
 
-    /** Whether the connection of a fenced method is gone; then the rollback is skipped. */
+    /**
+     * Returns whether a fenced method has lost its connection, and if so, makes Spring skip the
+     * rollback.
+     */
     private boolean endIfLost(TransactionExecution transaction) {
       if (!inDatabase || SCOPES.get() == null || !transaction.isNewTransaction()) {
         return false;
@@ -328,7 +350,7 @@ final class FencedTransactions implements NodeExtension {
       try {
         connection = holder().getConnection();
       } catch (RuntimeException e) {
-        return false; // An exception of this listener would prevent the rollback.
+        return false; // Throwing from this listener would prevent the rollback.
       }
       if (!LostConnection.isLost(connection)) {
         return false;

@@ -21,16 +21,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One periodic job: carries out what {@link JobRules} decide. The scheduler's thread records the
- * start of a run just before it calls the method. So no other leader runs the job again, and a run
- * that still waits for a thread at a handover is left to the next leader.
+ * A periodic job, which carries out the decisions of {@link JobRules}. The scheduler thread records
+ * the start of a run in the store immediately before it calls the method. As a result, no other
+ * leader repeats the run, and a run that is still queued during a handover is left to the next
+ * leader.
  */
 final class Job {
 
-  /* Applications configure the log of all jobs by this name. */
+  /* Applications configure the logging of all jobs under this name. */
   private static final Logger LOG = System.getLogger("io.primacy.spring.JobRunner");
 
-  /** The pause after the store has failed. */
+  /** The delay before a retry after a store failure, in milliseconds. */
   static final long RETRY = Duration.ofSeconds(10).toMillis();
 
   private final String name;
@@ -39,7 +40,9 @@ final class Job {
   private final TimeSource time;
   private volatile Definition definition;
 
-  /* Held by the thread that decides and calls the method, which alone writes the other fields. */
+  /*
+   * Held by the thread that decides and calls the method. Only that thread writes the other fields.
+   */
   private final AtomicBoolean busy = new AtomicBoolean();
   private volatile Optional<Memory> written = Optional.empty();
   private volatile @Nullable Run lastRun;
@@ -48,7 +51,7 @@ final class Job {
   /** What the application has scheduled. It changes when Spring recreates the bean. */
   private record Definition(JobRules rules, SpringTask task, TaskHandle handle, long since) {}
 
-  /** The last write to the store, if it failed. */
+  /** The most recent write to the store, if it failed. */
   private record Failure(Leadership leadership, long nanoTime) {}
 
   Job(
@@ -70,7 +73,7 @@ final class Job {
         rules, task, new TaskHandle(task, this::millisUntilNext), time.nanoTime());
   }
 
-  /** Continues a cancelled job with the task of a new bean. */
+  /** Resumes a cancelled job with the task of a recreated bean. */
   void replace(JobRules rules, SpringTask task) {
     definition = define(rules, task);
   }
@@ -83,7 +86,10 @@ final class Job {
     return definition.handle();
   }
 
-  /** Submits the job to its scheduler if it is due before the next check, or needs a record. */
+  /**
+   * Submits the job to its scheduler if it is due before the next check, or if its record needs an
+   * update.
+   */
   void check() {
     Run run = lastRun;
     if (run != null) {
@@ -113,7 +119,10 @@ final class Job {
         && millisSince(last.nanoTime()) < RETRY;
   }
 
-  /* Decides again, so it does no harm if the scheduler calls this late or too often. */
+  /*
+   * Runs the job if it is due. It decides afresh, so a late or duplicate call by the scheduler is
+   * harmless.
+   */
   private void attempt() {
     if (busy.compareAndSet(false, true)) {
       try {
@@ -137,7 +146,7 @@ final class Job {
     if (!decision.last().equals(now.stored())) {
       try {
         if (!replace(leadership, now.stored(), next)) {
-          return; // The next check sees what the store contains instead.
+          return; // The store had another record, which the next check will see.
         }
       } catch (ElectionException e) {
         reportFailure(leadership, decision.runs(), e);
@@ -155,7 +164,7 @@ final class Job {
     }
   }
 
-  /** What this process knows for sure, even if the store does not contain it. */
+  /** This process's own knowledge of the last run, which may be newer than the store's. */
   private Optional<Memory> memory() {
     Optional<Memory> last = written;
     Run run = lastRun;
@@ -190,7 +199,7 @@ final class Job {
       }
     }
 
-    /** Adds the end of this run to a record that lacks it. */
+    /** Adds this run's outcome to a record that still shows it as running. */
     JobRun withEnd(JobRun run) {
       End known = end;
       return known != null
@@ -201,7 +210,7 @@ final class Job {
           : run;
     }
 
-    /* If this fails, the next check repeats it. */
+    /* Writes the outcome to the store. If that fails, the next check retries. */
     private CompletionStage<Boolean> recordEnd(Outcome outcome) {
       end = new End(outcome, millisSince(start));
       if (!leadership.isHeld()) {
@@ -224,7 +233,7 @@ final class Job {
     }
   }
 
-  /** Whether the store contains the new run now. Otherwise, it did not contain the expected one. */
+  /** Replaces the job's record. Returns false if the store did not contain the expected run. */
   private boolean replace(Leadership leadership, Optional<JobRun> expected, JobRun run) {
     Duration limit = context.timing().callTimeout().multipliedBy(20);
     try {

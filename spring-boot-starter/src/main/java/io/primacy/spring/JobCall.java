@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One run of a job. It ends when the method has returned and its asynchronous work is done, or when
- * Primacy interrupts it. An interrupted run is unfinished even if the method then returns normally,
- * because that is how many methods respond to an interrupt.
+ * Primacy interrupts it. An interrupted run counts as unfinished even if the method returns
+ * normally, because many methods respond to an interrupt that way.
  */
 final class JobCall {
 
-  /* Set from the moment the scheduler's thread calls the task until it reaches the proxy. */
+  /* Carries the run from the scheduler's call of the task to the proxy, on the same thread. */
   private static final ThreadLocal<@Nullable JobCall> CALLING = new ThreadLocal<>();
 
   private final Leadership leadership;
@@ -41,7 +41,7 @@ final class JobCall {
     this.recorded = outcome.thenCompose(record);
   }
 
-  /** The run that this thread is beginning. Methods that the job calls in turn receive none. */
+  /** Takes the run that this thread is starting. Nested calls made by the job get null. */
   static @Nullable JobCall take() {
     JobCall call = CALLING.get();
     CALLING.remove();
@@ -67,7 +67,7 @@ final class JobCall {
     }
   }
 
-  /** Makes work a part of this run. */
+  /** Makes this run wait for asynchronous work. */
   void include(Future<?> work) {
     openParts.incrementAndGet();
     if (work instanceof CompletableFuture<?> completable) {
@@ -102,14 +102,14 @@ final class JobCall {
     return outcome.isDone();
   }
 
-  /** Notices the end of futures that do not report it. */
+  /** Polls the futures that have no completion callback. */
   void poll() {
     polls.forEach(Runnable::run);
   }
 
   /**
-   * Waits until the run has ended, and the store contains that or has failed to accept it. It does
-   * not wait for the store after the leadership has ended, because the store may be down.
+   * Waits until the run has ended and its outcome has been written, or the write has failed. Once
+   * the leadership is over, it no longer waits for the write, because the store may be down.
    */
   void await() throws InterruptedException {
     while (!recorded.isDone() && (!hasEnded() || leadership.isHeld())) {
@@ -117,7 +117,7 @@ final class JobCall {
       try {
         recorded.get(JobContext.CHECK_EVERY, TimeUnit.MILLISECONDS);
       } catch (ExecutionException | TimeoutException e) {
-        // The condition of the loop tells them apart, and the job logs a failure.
+        // The loop condition handles both cases, and the job logs a failure.
       }
     }
   }

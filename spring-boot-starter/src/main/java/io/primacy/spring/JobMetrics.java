@@ -18,8 +18,8 @@ import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.context.ApplicationListener;
 
 /**
- * Registers the meters of the periodic jobs. All instances report the values that the store
- * contains. An unknown value is not a number, so that alerts ignore it.
+ * Registers the meters of the periodic jobs. All instances report the values in the store. Unknown
+ * values are NaN, so that alerts ignore them.
  */
 final class JobMetrics implements NodeExtension, ApplicationListener<ApplicationStartedEvent> {
 
@@ -30,7 +30,7 @@ final class JobMetrics implements NodeExtension, ApplicationListener<Application
   private String registeredAs = ""; // The name of this instance. Guarded by this.
 
   /**
-   * @param registry empty without the actuator; then there are no meters
+   * @param registry null without the actuator, in which case there are no meters
    */
   JobMetrics(@Nullable MeterRegistry registry, PrimacyLifecycle lifecycle) {
     this.registry = registry;
@@ -40,7 +40,7 @@ final class JobMetrics implements NodeExtension, ApplicationListener<Application
   @Override
   public void open(NodeStatus node) {
     elections = node.elections();
-    register(); // After a restart of the context.
+    register(); // Needed when the context restarts.
   }
 
   /** Spring has scheduled all methods, so the jobs are known. */
@@ -51,19 +51,19 @@ final class JobMetrics implements NodeExtension, ApplicationListener<Application
     register();
   }
 
-  /** If this instance takes another name, all its meters are removed. */
+  /** Registers the meters again if this instance was renamed, which removes all its meters. */
   @Override
   public void phaseChanged(String election, LifecycleState before, LifecycleState now) {
     register();
   }
 
-  /** The meters are removed with those of the elections. */
+  /** ElectionMetrics removes these meters together with its own. */
   @Override
   public synchronized void close() {
     registeredAs = "";
   }
 
-  /* The job of a lazy or scoped bean. */
+  /* Registers a job that a lazy or scoped bean added after startup. */
   private synchronized void registerLate(JobRunner runner, String job) {
     if (registry != null && !registeredAs.isEmpty()) {
       register(registry, runner, job);

@@ -8,15 +8,15 @@ import java.util.Optional;
 import org.springframework.aop.scope.ScopedProxyUtils;
 
 /**
- * The names under which the store knows the jobs of one election. A name must not change between
- * versions of Primacy, or when Spring recreates a bean, because a job with a new name runs again.
+ * Assigns the names under which the store records an election's jobs. A name must stay the same
+ * across Primacy versions and when Spring recreates a bean, because a renamed job runs again.
  */
 final class JobNames {
 
-  /** Leaves room for the number of a further schedule. */
+  /** Leaves room for the number that is appended when a method has several schedules. */
   private static final int LONGEST_NAME = 110;
 
-  /** The kinds of schedules, in the order in which those of one method are numbered. */
+  /** The kinds of schedule, in the order in which a method's schedules are numbered. */
   enum Kind {
     RATE,
     DELAY,
@@ -39,7 +39,7 @@ final class JobNames {
 
   private final List<Entry> entries = new ArrayList<>();
 
-  /** Sets the next name aside for a schedule, unless the record is full. */
+  /** Reserves the next name for a schedule, unless the jobs record is full. */
   synchronized void reserve(LeaderOnlyMethod method, Kind kind) {
     if (entries.size() < JobHistory.MOST_JOBS) {
       List<String> used = entries.stream().map(entry -> entry.name).toList();
@@ -89,7 +89,7 @@ final class JobNames {
         (bean + "." + found.method().getName())
             .replaceAll("[^A-Za-z0-9._-]+", "-")
             .replaceFirst("^[^A-Za-z0-9]+", "");
-    // The end names the method.
+    // Truncate at the front, because the method name is at the end.
     String end = name.substring(Math.max(0, name.length() - LONGEST_NAME));
     return Names.isValid(end) ? end : "job" + end;
   }
@@ -97,7 +97,7 @@ final class JobNames {
   /**
    * Checks the name that an annotation gives to a job.
    *
-   * @throws StartupException if the store cannot contain it
+   * @throws StartupException if it is not a valid name
    */
   static void requireValidName(LeaderOnlyMethod found) {
     String name = found.annotation().job();

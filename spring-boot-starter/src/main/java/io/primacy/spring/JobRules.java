@@ -10,24 +10,27 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides whether the leader runs a periodic job now, and what the store remembers of it. A pure
+ * Decides whether the leader runs a periodic job now, and what to record in the store. A pure
  * function of the last run and the time.
  *
- * @param makesUpMissed whether one catch-up run of a cron job replaces the runs that were missed
- * @param repeatsUnfinished whether a run that did not end is repeated, once
+ * <p>A job is "settled" up to a time when every run that was due by then has been started or
+ * counted as missed.
+ *
+ * @param makesUpMissed whether one catch-up run replaces the missed runs of a cron job
+ * @param repeatsUnfinished whether an unfinished run is repeated, once
  */
 record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfinished) {
 
-  /** The clocks of two instances can differ by this much without a report. */
+  /** Clock skew between two instances that is tolerated without a warning. */
   static final long CLOCK_TOLERANCE = Duration.ofMinutes(1).toMillis();
 
-  /** The time of a recovery comes from another clock, which may be this far behind. */
+  /** The time of a store recovery comes from another clock, which may be this far behind. */
   static final long RECOVERY_TOLERANCE = Duration.ofSeconds(10).toMillis();
 
-  /** A run that begins so late continues the rhythm of a fixed rate. */
+  /** A fixed-rate run that starts at most this late does not shift the following runs. */
   private static final long ON_TIME = Duration.ofSeconds(1).toMillis();
 
-  /** A job that runs each minute misses so many runs in a week. */
+  /** The limit for counting missed runs: about a week's worth for a job that runs every minute. */
   private static final int MAX_COUNTED = 10_000;
 
   private static final String DELAYED =
@@ -39,14 +42,14 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
           + " busy.";
 
   /**
-   * The leader at one moment.
+   * The leader's situation at one moment.
    *
-   * @param now on its clock for the time of the day, like the times in a {@link JobRun}
-   * @param leadingFor how long it has led with this job
-   * @param startedFor how long ago its application scheduled the job
-   * @param afterUnrecorded whether earlier leaders can have run jobs without a record of it, as the
-   *     first versions did
-   * @param failover how long a change of leader can take; a cron job still runs if it is so late
+   * @param now its wall-clock time, like the times in a {@link JobRun}
+   * @param leadingFor how long it has been both leader and in charge of this job
+   * @param startedFor how long ago the application scheduled the job
+   * @param afterUnrecorded whether earlier leaders may have run jobs without recording them, as the
+   *     first Primacy versions did
+   * @param failover how long a failover can take; a cron job that is at most this late still runs
    * @param recoveredAt when the store was last recovered; it may have lost runs before that time
    */
   record Moment(
@@ -60,23 +63,23 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
       Optional<Instant> recoveredAt) {}
 
   /**
-   * What this process last knew about the job as its leader.
+   * What this process last knew about the job while it was the leader.
    *
-   * @param token of that leadership
+   * @param token the fencing token of that leadership
    */
   record Memory(long token, JobRun run) {}
 
   /**
    * What to do.
    *
-   * @param last what the store has to contain first
-   * @param runs whether the job runs then
-   * @param nextAt when it runs otherwise
-   * @param notices what to log when the store contains it
+   * @param last the record that must be in the store first
+   * @param runs whether to run the job once it is
+   * @param nextAt when the job is due, if it does not run now
+   * @param notices what to log once the record is stored
    */
   record Decision(Optional<JobRun> last, boolean runs, long nextAt, List<Notice> notices) {}
 
-  /** A sentence for the log. */
+  /** A log message. */
   record Notice(boolean warning, String text) {}
 
   /** How a run ended. */
@@ -102,7 +105,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
         .orElseGet(evaluation::first);
   }
 
-  /** Whether the store lacks a run or its end: the write failed, or the store has lost it. */
+  /** Whether the store is missing a run or its outcome, because the write failed or was lost. */
   private static boolean isNewer(JobRun mine, JobRun stored) {
     return mine.token() >= stored.token()
         && mine.settledAt() >= stored.settledAt()
@@ -110,8 +113,8 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
   }
 
   /**
-   * The run after its end. An interrupted run stays open, so that the next leader treats it like
-   * one whose instance crashed, whichever version that leader has.
+   * The record of a run that has ended. An interrupted run stays open, so that a next leader of any
+   * version treats it like a run whose instance crashed.
    *
    * @param returnedAt when the method returned to the scheduler
    */
@@ -129,11 +132,14 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
     if (countsFromEnd() && isRunning(run)) {
       return JobSchedule.NEVER;
     }
-    // A standby with a new schedule must not report a run as overdue that the leader does not have.
+    // A standby with a newer schedule must not report a run as overdue that the leader's schedule
+    // does not contain.
     return hasChanged(run) && run.nextAt() > 0 ? run.nextAt() : schedule.next(run.settledAt());
   }
 
-  /** As {@link #nextAfter}, but also before the first record, and with the initial delay. */
+  /**
+   * Like {@link #nextAfter}, but includes the initial delay and also works before the first record.
+   */
   long expectedAt(Optional<JobRun> last, long now, long startedFor) {
     if (!(schedule instanceof Every every)) {
       return schedule.next(now);
@@ -172,7 +178,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
         interrupted);
   }
 
-  /** Records that nothing is due up to a time, and the schedule that applies after it. */
+  /** Settles the job up to a time, and records the schedule that applies from then on. */
   private JobRun settle(JobRun run, long moreMissed, long at) {
     long next = schedule.next(at);
     return new JobRun(
@@ -205,7 +211,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
     }
   }
 
-  /** The times after one instant, up to and including another. */
+  /** The due times after one instant, up to and including another. */
   private Times times(long after, long until) {
     long first = schedule.next(after);
     if (schedule instanceof Every every) {
@@ -223,7 +229,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
     private final Moment moment;
     private final long now;
     private final long leadingSince;
-    private final long notBefore; // The initial delay.
+    private final long notBefore; // When the initial delay ends.
 
     /* Up to this time, another leader may have begun runs that the store has lost. */
     private final long uncertainUntil;
@@ -245,8 +251,10 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
               .orElse(0L);
     }
 
-    /* An initial delay of a whole period or more concerns only the very first run. So the job
-    also runs if each instance lives for a shorter time. */
+    /*
+     * Decides for a job without a record. An initial delay of a whole period or more applies only
+     * to the very first run, so the job runs even if no instance lives that long.
+     */
     Decision first() {
       if (!(schedule instanceof Every every)) {
         return cron(found(leadingSince));
@@ -255,7 +263,8 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
       long first = isWholePeriod ? now + every.initialDelay() - moment.startedFor() : notBefore;
       long unrecordedUntil = moment.afterUnrecorded() ? now : uncertainUntil;
       if (unrecordedUntil > 0 && unrecordedUntil + every.period() > now) {
-        first = Math.max(first, unrecordedUntil + every.period()); // Late is safer than twice.
+        // Running late is safer than running twice.
+        first = Math.max(first, unrecordedUntil + every.period());
         warn(
             "Its first recorded run is at "
                 + time(first)
@@ -275,7 +284,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
     }
 
     /**
-     * @param remembered whether this process knows the run at first hand
+     * @param remembered whether the run comes from this process's memory instead of the store
      */
     Decision after(JobRun last, boolean remembered) {
       JobRun run = last;
@@ -311,7 +320,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
         }
         run = withResult(run, Result.UNFINISHED, run.tookMillis(), run.interrupted());
       } else if (isRunning(run) && !remembered) {
-        // The store recorded the start, but its answer was lost, so the run has not begun.
+        // The store recorded the start, but the reply was lost, so the method was never called.
         return start(run.result(), run.missed(), run.settledAt());
       }
       return schedule instanceof Every every
@@ -319,14 +328,14 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
           : cron(skipUncertain(adoptSchedule(run)));
     }
 
-    /** How far in the future the very first run can be settled. */
+    /** How far in the future a job can be settled because of a long initial delay. */
     private long lead() {
       return schedule instanceof Every every
           ? Math.max(0, every.initialDelay() - every.period())
           : 0;
     }
 
-    /* The repetition stands in for missed runs. A cron time that is still on time follows it. */
+    /* The repeated run also replaces missed runs. A cron run that is still on time follows it. */
     private Decision repeat(JobRun unfinished, String found) {
       warn(found + ". It is repeated now.");
       boolean isCron = !(schedule instanceof Every);
@@ -363,7 +372,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
       if (Math.max(next, notBefore) > now) {
         return later(run, Math.max(next, notBefore));
       }
-      // A shorter period does not apply to the time before the change.
+      // A shortened period does not apply retroactively.
       long due = hasChanged(run) ? Math.max(next, Math.min(run.nextAt(), leadingSince)) : next;
       long missed = (now - due) / every.period();
       if (due <= leadingSince || missed > 0) {
@@ -380,7 +389,10 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
       return start(Result.RUNNING, run.missed() + missed, now - next <= ON_TIME ? next : now);
     }
 
-    /* A new schedule applies from this leadership on, except for a time that both schedules have. */
+    /*
+     * A new schedule applies from the start of this leadership. A missed time that is in both the
+     * old and the new schedule stays due.
+     */
     private JobRun adoptSchedule(JobRun run) {
       if (!hasChanged(run)) {
         return run;
@@ -398,7 +410,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
       return settle(run, 0, Math.max(run.settledAt(), isShared ? former - 1 : leadingSince));
     }
 
-    /** The first time that is not settled, and at most a failover before this leadership. */
+    /** The first unsettled due time that is at most one failover before this leadership began. */
     private long nextOnTime(JobRun run) {
       return schedule.next(Math.max(run.settledAt(), leadingSince - moment.failover() - 1));
     }

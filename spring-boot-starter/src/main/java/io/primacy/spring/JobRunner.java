@@ -35,9 +35,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.NestedExceptionUtils;
 
 /**
- * Checks several times a second which jobs of one election are due, while this instance leads, and
+ * While this instance leads, checks several times a second which of an election's jobs are due, and
  * hands them to the application's scheduler. No check depends on an earlier one, so a wake-up
- * cannot be lost. The check has its own thread, because a long job can occupy the scheduler.
+ * cannot be lost. The checks have their own thread, because a long job can occupy the scheduler.
  */
 final class JobRunner implements Component, JobContext {
 
@@ -50,7 +50,7 @@ final class JobRunner implements Component, JobContext {
   private final List<Job> jobs = new CopyOnWriteArrayList<>();
   private final Set<OneTimeRun> postponed = ConcurrentHashMap.newKeySet();
   private volatile Consumer<String> onNewJob = name -> {};
-  private volatile @Nullable JobHistory history; // Once there is a job.
+  private volatile @Nullable JobHistory history; // Set when the first job is added.
   private volatile @Nullable Term term;
 
   /** One leadership. */
@@ -63,7 +63,7 @@ final class JobRunner implements Component, JobContext {
     /* The time of the last recovery of the store. No job runs before it is known. */
     volatile @Nullable CompletableFuture<Optional<Instant>> recovery;
 
-    /* Confined to the checks. */
+    /* Accessed only by the thread that runs the checks. */
     long askedAt;
     boolean problemLogged;
 
@@ -80,9 +80,9 @@ final class JobRunner implements Component, JobContext {
   }
 
   /**
-   * Runs a job from now on, until the result is cancelled.
+   * Schedules a job until the returned handle is cancelled.
    *
-   * @param name identifies it in the store, for all versions of the application
+   * @param name identifies it in the store, across all versions of the application
    */
   TaskHandle add(String name, JobRules rules, SpringTask task) {
     TaskHandle handle;
@@ -104,7 +104,7 @@ final class JobRunner implements Component, JobContext {
     return handle;
   }
 
-  /** Follows the record of the jobs in elections that were opened again. */
+  /** Watches the jobs record again after the elections were reopened. */
   synchronized void reopened() {
     if (history != null) {
       history = elections.election(election).jobs(Set.copyOf(names()));
@@ -202,7 +202,7 @@ final class JobRunner implements Component, JobContext {
     }
   }
 
-  /* An exception must neither end the periodic check nor affect the other jobs. */
+  /* An exception must neither stop the periodic check nor affect other jobs. */
   private void guarded(Term present, Runnable step) {
     try {
       step.run();
@@ -270,7 +270,7 @@ final class JobRunner implements Component, JobContext {
   }
 
   /**
-   * The longest time in which no job can begin: the leader drains, and crashes at the end of it.
+   * The longest gap in which no job can start: the leader drains, and crashes at the drain limit.
    */
   static Duration failover(Timing timing) {
     return timing.drainLimit().plus(timing.worstCaseFailover(0));
@@ -285,7 +285,7 @@ final class JobRunner implements Component, JobContext {
     return view.token().filter(token -> token.value() >= leadership.token().value()).isPresent();
   }
 
-  /** Whether the election had leaders before, and the store knows no run of any job. */
+  /** Whether the election has had earlier leaders, although the store has no run of any job. */
   private static boolean isAfterUnrecorded(ElectionView view, Collection<JobRun> runs) {
     return runs.stream().allMatch(run -> run.startedAt() == 0)
         && (view.transitions().size() > 1

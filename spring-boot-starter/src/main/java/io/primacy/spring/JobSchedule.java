@@ -13,19 +13,22 @@ import org.springframework.scheduling.support.SimpleTriggerContext;
 /** When a periodic job runs. All times are milliseconds since 1970-01-01 UTC. */
 sealed interface JobSchedule {
 
-  /** Shorter periods are not remembered, because that would cost more than a missed run. */
+  /**
+   * Runs with a shorter period are not recorded, because the writes would cost more than a missed
+   * run.
+   */
   Duration SHORTEST = Duration.ofMinutes(1);
 
   /** There is no next run. */
   long NEVER = Long.MAX_VALUE;
 
-  /** The next run after the time at which the last one was settled. */
+  /** The first due time after the time up to which the job is settled. */
   long next(long settledAt);
 
-  /** Whether the period is so long that the store remembers the runs. */
+  /** Whether the period is long enough for the runs to be recorded in the store. */
   boolean isLong();
 
-  /** A short text for the store, which changes with the schedule. */
+  /** A short identifier for the store, which changes when the schedule does. */
   String id();
 
   /**
@@ -36,7 +39,7 @@ sealed interface JobSchedule {
    */
   record Every(long period, boolean afterEnd, long initialDelay) implements JobSchedule {
 
-    /** Longer than any application runs, and short enough to calculate with. */
+    /** Longer than any application runs, but short enough not to overflow. */
     private static final Duration LONGEST = Duration.ofDays(365_000);
 
     static Every of(Duration period, boolean afterEnd, Duration initialDelay) {
@@ -66,15 +69,16 @@ sealed interface JobSchedule {
   }
 
   /**
-   * Certain times of the day.
+   * A cron schedule.
    *
-   * @param zone that of the scheduler, which applies if the trigger has none
+   * @param zone the scheduler's time zone, which applies if the trigger has none
    */
   record Cron(CronTrigger trigger, ZoneId zone, String id) implements JobSchedule {
 
     /**
-     * A trigger does not reveal its zone, so the id covers its times in a past winter and summer.
-     * It is a hash, because 150 expressions of any length would not fit into the record.
+     * A trigger does not expose its time zone, so the id includes its due times in a past winter
+     * and summer. The id is a hash, because 150 expressions of arbitrary length would not fit into
+     * the record.
      */
     static Cron of(CronTrigger trigger, ZoneId zone) {
       Cron times = new Cron(trigger, zone, "");
@@ -99,7 +103,9 @@ sealed interface JobSchedule {
       }
     }
 
-    /** Each minute with a run contains the same seconds. */
+    /**
+     * Checking one minute is enough, because a cron expression matches the same seconds in each.
+     */
     @Override
     public boolean isLong() {
       long minute = SHORTEST.toMillis();

@@ -10,8 +10,8 @@ import java.util.Optional;
  *
  * @param last the last run; empty if it has never run, or before the first answer of the store
  * @param nextAt when it runs next, in the past if it is overdue; {@link JobSchedule#NEVER} if that
- *     is not known
- * @param now when this was asked
+ *     is unknown
+ * @param now the time of this snapshot
  */
 record JobStatus(String job, Optional<JobRun> last, long nextAt, long now) {
 

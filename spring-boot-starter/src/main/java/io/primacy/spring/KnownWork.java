@@ -21,8 +21,8 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils.MethodFilter;
 
 /**
- * Finds what this instance would do as the leader, so that an instance without work can give way.
- * Code that only asks {@code Leadership.isHeld()} cannot be found.
+ * Lists the work that this instance would do as leader, so that an instance without work can yield
+ * to one with work. Code that only calls {@code Leadership.isHeld()} cannot be detected.
  */
 final class KnownWork {
 
@@ -69,7 +69,8 @@ final class KnownWork {
 
   private static boolean listens(Class<?> type) {
     try {
-      // The events are not ApplicationEvents, so such a listener receives them as a payload.
+      // Leadership events are not ApplicationEvents, so an ApplicationListener receives them as a
+      // payload.
       ResolvableType event = ResolvableType.forClass(ApplicationListener.class, type).getGeneric();
       return isLeadershipEvent(event.getGeneric().toClass())
           || !MethodIntrospector.selectMethods(type, (MethodFilter) KnownWork::listens).isEmpty();

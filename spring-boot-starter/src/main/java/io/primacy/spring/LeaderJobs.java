@@ -36,12 +36,12 @@ import org.springframework.scheduling.config.Task;
 import org.springframework.scheduling.support.CronTrigger;
 
 /**
- * Steps between Spring's tasks and the application's scheduler. Spring still creates, lists and
- * cancels the tasks of methods with {@link LeaderOnly}, but a standby does not call them.
+ * Sits between Spring's scheduled tasks and the application's scheduler. Spring still creates,
+ * lists and cancels the tasks of {@link LeaderOnly} methods, but a standby does not call them.
  *
- * <p>Tasks with a long period go to the {@link JobRunner} of their election. Spring counts a period
- * from the start of each instance, so a daily job would never run, or run several times a day, if
- * the leader changes daily.
+ * <p>Tasks with a long period go to their election's {@link JobRunner}. Spring measures a period
+ * from the start of each instance, so if the leader changed daily, a daily job would run never or
+ * several times a day.
  */
 final class LeaderJobs implements SchedulingConfigurer, Ordered, DisposableBean {
 
@@ -51,7 +51,8 @@ final class LeaderJobs implements SchedulingConfigurer, Ordered, DisposableBean 
   private final TaskOwners owners;
   private final Environment properties;
   private final Map<JobRunner, JobNames> names = new ConcurrentHashMap<>();
-  private @Nullable ThreadPoolTaskScheduler fallback; // If a configurer has removed the scheduler.
+  // Used if a configurer has removed the scheduler.
+  private @Nullable ThreadPoolTaskScheduler fallback;
 
   LeaderJobs(PrimacyLifecycle lifecycle, TaskOwners owners, Environment properties) {
     this.properties = properties;
@@ -59,7 +60,7 @@ final class LeaderJobs implements SchedulingConfigurer, Ordered, DisposableBean 
     this.owners = owners;
   }
 
-  /** After the configurers of the application, which can add tasks and replace the scheduler. */
+  /** Runs after the application's configurers, which can add tasks and replace the scheduler. */
   @Override
   public int getOrder() {
     return LOWEST_PRECEDENCE;
@@ -70,7 +71,8 @@ final class LeaderJobs implements SchedulingConfigurer, Ordered, DisposableBean 
     if (lifecycle.found().isEmpty() && owners.isEmpty()) {
       return;
     }
-    // Spring would convert other interval tasks later, and hide their runnables in new ones.
+    // Convert plain interval tasks now. Spring would do it later, and wrap their runnables so that
+    // they could not be recognized.
     registrar.setFixedRateTasksList(convert(registrar.getFixedRateTaskList(), LeaderJobs::asRate));
     registrar.setFixedDelayTasksList(
         convert(registrar.getFixedDelayTaskList(), LeaderJobs::asDelay));
@@ -82,7 +84,8 @@ final class LeaderJobs implements SchedulingConfigurer, Ordered, DisposableBean 
             registrar.getTriggerTaskList())) {
       owners.addTasksOfConfigurers(tasks, lifecycle.found());
     }
-    // Spring schedules the kinds in another order than that of their numbers.
+    // Reserve the names first, because Spring schedules the kinds in a different order than they
+    // are numbered.
     registrar.getFixedRateTaskList().forEach(task -> reserve(task, Kind.RATE, every(task)));
     registrar.getFixedDelayTaskList().forEach(task -> reserve(task, Kind.DELAY, every(task)));
     registrar.getCronTaskList().forEach(task -> reserve(task, Kind.CRON, cron(task)));
@@ -139,7 +142,10 @@ final class LeaderJobs implements SchedulingConfigurer, Ordered, DisposableBean 
     return names.computeIfAbsent(lifecycle.jobs(method.annotation()), runner -> new JobNames());
   }
 
-  /** What Spring takes for the application's scheduler. Other tasks pass through unchanged. */
+  /**
+   * The scheduler that Spring sees instead of the application's. Tasks without {@link LeaderOnly}
+   * pass through unchanged.
+   */
   private final class Scheduler implements TaskScheduler {
 
     private final TaskScheduler target;
@@ -149,8 +155,8 @@ final class LeaderJobs implements SchedulingConfigurer, Ordered, DisposableBean 
     }
 
     /**
-     * Spring adds an initial delay to the time of this clock, and passes on only the sum. The rules
-     * need the exact delay, to compare it with the period.
+     * Spring adds the initial delay to this clock's time and passes on only the sum. The rules
+     * compare the exact delay with the period, so the clock remembers its reading.
      */
     @Override
     public Clock getClock() {
@@ -218,7 +224,7 @@ final class LeaderJobs implements SchedulingConfigurer, Ordered, DisposableBean 
       return every.isLong() ? asJob(task, kind, clock -> every) : Optional.empty();
     }
 
-    /** Makes a task a job whose runs are recorded, if it belongs to a method of the leader. */
+    /** Turns a task of a {@link LeaderOnly} method into a job whose runs are recorded. */
     private Optional<ScheduledFuture<?>> asJob(
         Runnable task, Kind kind, Function<Clock, JobSchedule> schedule) {
       LeaderOnlyMethod method = owners.of(task).orElse(null);
@@ -265,7 +271,7 @@ final class LeaderJobs implements SchedulingConfigurer, Ordered, DisposableBean 
     }
   }
 
-  /** A clock that remembers what it last told each thread. */
+  /** A clock that remembers the last time it returned to each thread. */
   private static final class RecordingClock extends Clock {
 
     private static final ThreadLocal<@Nullable Instant> LAST = new ThreadLocal<>();

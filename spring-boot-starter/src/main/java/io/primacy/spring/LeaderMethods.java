@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
 
 /**
- * Runs the methods with {@link LeaderOnly} of one election while this instance leads. Lets them
- * finish before another instance leads.
+ * Runs an election's {@link LeaderOnly} methods while this instance leads, and lets them finish
+ * before a handover.
  */
 final class LeaderMethods implements Component {
 
@@ -30,13 +30,14 @@ final class LeaderMethods implements Component {
   private final ApplicationEventPublisher events;
   private final StartupWork startupWork = new StartupWork();
   private final UnfinishedWork unfinished;
-  private final Map<String, JobCall> jobs = new ConcurrentHashMap<>(); // The last run of each.
+  // The latest run of each job.
+  private final Map<String, JobCall> jobs = new ConcurrentHashMap<>();
 
   /* All guarded by this. */
-  private @Nullable Leadership leadership; // Only while methods may begin.
+  private @Nullable Leadership leadership; // Null while no method may start.
   private final Map<Thread, Call> running = new HashMap<>();
 
-  /** A method that runs. Methods that it calls on the same thread belong to it. */
+  /** A running method. Nested calls on the same thread count as part of it. */
   private static final class Call {
 
     private final Leadership leadership;
@@ -87,7 +88,7 @@ final class LeaderMethods implements Component {
       awaitRunning(reason);
       events.publishEvent(revoked);
     } else {
-      interruptRunning(reason); // Another instance may lead already.
+      interruptRunning(reason); // Another instance may already be leading.
       try {
         events.publishEvent(revoked);
       } finally {
@@ -96,11 +97,11 @@ final class LeaderMethods implements Component {
     }
   }
 
-  /* This thread is interrupted when little of the drain limit is left. */
+  /* This thread is interrupted shortly before the drain limit expires. */
   private void awaitRunning(EndReason reason) {
     while (true) {
       try {
-        awaitThreads(); // First, because only they add unfinished work.
+        awaitThreads(); // Wait for the threads first, because they can add unfinished work.
         for (JobCall job : jobs.values()) {
           job.await();
         }
@@ -121,7 +122,8 @@ final class LeaderMethods implements Component {
   }
 
   private void interruptRunning(EndReason reason) {
-    // First, so that the exception of an interrupted job does not count as its own failure.
+    // Mark the jobs first, so that an exception caused by the interrupt does not count as a failure
+    // of the job.
     jobs.values().forEach(JobCall::interrupt);
     interruptThreads(reason);
     unfinished.cancel();
@@ -148,11 +150,11 @@ final class LeaderMethods implements Component {
   }
 
   /**
-   * Runs a method. If this instance does not lead, leaves out a method without a result, except for
-   * a controller: its caller would take that for success.
+   * Runs a method. On a standby, a void method is skipped, unless a controller called it: the
+   * client would mistake that for success.
    *
-   * @param job the run of a job that the call belongs to. It may begin during a handover, because
-   *     the store already contains its start.
+   * @param job the job run that the call belongs to. It may start during a handover, because the
+   *     store has already recorded its start.
    */
   @Nullable Object run(Method method, @Nullable JobCall job, Body body) throws Exception {
     Call outer = call();
@@ -178,7 +180,8 @@ final class LeaderMethods implements Component {
   }
 
   /**
-   * Runs a task if this instance leads, like a method. The methods that it calls belong to it.
+   * Runs a task as if it were a {@link LeaderOnly} method, if this instance leads. Methods that it
+   * calls count as part of it.
    *
    * @return whether it ran
    */
@@ -206,15 +209,18 @@ final class LeaderMethods implements Component {
     return requireNonNull(call()).leadership;
   }
 
-  /** Lets work count as a part of the method that this thread runs, until the work is done. */
+  /** Treats asynchronous work as part of the current thread's method until it completes. */
   void include(Method method, Future<?> work) {
     unfinished.add(method, work);
     if (isInterrupted()) {
-      unfinished.cancel(); // The other work was cancelled before this was added.
+      unfinished.cancel(); // The cancellation happened before this work was added.
     }
   }
 
-  /** Lets a handover wait until the store contains the end of the job that this thread begins. */
+  /**
+   * Makes a handover wait until the outcome of the job that this thread is starting has been
+   * stored.
+   */
   void include(String name, JobCall job) {
     jobs.put(name, job);
     if (isInterrupted()) {
@@ -243,7 +249,8 @@ final class LeaderMethods implements Component {
   private synchronized void end() {
     Call call = running.remove(Thread.currentThread());
     if (call != null && call.interrupted) {
-      Thread.interrupted(); // The thread may belong to a pool, and its next task is not concerned.
+      // Clear the interrupt, so that it does not affect a pool thread's next task.
+      Thread.interrupted();
     }
     notifyAll();
   }

@@ -19,7 +19,7 @@ import java.lang.annotation.Target;
  *
  * <p>A returned {@code Future} or {@code CompletionStage}, and each subscription to a returned
  * {@code Mono} or {@code Flux}, count as a running method until they are done, and are cancelled
- * where a thread would be interrupted. Other work that the method leaves to other threads is not
+ * where a thread would be interrupted. Any other work that the method hands to other threads is not
  * covered.
  *
  * <p>On a class, the annotation applies to every method that other beans can call, unless the
@@ -28,7 +28,7 @@ import java.lang.annotation.Target;
  * placeholders such as <code>${reports.election}</code>.
  *
  * <p>As with {@code @Transactional}, only calls from other beans are intercepted. The application
- * does not start if Spring's proxy cannot guard the method, for example a private method, an init
+ * fails to start if Spring's proxy cannot guard the method, for example a private method, an init
  * method or a Kotlin {@code suspend fun}.
  */
 @Documented
@@ -40,35 +40,34 @@ public @interface LeaderOnly {
   String value() default "";
 
   /**
-   * Whether the database rejects each transaction that the method begins, if another leader has
-   * begun before its commit. Without this, a transaction can still be committed if this process was
-   * suspended at the wrong moment.
+   * Whether the database rejects the method's transactions once another leader has taken over.
+   * Without fencing, a transaction can still commit late if this process freezes at the wrong
+   * moment.
    *
-   * <p>Requires PostgreSQL, MySQL or MariaDB, and the transaction manager of one database;
+   * <p>Requires PostgreSQL, MySQL or MariaDB, and a transaction manager for a single database;
    * otherwise the application does not start. A statement outside of a transaction is not
    * protected, nor is a transaction on another thread. A read-only transaction cannot write.
    */
   boolean fenced() default false;
 
   /**
-   * The name under which the store remembers the runs of a method with {@code @Scheduled} and a
-   * period of at least a minute. By default the names of the bean and the method, for example
-   * {@code reports.daily}. Write the former name here when you rename one of them: a job with a new
-   * name has never run.
+   * The name under which the store records the runs of a {@code @Scheduled} method whose period is
+   * at least a minute. Defaults to the bean and method name, for example {@code reports.daily}. If
+   * you rename either of them, set this to the old name: a job with a new name counts as never run.
    */
   String job() default "";
 
   /**
-   * Whether a method with {@code @Scheduled(cron = ...)} runs as soon as an instance leads, if none
-   * led at its time. One catch-up run replaces all missed runs. Otherwise they are only reported,
-   * unless the run is late by no more than a failover takes.
+   * Whether a {@code @Scheduled(cron = ...)} method that was due while no instance led runs as soon
+   * as one does. One catch-up run replaces all missed runs. Otherwise missed runs are only
+   * reported, unless they are late by no more than a failover takes.
    */
   boolean makeUpMissed() default false;
 
   /**
-   * Whether a run of a method with {@code @Scheduled} is repeated, once, if it has not ended
-   * because its instance crashed, or Primacy interrupted it when the leadership ended. Otherwise it
-   * is only reported, because it may have done a part of its work.
+   * Whether an unfinished run of a {@code @Scheduled} method is repeated, once. A run is unfinished
+   * if its instance crashed, or if Primacy interrupted it when the leadership ended. By default it
+   * is only reported, because it may have done part of its work.
    */
   boolean repeatUnfinished() default false;
 }

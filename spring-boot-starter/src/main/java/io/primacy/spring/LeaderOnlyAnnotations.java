@@ -32,10 +32,15 @@ import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.util.ClassUtils;
 
-/** Finds the {@link LeaderOnly} that applies to a method: its own, or else that of its bean. */
+/**
+ * Finds the {@link LeaderOnly} annotation that applies to a method: its own, or else its class's.
+ */
 final class LeaderOnlyAnnotations {
 
-  /* Spring calls their methods to manage a bean, which it must do on every instance. */
+  /*
+   * Spring calls the methods of these types to manage a bean, and must be able to do so on a
+   * standby.
+   */
   private static final List<Class<?>> MANAGEMENT =
       List.of(
           Object.class,
@@ -99,13 +104,14 @@ final class LeaderOnlyAnnotations {
     EventListener listener =
         AnnotatedElementUtils.findMergedAnnotation(method, EventListener.class);
     if (listener != null) {
-      // No method of the leader can run yet, or any more, when these events are published.
+      // These events are published before the first and after the last leader-only method may run.
       return Stream.of(listener.classes(), method.getParameterTypes())
           .flatMap(Arrays::stream)
           .noneMatch(LeadershipEvent.class::isAssignableFrom);
     }
     if (isScheduled(method)) {
-      return true; // Even if it is private: it is then refused, and does not run unguarded.
+      // Include private methods, so that they are rejected instead of running unguarded.
+      return true;
     }
     return (method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC)) == 0
         && !AnnotatedElementUtils.hasAnnotation(method, Bean.class)

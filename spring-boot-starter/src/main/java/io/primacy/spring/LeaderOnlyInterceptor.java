@@ -24,7 +24,10 @@ import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.core.MethodClassKey;
 import org.springframework.util.ClassUtils;
 
-/** Ties a call of a method with {@link LeaderOnly}, and the work it returns, to the leadership. */
+/**
+ * Ties each call of a {@link LeaderOnly} method, and any asynchronous work it returns, to the
+ * leadership.
+ */
 final class LeaderOnlyInterceptor implements MethodInterceptor {
 
   private static final Logger LOG = System.getLogger(LeaderOnlyInterceptor.class.getName());
@@ -39,7 +42,8 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
   private final Set<Method> reported = ConcurrentHashMap.newKeySet();
 
   /**
-   * @param lifecycle read at the first call, because a post-processor is created before other beans
+   * @param lifecycle resolved at the first call, because post-processors are created before other
+   *     beans
    */
   LeaderOnlyInterceptor(
       ObjectProvider<? extends LeaderCalls> lifecycle, ConfigurableBeanFactory properties) {
@@ -47,7 +51,10 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
     this.lifecycle = lifecycle;
   }
 
-  /** Whether calls pass the check. A scoped proxy calls another bean, which has its own proxy. */
+  /**
+   * Whether calls of the bean go through this interceptor. A scoped proxy delegates to a bean that
+   * has its own proxy.
+   */
   static boolean isGuarded(Object bean) {
     return bean instanceof ScopedObject || Proxies.hasAdvice(bean, LeaderOnlyInterceptor.class);
   }
@@ -88,7 +95,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
     return moved != null ? moved.run(work) : work.call();
   }
 
-  /* By the result and not by the declared type, which may be Object. */
+  /* Tracks asynchronous work. It inspects the result, because the declared type may be Object. */
   private @Nullable Object follow(
       @Nullable Object result,
       LeaderMethods methods,
@@ -125,7 +132,10 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
     return result instanceof Future<?> future ? future : null;
   }
 
-  /* Not an error: the method may have committed its transaction and only wait for a message. */
+  /*
+   * This is only a warning, because the method may have committed already and only be waiting for a
+   * message.
+   */
   private void warnIfFenced(Method method, LeaderOnly annotation) {
     if (annotation.fenced() && reported.add(method)) {
       LOG.log(

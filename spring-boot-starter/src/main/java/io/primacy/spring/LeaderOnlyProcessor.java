@@ -31,17 +31,19 @@ import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProc
 import org.springframework.scheduling.config.TaskManagementConfigUtils;
 import org.springframework.util.ClassUtils;
 
-/** Puts a proxy around each bean with {@link LeaderOnly}, or refuses the bean. */
+/** Proxies each bean that uses {@link LeaderOnly}, and fails the startup if it cannot. */
 final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor
     implements ApplicationListener<ContextRefreshedEvent> {
 
   private static final long serialVersionUID = 1L;
   private static final Logger LOG = System.getLogger(LeaderOnlyProcessor.class.getName());
 
-  /* The classes of beans in creation, because another post-processor can hide them. */
+  /*
+   * The original classes of the beans being created, because another post-processor may wrap them.
+   */
   private final transient Map<Creation, Class<?>> originals = new ConcurrentHashMap<>();
 
-  /* By name, because another post-processor can hide the proxy, too. */
+  /* The names of the guarded beans, because another post-processor may wrap the proxy, too. */
   private final transient Set<String> guarded = ConcurrentHashMap.newKeySet();
 
   private final transient ObjectProvider<? extends LeaderCalls> lifecycle;
@@ -56,9 +58,11 @@ final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
       boolean proxyTargetClass) {
     this.owners = owners;
     setProxyTargetClass(proxyTargetClass);
-    // Outside of @Transactional, so that the transaction ends before the method counts as finished.
+    // Run outside @Transactional, so that the transaction ends before the method counts as
+    // finished.
     setBeforeExistingAdvisors(true);
-    // Before the one of @Async, so that the check happens on the thread that runs the method.
+    // Run before the @Async post-processor, so that the check happens on the thread that runs the
+    // method.
     setOrder(Ordered.LOWEST_PRECEDENCE - 1);
     this.lifecycle = lifecycle;
   }
@@ -73,9 +77,9 @@ final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
   }
 
   /*
-   * Spring notices only some of these references, and can then create the beans again while the
-   * scheduled tasks of the first ones go on. To return the proxy here would not help: the scheduler
-   * and message listeners would then get the bean without it.
+   * Rejects circular references to a guarded bean. Spring detects only some of them, and may then
+   * recreate the beans while the first ones' scheduled tasks keep running. Returning the proxy here
+   * would not help, because the scheduler and message listeners would then get the bare bean.
    */
   @Override
   public Object getEarlyBeanReference(Object bean, String name) {
@@ -89,7 +93,9 @@ final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
     return bean;
   }
 
-  /* Before the init methods, which must not run if they have the annotation. */
+  /*
+   * Checks the bean before its init methods run, because those must not run if they are annotated.
+   */
   @Override
   public Object postProcessBeforeInitialization(Object bean, String name) {
     Class<?> type = Proxies.classBehind(bean);
@@ -108,7 +114,7 @@ final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
       return super.postProcessAfterInitialization(bean, name);
     }
     if (original == null) {
-      requireGuardable(name, type); // The product of a FactoryBean is not initialized.
+      requireGuardable(name, type); // Spring skips the previous step for a FactoryBean's product.
     }
     Object proxy = proxy(bean, name, type);
     if (!(proxy instanceof Advised advised) || !LeaderOnlyInterceptor.isGuarded(proxy)) {
@@ -161,7 +167,7 @@ final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
                         }));
   }
 
-  /* What only the finished proxy shows. */
+  /* Makes the checks that need the finished proxy. */
   private void requireIntercepted(Method method, Class<?> type, Object proxy) {
     if (AopUtils.isCglibProxy(proxy) && !ProxyLimits.isVisible(method, proxy.getClass())) {
       throw new StartupException(ProxyLimits.invisible(method, type));

@@ -45,8 +45,8 @@ final class LeaderOnlyScanner {
   }
 
   /*
-   * Most beans do. To read all their methods would take a noticeable part of the start. The sample
-   * applications of Spring are applications.
+   * Most beans are Spring's own, and reading their methods would slow down startup. Spring's sample
+   * applications do not count as Spring.
    */
   static boolean belongsToSpring(Class<?> type) {
     String name = type.getName();

@@ -5,7 +5,7 @@ import io.primacy.election.Leadership;
 
 /**
  * Tells the application that this instance leads, or no longer leads. Receive it with
- * {@code @EventListener}. Listeners run before the next step: methods with {@link LeaderOnly} run
+ * {@code @EventListener}. Listeners are called synchronously: methods with {@link LeaderOnly} run
  * after the listeners of {@link Granted} have returned, and another instance leads after those of
  * {@link Revoked} have returned, if the reason is {@linkplain EndReason#isOrderly orderly}.
  */
@@ -18,7 +18,8 @@ public sealed interface LeadershipEvent {
   record Granted(Leadership leadership) implements LeadershipEvent {}
 
   /**
-   * The leadership ends, and all methods with {@link LeaderOnly} have returned, if it is orderly.
+   * The leadership ends. If the reason is orderly, all {@link LeaderOnly} methods have already
+   * returned.
    */
   record Revoked(Leadership leadership, EndReason reason) implements LeadershipEvent {}
 }

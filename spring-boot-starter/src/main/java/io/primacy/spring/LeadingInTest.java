@@ -14,7 +14,10 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Lets a test wait until the work of the leader has started or stopped. Needs no test artifact. */
+/**
+ * Lets a test wait until the leader's work has started or stopped. Works without {@code
+ * primacy-tck}.
+ */
 final class LeadingInTest implements NodeExtension {
 
   private static final Logger LOG = System.getLogger(LeadingInTest.class.getName());
@@ -71,7 +74,9 @@ final class LeadingInTest implements NodeExtension {
     return await(leading::isEmpty);
   }
 
-  /** A test that passes without the leadership must keep passing, so this only warns, and once. */
+  /**
+   * Only warns, and only once, because a test that does not need the leadership must still pass.
+   */
   synchronized void awaitAllOrWarn() {
     if (!gaveUp && !awaitAll()) {
       gaveUp = true;

@@ -18,7 +18,7 @@ import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Ends a transaction whose connection is gone. The database has rolled it back already. Spring
+ * Ends a transaction that has lost its connection. The database has already rolled it back. Spring
  * would try again, fail, and replace the real exception with "JDBC rollback failed".
  */
 final class LostConnection {
@@ -27,13 +27,13 @@ final class LostConnection {
 
   private static final int CHECK_SECONDS = 2;
 
-  /* What Spring calls to roll back, and to restore the connection for its pool. */
+  /* The methods that Spring calls to roll back and to reset the connection for its pool. */
   private static final Set<String> SKIPPED_METHODS =
       Set.of("rollback", "setAutoCommit", "setTransactionIsolation", "setReadOnly");
 
   private LostConnection() {}
 
-  /** Whether the connection is gone. If it only does not answer, this closes it for good. */
+  /** Whether the connection is lost. An unresponsive connection is aborted and counts as lost. */
   static boolean isLost(Connection connection) {
     try {
       if (connection.isClosed()) {
@@ -49,7 +49,7 @@ final class LostConnection {
     }
   }
 
-  /** Makes the rollback succeed. */
+  /** Makes Spring's rollback a no-op, so that it cannot fail. */
   static void skipRollback(
       PlatformTransactionManager manager, TransactionExecution transaction, Connection lost) {
     if (manager instanceof DataSourceTransactionManager
@@ -62,8 +62,8 @@ final class LostConnection {
   }
 
   /*
-   * After a rollback has failed, the transaction is no longer active, and Spring does not try again.
-   * By reflection, because most of the starter's users have no JPA.
+   * After a failed rollback, the transaction is no longer active, so Spring does not try again.
+   * This uses reflection, because JPA is optional.
    */
   private static void endJpaTransaction(@Nullable Object holder) {
     try {

@@ -29,7 +29,10 @@ final class MemoryStore implements ElectionProvider {
       "The elections are kept in memory (primacy.election.provider=memory), so every instance of"
           + " this application leads. Use this only for local development.";
 
-  /* Here, so that tokens keep rising when a context stops and starts again. Guarded by itself. */
+  /*
+   * Kept in the provider, so that tokens keep increasing when a context restarts. Guarded by
+   * itself.
+   */
   private final Map<RecordKey, StoredRecord> records = new HashMap<>();
 
   @Override

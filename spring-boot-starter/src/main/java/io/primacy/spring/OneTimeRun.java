@@ -8,8 +8,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * A task with only an initial delay. If it falls due on a standby, it waits until that instance
- * leads. Otherwise it would never run in a rolling update, where each new instance is a standby.
+ * A task that has only an initial delay. If it falls due on a standby, it waits until that instance
+ * leads. Otherwise it would never run during a rolling update, where each new instance starts as a
+ * standby.
  */
 final class OneTimeRun {
 
@@ -42,7 +43,7 @@ final class OneTimeRun {
     return begun.get() || handle.isDone();
   }
 
-  /** Tries again. Called by each check of the leader. */
+  /** Retries the task. Called by each of the leader's periodic checks. */
   void submit() {
     if (!handle.isSubmitted()) {
       handle.submit(this::run, 0);

@@ -83,7 +83,7 @@ final class PrimacyEndpoint {
         .map(view -> new Succession(view, sessions, node.clock().millis()).leader())
         .map(state -> state.name().toLowerCase(Locale.ROOT).replace('_', '-'))
         .ifPresent(state -> election.put("leader_state", state));
-    // A standby knows the process of the leader, and the leader those of all candidates.
+    // A standby knows only the leader's process; the leader knows those of all candidates.
     Map<String, String> processes = new TreeMap<>();
     sessions.forEach(
         (name, session) ->

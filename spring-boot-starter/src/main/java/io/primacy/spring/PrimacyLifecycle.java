@@ -31,8 +31,8 @@ import org.springframework.core.SpringProperties;
 import org.springframework.core.env.Environment;
 
 /**
- * Makes this instance a candidate when the application has started. When the application stops,
- * finishes the methods of the leader and hands over first, while all other beans still work.
+ * Makes this instance a candidate once the application has started. At shutdown, it lets the
+ * leader's methods finish and hands over first, while all other beans still work.
  */
 final class PrimacyLifecycle
     implements LeaderCalls, SmartInitializingSingleton, SmartLifecycle, AutoCloseable {
@@ -45,7 +45,7 @@ final class PrimacyLifecycle
   private final ObjectProvider<NodeExtension> extensions;
   private final ObjectProvider<Consumer<ElectionService.Builder>> customizers;
 
-  private volatile @Nullable ElectionService service; // A new one after each stop.
+  private volatile @Nullable ElectionService service; // Replaced when the context restarts.
 
   /* All set once, while the application starts. */
   private ElectionService.@Nullable Builder description;
@@ -56,7 +56,7 @@ final class PrimacyLifecycle
   private volatile boolean closed;
 
   /**
-   * @param names the elections of this instance; methods that name none belong to the first
+   * @param names this instance's elections; the first is the default for methods that name none
    */
   PrimacyLifecycle(
       Elections elections,
@@ -134,7 +134,7 @@ final class PrimacyLifecycle
   @Override
   public void afterSingletonsInstantiated() {
     prepare();
-    // Spring takes this checkpoint before it starts any bean, so it does not stop any either.
+    // Spring takes this checkpoint before it starts any bean, so it does not call stop() itself.
     if (DefaultLifecycleProcessor.ON_REFRESH_VALUE.equalsIgnoreCase(
         SpringProperties.getProperty(DefaultLifecycleProcessor.CHECKPOINT_PROPERTY_NAME))) {
       stop();
@@ -171,7 +171,7 @@ final class PrimacyLifecycle
     customizers.orderedStream().forEach(customizer -> customizer.accept(builder));
     KnownWork work = new KnownWork(beans);
     methods.forEach((name, ofElection) -> builder.work(name, work.of(found(ofElection))));
-    // Last, so that methods run after all other components.
+    // Add these last, so that methods run only after all other components have started.
     methods.forEach((name, component) -> builder.components(name, component, jobs(name)));
     service = builder.build();
   }
@@ -191,7 +191,7 @@ final class PrimacyLifecycle
       closed = false;
     }
     SpringLogBridge.install();
-    // Only a restart helps then, so this belongs to the liveness of the application.
+    // Only a restart helps after such a failure, so report it as a liveness failure.
     elections
         .failed()
         .thenAccept(why -> AvailabilityChangeEvent.publish(events, why, LivenessState.BROKEN));
@@ -213,7 +213,7 @@ final class PrimacyLifecycle
     running = false;
     closed = true;
     if (service != null) {
-      SpringLogBridge.install(); // Also of loggers that are new.
+      SpringLogBridge.install(); // Covers loggers that were created since startup.
       try {
         service.close();
       } finally {

@@ -9,8 +9,9 @@ import io.primacy.election.service.NodeStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds the labels that the alerts of Primacy require to the metrics that the application registers
- * itself, for example those of a shard group. A bean, because a registry reads it first.
+ * Adds the labels that Primacy's alerts need to meters that the application registers itself, such
+ * as a shard group's. It is a bean, because a registry applies filter beans before it registers any
+ * meter.
  */
 final class PrimacyMeterLabels implements MeterFilter, NodeExtension {
 

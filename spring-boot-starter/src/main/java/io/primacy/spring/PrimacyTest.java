@@ -11,11 +11,11 @@ import org.springframework.test.context.TestExecutionListeners.MergeMode;
 import org.springframework.test.context.TestPropertySource;
 
 /**
- * Replaces the store of the elections with a simulated one in memory. Add it to a test class with
+ * Replaces the election store with a simulated in-memory store. Add it to a test class with
  * {@code @SpringBootTest}. Each test begins as the leader. To revoke the leadership, let Spring
  * inject a {@link TestLeadership} into the test.
  *
- * <p>Not necessary if the application has another database in the test, for example H2.
+ * <p>You do not need it if the test uses another database, such as H2.
  *
  * <p>Requires the artifact {@code primacy-tck} in test scope.
  */

@@ -18,8 +18,8 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
 
 /**
- * Finds properties that are valid, but probably not what somebody meant. The application starts,
- * and a warning names them. No warning contains a value, which may be secret.
+ * Finds properties that are valid but probably mistakes. The application still starts, and logs a
+ * warning. Warnings never contain secret values.
  */
 final class PropertyWarnings {
 
@@ -51,7 +51,7 @@ final class PropertyWarnings {
                     .formatted(key, text, value, value, text));
   }
 
-  /** Properties below {@code primacy} that nothing reads. */
+  /** Warns about properties under {@code primacy} that have no effect. */
   static List<String> withoutEffect(Environment environment) {
     List<String> warnings = new ArrayList<>();
     if (environment instanceof ConfigurableEnvironment sources) {
@@ -78,14 +78,14 @@ final class PropertyWarnings {
     return warnings;
   }
 
-  /* Other programs of Primacy have variables and system properties that begin like this. */
+  /* The node and the CLI use environment variables and system properties with the same prefix. */
   private static boolean isOfApplication(PropertySource<?> source) {
     return !source.getName().equals(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME)
         && !source.getName().equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
   }
 
   /**
-   * What is doubtful about the text of a setting.
+   * Warns if a setting's value is probably not what was meant.
    *
    * @param isVerbatim whether every character counts
    */
@@ -117,7 +117,10 @@ final class PropertyWarnings {
         : Optional.empty();
   }
 
-  /* Some versions of Spring Boot read files of properties like this. */
+  /*
+   * Detects UTF-8 that was decoded as ISO 8859-1, as some Spring Boot versions do with properties
+   * files.
+   */
   private static boolean isMisread(String value) {
     if (value.chars().allMatch(letter -> letter < 0x80)
         || value.chars().anyMatch(letter -> letter > 0xff)) {

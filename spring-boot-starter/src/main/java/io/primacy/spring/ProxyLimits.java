@@ -15,10 +15,10 @@ import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.util.ClassUtils;
 
-/** Decides whether a proxy can guard a method with {@link LeaderOnly}, and says why not. */
+/** Decides whether a proxy can guard a {@link LeaderOnly} method, and explains why not. */
 final class ProxyLimits {
 
-  /* Spring calls methods with these annotations on the bean itself. */
+  /* Spring calls methods with these annotations directly, bypassing the proxy. */
   private static final Set<String> CALLBACKS =
       Set.of(
           "jakarta.annotation.PostConstruct",
@@ -30,7 +30,10 @@ final class ProxyLimits {
           "org.springframework.beans.factory.annotation.Autowired",
           "org.springframework.beans.factory.annotation.Value");
 
-  /* Their work runs after the method has returned. Names, because the libraries are optional. */
+  /*
+   * Return types whose work runs after the method has returned. They are given by name, because the
+   * libraries are optional.
+   */
   private static final List<String> DEFERRED =
       List.of(
           "org.reactivestreams.Publisher",
@@ -43,7 +46,7 @@ final class ProxyLimits {
   private ProxyLimits() {}
 
   /**
-   * Returns the message that refuses a method, if it would run unguarded.
+   * Returns the error message for a method that would run unguarded.
    *
    * @param bean the class of the bean, which may inherit the method
    * @param definition null if the bean has none
@@ -69,7 +72,7 @@ final class ProxyLimits {
     }
     if (isCallback(bean, definition, method)) {
       if (!AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class)) {
-        return Optional.empty(); // The annotation of a class is not meant for these.
+        return Optional.empty(); // A class-level annotation does not apply to lifecycle callbacks.
       }
       return Optional.of(
           noEffect
@@ -102,7 +105,10 @@ final class ProxyLimits {
         && parameters[parameters.length - 1].getName().equals("kotlin.coroutines.Continuation");
   }
 
-  /** Whether a subclass can override a method. For the JVM, a package belongs to one loader. */
+  /**
+   * Whether a subclass can override a method. For the JVM, the same package also means the same
+   * class loader.
+   */
   static boolean isVisible(Method method, Class<?> subclass) {
     Class<?> owner = method.getDeclaringClass();
     return (method.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) != 0

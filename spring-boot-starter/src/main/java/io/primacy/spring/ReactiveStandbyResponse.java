@@ -12,7 +12,7 @@ import reactor.core.publisher.Mono;
 /** Does for WebFlux what {@link StandbyResponse} does for Spring MVC. */
 final class ReactiveStandbyResponse implements WebExceptionHandler, Ordered {
 
-  /** After the handlers of controllers, and directly before the error page of Spring Boot. */
+  /** Runs after the controllers' exception handlers, and just before Spring Boot's error page. */
   @Override
   public int getOrder() {
     return -2;
@@ -20,7 +20,7 @@ final class ReactiveStandbyResponse implements WebExceptionHandler, Ordered {
 
   @Override
   public Mono<Void> handle(ServerWebExchange exchange, Throwable failure) {
-    // After a part of the work, a client must not simply repeat it.
+    // If part of the work was done, the client must not be invited to retry.
     if (!(failure instanceof NotLeadingException refused)
         || refused.actionRan()
         || exchange.getResponse().isCommitted()) {

@@ -13,14 +13,17 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * Treats each subscription to the result of a method with {@link LeaderOnly} like a call, because a
- * publisher does its work then. Loaded only if the application has Reactor.
+ * Treats each subscription to the result of a {@link LeaderOnly} method as a call, because that is
+ * when a publisher does its work. This class is loaded only if the application has Reactor.
  */
 final class ReactiveWork {
 
   private ReactiveWork() {}
 
-  /** Whether a method can declare this result. The guarded one is not of any other subtype. */
+  /**
+   * Whether a method may declare this return type. The guarded publisher cannot be of any other
+   * subtype.
+   */
   static boolean supports(Class<?> type) {
     return type == Mono.class || type == Flux.class || type == Publisher.class;
   }
@@ -36,7 +39,7 @@ final class ReactiveWork {
   /** Guards the result of the method that this thread runs. */
   static Object guarded(LeaderMethods methods, Method method, Object result) {
     Leadership ofCall = methods.leadershipOfCall();
-    // The method itself has run, so a client must not simply repeat its request.
+    // The method itself has already run, so the client must not be invited to retry.
     Flux<Object> standby =
         Flux.error(() -> NotLeadingException.during(ofCall.election(), ofCall.token()));
     Flux<Object> guarded = onLeader(methods, method, Flux.from((Publisher<?>) result), standby);

@@ -12,9 +12,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the beans {@link Elections} and {@link LeaderElection} outlive a stop and start of the
- * application context. Each start opens new elections. A checkpoint must contain no connection, and
- * processes that are restored from the same one must not share a session or a run id.
+ * Lets the {@link Elections} and {@link LeaderElection} beans survive a restart of the application
+ * context. Each start opens new elections: a checkpoint must not contain connections, and processes
+ * restored from the same checkpoint must not share a session or a run id.
  */
 final class RestartableElections implements InvocationHandler {
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Sends Primacy's log messages to Spring's logger, so that they survive the JVM's shutdown. */
 final class SpringLogBridge {
 
-  /* While this thread passes a message to the logger of Spring. */
+  /* Set while this thread forwards a message to Spring's logger. */
   private static final ThreadLocal<@Nullable Boolean> FORWARDING = new ThreadLocal<>();
 
   private SpringLogBridge() {}
@@ -29,8 +29,8 @@ final class SpringLogBridge {
   }
 
   /*
-   * By default, the loggers of Primacy are those of java.util.logging. As soon as the JVM shuts down,
-   * it removes their handlers, but not their filters. Elections and Spring both begin to close then.
+   * By default, Primacy logs to java.util.logging. At JVM shutdown, which is when the elections and
+   * Spring close, that removes all handlers but keeps the filters. So a filter does the forwarding.
    */
   private static void setLogFilter(@Nullable Filter filter) {
     LogManager manager = LogManager.getLogManager();
@@ -44,12 +44,12 @@ final class SpringLogBridge {
 
   private static boolean logThroughSpring(LogRecord entry) {
     if (FORWARDING.get() != null) {
-      return true; // The logger of Spring is the same one, so its handlers write the message.
+      return true; // Spring logs to the same logger, so let its handlers write the message.
     }
     FORWARDING.set(true);
     try {
       log(entry);
-      return false; // Not to the handlers as well.
+      return false; // Do not write the message twice.
     } finally {
       FORWARDING.remove();
     }
@@ -69,7 +69,10 @@ final class SpringLogBridge {
     }
   }
 
-  /* The states of the work. People read the sentence about each change of leader instead. */
+  /*
+   * Lifecycle transitions are meant for tools. People get a readable message for each change of
+   * leader.
+   */
   private static boolean isTransitionLog(LogRecord entry) {
     return entry.getLoggerName().equals("primacy.transitions");
   }

@@ -15,12 +15,12 @@ import org.springframework.scheduling.Trigger;
 import org.springframework.scheduling.TriggerContext;
 
 /**
- * A task of Spring whose times Primacy chooses, and the scheduler on which it runs.
+ * A Spring task that Primacy schedules itself, and the scheduler that runs it.
  *
  * @param method calls the method, with Spring's metrics and tracing
- * @param clock that of the scheduler that the task names
- * @param placeholder waits in the scheduler in place of the task. The scheduler starts its thread
- *     for it, which keeps an application without a web server running.
+ * @param clock the clock of the task's scheduler
+ * @param placeholder a dummy task in the scheduler. It makes the scheduler start its thread, which
+ *     keeps an application without a web server alive.
  */
 record SpringTask(
     TaskScheduler scheduler, Runnable method, Clock clock, @Nullable Future<?> placeholder) {
@@ -33,7 +33,10 @@ record SpringTask(
     return new SpringTask(scheduler, method, trigger.clock, placeholder);
   }
 
-  /* Spring's router hides the scheduler that it chooses, but a trigger is given its clock. */
+  /*
+   * Spring's router hides which scheduler it chooses, but passes that scheduler's clock to a
+   * trigger.
+   */
   private static final class DistantTrigger implements Trigger {
 
     private volatile Clock clock;
@@ -49,7 +52,10 @@ record SpringTask(
     }
   }
 
-  /** Lets the scheduler run code in place of the method. The result is done if it refuses. */
+  /**
+   * Submits code to the scheduler in place of the method. The future is already done if the
+   * scheduler rejects it.
+   */
   Future<?> submit(Runnable code, long inMillis) {
     try {
       return scheduler.schedule(like(method, code), clock.instant().plusMillis(inMillis));
@@ -59,14 +65,14 @@ record SpringTask(
     }
   }
 
-  /** The method will not run again. */
+  /** Removes the placeholder, because the method will not run again. */
   void release() {
     if (placeholder != null) {
       placeholder.cancel(false);
     }
   }
 
-  /** Code that has the name of a task and goes to the same scheduler. */
+  /** Wraps code so that it has the task's name and goes to the same scheduler. */
   static Runnable like(Runnable task, Runnable code) {
     return new SchedulingAwareRunnable() {
       @Override

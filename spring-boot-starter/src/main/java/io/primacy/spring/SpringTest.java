@@ -10,15 +10,18 @@ import org.springframework.test.context.ContextCustomizerFactory;
 import org.springframework.test.context.MergedContextConfiguration;
 
 /**
- * A bean of each application that a test of Spring starts. Only there can a store in memory replace
- * a real one: in production, each instance would lead.
+ * Marks an application that Spring's test framework has started. Only there may an in-memory store
+ * replace a real one: in production, every instance would lead.
  */
 final class SpringTest implements ContextCustomizer {
 
-  /** The name of the bean. In production, this class cannot be loaded. */
+  /**
+   * The bean name. Other code looks the bean up by name, because this class cannot be loaded in
+   * production.
+   */
   static final String BEAN = "primacySpringTest";
 
-  /** For an application without a name. It must have one only outside of tests. */
+  /** The default application name. Only outside tests is a name required. */
   private static final Map<String, Object> NAME = Map.of("spring.application.name", "test");
 
   /** Spring's test framework finds it in spring.factories. Nothing else calls it. */
@@ -36,11 +39,11 @@ final class SpringTest implements ContextCustomizer {
       ConfigurableApplicationContext application, MergedContextConfiguration configuration) {
     application.getBeanFactory().registerSingleton(BEAN, this);
     TestDoubles.trackIn(application.getBeanFactory());
-    // The file application.properties of tests often replaces that of the application.
+    // A test's application.properties often hides the application's, and with it the name.
     application.getEnvironment().getPropertySources().addLast(new MapPropertySource(BEAN, NAME));
   }
 
-  /* Tests with equal customizers share an application. */
+  /* Tests with equal customizers share an application context. */
   @Override
   public boolean equals(Object other) {
     return other instanceof SpringTest;

@@ -7,16 +7,13 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
 
-/**
- * Writes one sentence for each change of leader into the log of the other instances. The leader
- * logs its leadership itself.
- */
+/** Logs each change of leader on the standbys. The leader logs its own leadership. */
 final class StandbyLog implements ElectionObserver {
 
   private static final Logger LOG = System.getLogger(StandbyLog.class.getName());
 
   private final Elections elections;
-  private Optional<String> leader = Optional.empty(); // Calls follow one another.
+  private Optional<String> leader = Optional.empty(); // Needs no lock, because calls never overlap.
 
   StandbyLog(Elections elections) {
     this.elections = elections;

@@ -10,12 +10,14 @@ import org.springframework.web.servlet.HandlerExceptionResolver;
 import org.springframework.web.servlet.ModelAndView;
 
 /**
- * Answers a request of Spring MVC with 503 if its controller called a method with {@link
- * LeaderOnly}, and this instance does not lead. Comes after all handlers of the application.
+ * Answers a Spring MVC request with 503 if its controller called a {@link LeaderOnly} method on a
+ * standby. Runs after all of the application's exception handlers.
  */
 final class StandbyResponse implements HandlerExceptionResolver, Ordered {
 
-  /** Another instance probably leads already, and the load balancer can choose it next time. */
+  /**
+   * Another instance is probably leading already, and the load balancer may pick it for the retry.
+   */
   static final String RETRY_AFTER_SECONDS = "1";
 
   @Override
@@ -29,7 +31,7 @@ final class StandbyResponse implements HandlerExceptionResolver, Ordered {
       HttpServletResponse response,
       @Nullable Object handler,
       Exception failure) {
-    // After a part of the work, a client must not simply repeat it.
+    // If part of the work was done, the client must not be invited to retry.
     if (!(failure instanceof NotLeadingException refused)
         || refused.actionRan()
         || response.isCommitted()) {

@@ -16,7 +16,9 @@ final class StartupException extends IllegalStateException {
     super(message, cause);
   }
 
-  /** Prints the message without the stack traces of all beans that Spring was creating. */
+  /**
+   * Prints just the message, without the stack traces of all the beans that Spring was creating.
+   */
   static final class Analyzer extends AbstractFailureAnalyzer<StartupException> {
 
     @Override

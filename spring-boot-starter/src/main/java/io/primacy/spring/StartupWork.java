@@ -15,8 +15,8 @@ import org.springframework.context.event.EventListener;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 
 /**
- * Reports methods with {@link LeaderOnly} that never run: Spring calls them once, when the
- * application starts, and an instance begins to lead a moment later.
+ * Warns about {@link LeaderOnly} methods that never run, because Spring calls them only at startup,
+ * just before the instance can become leader.
  */
 final class StartupWork {
 

@@ -22,13 +22,12 @@ import org.springframework.core.io.ResourceLoader;
 import org.springframework.util.ClassUtils;
 
 /**
- * Chooses the store of the elections: the one that the settings name, or else the database of the
- * application, which is known by its URL. An application without a data source uses Kubernetes if
- * it runs there.
+ * Chooses the election store: the configured one, or else the application's database, which is
+ * recognized by its URL. An application without a data source uses Kubernetes if it runs there.
  */
 final class StoreChoice {
 
-  /** The databases in which a fence can be, as their drivers name them. */
+  /** The databases that support fencing, as their drivers name them. */
   static final Set<String> DATABASES = Set.of("PostgreSQL", "MySQL", "MariaDB");
 
   private static final String SETTINGS = "primacy.election.";
@@ -37,14 +36,16 @@ final class StoreChoice {
           + " io.primacy:primacy-tck in test scope. Otherwise, set"
           + " primacy.election.postgres.url or primacy.election.mysql.url, user and password.";
 
-  /** Kubernetes puts it into each container, unless the pod has no access to the API server. */
+  /**
+   * The service account token. Kubernetes mounts it in every container that may use the API server.
+   */
   static final String TOKEN = "file:/var/run/secrets/kubernetes.io/serviceaccount/token";
 
   /**
-   * A store in a database of the application.
+   * A store that can use the application's database.
    *
-   * @param scheme how the URL of such a database begins; only needed if the store is missing
-   * @param found empty if the class path lacks the store
+   * @param scheme the prefix of such a database's URL; only needed if the store is missing
+   * @param found empty if the store is not on the class path
    */
   private record Store(
       String provider,
@@ -67,7 +68,10 @@ final class StoreChoice {
     }
   }
 
-  /* Stores are discovered. This list only says what to add if an application excluded one. */
+  /*
+   * Stores are discovered at run time. This list only serves to name the missing dependency if an
+   * application excluded one.
+   */
   private static final List<Store> EXCLUDABLE =
       List.of(
           new Store(
@@ -127,8 +131,8 @@ final class StoreChoice {
   }
 
   /**
-   * The error for an application that reaches its database only with R2DBC. The usual advice does
-   * not help there, because Spring Boot creates no data source beside R2DBC.
+   * The error for an application that uses only R2DBC. The usual advice would not help, because
+   * Spring Boot creates no data source when R2DBC is present.
    */
   static Optional<StartupException> forR2dbc(
       Environment environment, Map<String, String> settings, ObjectProvider<DataSource> database) {
@@ -151,8 +155,8 @@ final class StoreChoice {
   }
 
   /**
-   * Refuses elections in memory beside a database that can hold them. There, the setting is not
-   * needed for development, and has probably reached production in a file of the application.
+   * Rejects the in-memory store if the application has a database that could hold the elections.
+   * Development does not need the setting then, and it has probably leaked into production.
    */
   static void requireNoDatabaseBesideMemory(ObjectProvider<DataSource> database) {
     DataSource found = database.getIfUnique();
@@ -226,7 +230,7 @@ final class StoreChoice {
       try {
         return store.found.map(sql -> sql.inDatabaseOf(database));
       } catch (IllegalArgumentException e) {
-        // It is not the URL of such a database.
+        // The data source belongs to another kind of database, so try the next store.
       }
     }
     return Optional.empty();

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 
 /**
- * What Spring holds for a task whose times Primacy chooses. It uses this to cancel the task, and to
- * show the next run in {@code /actuator/scheduledtasks}.
+ * The handle that Spring gets for a task that Primacy schedules itself. Spring uses it to cancel
+ * the task, and to show the next run in {@code /actuator/scheduledtasks}.
  */
 final class TaskHandle implements ScheduledFuture<Boolean> {
 
@@ -26,12 +26,14 @@ final class TaskHandle implements ScheduledFuture<Boolean> {
     whenDone(task::release);
   }
 
-  /** Whether the scheduler still has the code that was last submitted. */
+  /** Whether the last submission is still queued or running. */
   boolean isSubmitted() {
     return !submitted.isDone();
   }
 
-  /** Lets the scheduler run code, which must itself check that the task is not done. */
+  /**
+   * Submits code to the scheduler. The code itself must check that the task has not been cancelled.
+   */
   void submit(Runnable code, long inMillis) {
     submitted = task.submit(code, inMillis);
   }

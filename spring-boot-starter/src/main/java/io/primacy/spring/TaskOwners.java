@@ -25,10 +25,10 @@ import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProc
 import org.springframework.scheduling.config.Task;
 
 /**
- * Knows which of Spring's tasks call methods with {@link LeaderOnly}. A task does not reveal its
- * bean, so this watches which tasks appear between {@link LeaderOnlyProcessor} and this
- * post-processor. As a {@link MergedBeanDefinitionPostProcessor} without an order, it comes after
- * the one for {@code @Scheduled}.
+ * Knows which of Spring's tasks call {@link LeaderOnly} methods. A task does not expose its bean,
+ * so this class notes which tasks appear between {@link LeaderOnlyProcessor} and itself. Being an
+ * unordered {@link MergedBeanDefinitionPostProcessor}, it runs after the post-processor for
+ * {@code @Scheduled}.
  */
 final class TaskOwners
     implements MergedBeanDefinitionPostProcessor, DestructionAwareBeanPostProcessor {
@@ -51,14 +51,14 @@ final class TaskOwners
   private final Map<Runnable, LeaderOnlyMethod> owners =
       Collections.synchronizedMap(new WeakHashMap<>());
 
-  /* The proxies of the guarded beans with tasks, by the bean behind each. */
+  /* The proxy of each guarded bean with tasks, keyed by its target. */
   private final Map<Object, Object> proxies = Collections.synchronizedMap(new IdentityHashMap<>());
 
   TaskOwners(ConfigurableListableBeanFactory beans) {
     this.beans = beans;
   }
 
-  /** Spring is about to schedule the methods of a bean, of which these are guarded. */
+  /** Notes a bean's guarded methods just before Spring schedules them. */
   void expect(String bean, Map<Method, LeaderOnly> guarded) {
     List<LeaderOnlyMethod> scheduled =
         guarded.entrySet().stream()
@@ -87,12 +87,12 @@ final class TaskOwners
       }
     }
     if (LeaderOnlyInterceptor.isGuarded(bean)) {
-      AsyncJobs.addTo(bean); // Only now does the proxy have the advice of @Async.
+      AsyncJobs.addTo(bean); // The proxy has its @Async advice only now.
     }
     return bean;
   }
 
-  /* Before Spring schedules anything, these are the tasks of annotations. */
+  /* The tasks that Spring knows. Until it starts scheduling, these all come from annotations. */
   private Set<Runnable> knownTasks() {
     return scheduling()
         .flatMap(processor -> processor.getScheduledTasks().stream())
@@ -100,7 +100,7 @@ final class TaskOwners
         .collect(Collectors.toSet());
   }
 
-  /* By type, because its bean has another name in Spring 7. */
+  /* Looks the post-processor up by type, because Spring 7 renamed its bean. */
   private Stream<ScheduledAnnotationBeanPostProcessor> scheduling() {
     return Arrays.stream(
             beans.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, false, false))
@@ -114,8 +114,10 @@ final class TaskOwners
     return proxies.containsKey(bean);
   }
 
-  /* Spring 6 files tasks under the proxy, and looks for them under the bean behind it. So the tasks
-  of a refreshed bean would go on, and those of its successor would become a second job. */
+  /*
+   * Spring 6 registers tasks under the proxy, but looks them up under its target. Without this, a
+   * refreshed bean's tasks would keep running, and its successor's would become a second job.
+   */
   @Override
   public void postProcessBeforeDestruction(Object bean, String name) {
     Object proxy = proxies.remove(bean);
@@ -128,7 +130,10 @@ final class TaskOwners
     return owners.isEmpty();
   }
 
-  /** The guarded method that a task calls. Spring schedules a late bean while it creates it. */
+  /**
+   * The guarded method that a task calls. Spring schedules a lazy bean's tasks while it is still
+   * creating the bean.
+   */
   Optional<LeaderOnlyMethod> of(Runnable task) {
     Creation creation = CREATION.get();
     return Optional.ofNullable(owners.get(task))
@@ -136,8 +141,8 @@ final class TaskOwners
   }
 
   /**
-   * Recognizes tasks that code has added, by the class and method in their text. If several beans
-   * have that method, the tasks are taken to be in the order in which Spring created the beans.
+   * Recognizes programmatically added tasks by the class and method in their {@code toString}. If
+   * several beans have that method, the tasks are assumed to be in the beans' creation order.
    */
   void addTasksOfConfigurers(List<? extends Task> tasks, List<LeaderOnlyMethod> guarded) {
     Set<Runnable> annotated = knownTasks();
@@ -173,7 +178,7 @@ final class TaskOwners
             .isPresent();
   }
 
-  /** The type whose method Spring calls: an interface, if the proxy has no other. */
+  /** The type whose method Spring calls. For a JDK proxy, this is an interface. */
   private Optional<Class<?>> declaringType(LeaderOnlyMethod found) {
     try {
       return Optional.of(

@@ -18,7 +18,7 @@ final class TestDoubles {
 
   private TestDoubles() {}
 
-  /** Called only for the application of a test, before it has any beans. */
+  /** Called only in tests, before any bean is created. */
   static void trackIn(ConfigurableListableBeanFactory beans) {
     TestDoubles doubles = new TestDoubles();
     beans.registerSingleton(BEAN, doubles);

@@ -18,9 +18,9 @@ import org.springframework.test.context.TestContext;
 import org.springframework.test.context.TestExecutionListener;
 
 /**
- * Revokes and grants the leadership of the application in a test whose store is simulated: with
- * {@link PrimacyTest}, or because the application has no database with PostgreSQL, MySQL or
- * MariaDB.
+ * Revokes and grants the application's leadership in a test with a simulated store. The store is
+ * simulated with {@link PrimacyTest}, or if the application has no PostgreSQL, MySQL or MariaDB
+ * database.
  */
 public final class TestLeadership {
 
@@ -86,7 +86,9 @@ public final class TestLeadership {
     }
   }
 
-  /** The beans of a test without the annotation. It keeps the store that the application has. */
+  /**
+   * The beans for a test without the annotation. If the application has a real store, it keeps it.
+   */
   @Configuration(proxyBeanMethods = false)
   static class Fallback extends Beans {
 
@@ -128,11 +130,13 @@ public final class TestLeadership {
     }
   }
 
-  /** Also waits for the first leadership, and repairs what an earlier test revoked. */
+  /** Waits for the first leadership, and restores one that an earlier test revoked. */
   static final class GrantBeforeEachTest implements TestExecutionListener {
 
-    /* Spring 7 may pause the context now. An instance that is cut off could not close its session,
-    and would wait for its own lease when the context starts again. */
+    /*
+     * Spring 7 may pause the context now. A disconnected instance could not close its session, and
+     * would have to wait out its own lease when the context resumes.
+     */
     @Override
     public void afterTestClass(TestContext test) {
       if (test.hasApplicationContext()

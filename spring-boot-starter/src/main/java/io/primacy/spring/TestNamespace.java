@@ -5,8 +5,8 @@ import java.util.UUID;
 import org.springframework.core.env.Environment;
 
 /**
- * Gives each application context of a test its own elections in the database. Spring keeps earlier
- * contexts running, and one of them would stay the leader. So would a parallel test process, or the
+ * Gives each test context its own namespace in the database. Spring keeps earlier contexts running,
+ * and one of them would remain the leader. The same goes for a parallel test process, or the
  * application itself on the developer's machine.
  */
 final class TestNamespace {
@@ -22,7 +22,10 @@ final class TestNamespace {
     return config.provider() instanceof MemoryStore || applies(config, properties);
   }
 
-  /** Not to other stores, which restrict access by namespace, or keep it in a data directory. */
+  /**
+   * Applies only to databases. Other stores restrict access by namespace, or keep it in a data
+   * directory.
+   */
   static boolean applies(ElectionsConfig config, Environment properties) {
     return StoreChoice.isDatabase(config.provider())
         && properties.getProperty(PROPERTY, Boolean.class, true);

@@ -13,13 +13,13 @@ import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.core.SpringProperties;
 
 /**
- * A start that only creates the beans and exits, to fill a CDS archive or an AOT cache. It usually
- * runs in a build without a database. This store stands in if none is configured there. It never
+ * The store for a training run: a start that only creates the beans and exits, to fill a CDS
+ * archive or an AOT cache. That usually happens in a build without a database. This store never
  * answers, so nothing can lead with it.
  */
 final class TrainingRun implements ElectionProvider {
 
-  /** Spring reads this from the system properties, not from the properties of the application. */
+  /** Spring reads this from the system properties, not from the application's properties. */
   static boolean isActive() {
     return DefaultLifecycleProcessor.ON_REFRESH_VALUE.equalsIgnoreCase(
         SpringProperties.getProperty(DefaultLifecycleProcessor.EXIT_PROPERTY_NAME));

@@ -12,8 +12,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 
 /**
- * The futures and subscriptions that have outlived their methods with {@link LeaderOnly}. Takes no
- * lock, because a future runs code of the application.
+ * The futures and subscriptions that have outlived their {@link LeaderOnly} methods. It uses no
+ * lock, because a future can run application code.
  */
 final class UnfinishedWork {
 
@@ -22,7 +22,10 @@ final class UnfinishedWork {
   private final String election;
   private final Set<Entry> entries = ConcurrentHashMap.newKeySet();
 
-  /* Not a record: several calls can return the same future, and its class may redefine equals. */
+  /*
+   * This is not a record, because entries need identity: several calls can return the same future,
+   * and its class may override equals.
+   */
   private static final class Entry {
 
     private final Method method;
@@ -44,7 +47,7 @@ final class UnfinishedWork {
     if (work instanceof CompletableFuture<?> completable) {
       completable.whenComplete((value, failure) -> entries.remove(entry));
     } else {
-      entries.removeIf(each -> each.work.isDone()); // Other futures do not report their end.
+      entries.removeIf(each -> each.work.isDone()); // Other futures have no completion callback.
     }
   }
 
@@ -60,7 +63,10 @@ final class UnfinishedWork {
     }
   }
 
-  /** Cancels all work and forgets it: a cancelled future does not tell when its task stops. */
+  /**
+   * Cancels and forgets all work. There is nothing to wait for, because a cancelled future does not
+   * report when its task stops.
+   */
   void cancel() {
     for (Entry entry : List.copyOf(entries)) {
       if (entries.remove(entry) && !entry.work.isDone()) {

@@ -21,8 +21,8 @@ import org.springframework.boot.origin.OriginProvider;
 import org.springframework.boot.origin.TextResourceOrigin;
 
 /**
- * Finds out what a YAML file contains for a value without quotes that YAML reads as something else
- * than text: {@code 00123456} is the number 42798, and {@code yes} is {@code true}.
+ * Recovers the original text of an unquoted YAML value that was not parsed as a string: {@code
+ * 00123456} becomes the number 42798, and {@code yes} becomes {@code true}.
  */
 final class YamlNumbers implements BindHandler {
 
@@ -45,12 +45,12 @@ final class YamlNumbers implements BindHandler {
     return result;
   }
 
-  /** The text in the file, for each property whose value is another one. */
+  /** The original text of each property whose parsed value differs from it. */
   Map<String, String> written() {
     return written;
   }
 
-  /* Spring Boot wraps the place in the file into the place in the environment. */
+  /* Spring Boot wraps the file origin in an origin for the property source. */
   private static @Nullable Origin place(ConfigurationProperty property) {
     Origin origin = property.getOrigin();
     return origin instanceof OriginProvider wrapper ? wrapper.getOrigin() : origin;
@@ -64,7 +64,7 @@ final class YamlNumbers implements BindHandler {
     try (BufferedReader in =
         new BufferedReader(
             new InputStreamReader(origin.getResource().getInputStream(), StandardCharsets.UTF_8))) {
-      return in.lines() // Only as far as necessary, because Spring accepts files of any size.
+      return in.lines() // Read lazily, because Spring accepts files of any size.
           .skip(location.getLine())
           .findFirst()
           .map(line -> PLAIN.matcher(line))

@@ -88,17 +88,18 @@ public final class Main {
           COMPLETION,
           "backends");
 
-  /** They would keep the class loaders that only prepare a short command. */
+  /** These commands skip preloading, because they would keep its class loaders forever. */
   private static final List<String> LONG_RUNNING =
       List.of("run", "exec", "witness", "watch", "serve");
 
-  /** They continue when their output cannot be written. */
+  /** These commands keep running when their output cannot be written. */
   private static final List<String> NODES = List.of("run", "exec", "witness");
 
   private Main() {}
 
   public static void main(String[] args) {
-    // Both delay each start: option types that no command has, and a search for Groovy in all jars.
+    // Speed up startup: skip converters that no option needs, and picocli's search for Groovy in
+    // all jars.
     System.setProperty("picocli.converters.excludes", "java\\.(time|sql)\\..*");
     System.setProperty("picocli.disable.closures", "true");
     LogConfigurator.Provider.select();
@@ -115,8 +116,8 @@ public final class Main {
   }
 
   /**
-   * Executes {@code status --config FILE}, which people and scripts repeat most often, without the
-   * classes that read a command line: they need a fifth of its time.
+   * Runs {@code status --config FILE}, the most frequent command, without picocli, which would take
+   * a fifth of its time.
    */
   private static int status(Path config) {
     PrintWriter out = new PrintWriter(System.out, false, Charset.defaultCharset());
@@ -129,11 +130,11 @@ public final class Main {
   }
 
   /**
-   * Loads the classes of the stores and of the log, while this thread reads the command line and
-   * the configuration: most of the time until a command prints its result is spent on classes.
+   * Loads the store and logging classes in the background while this thread parses the command line
+   * and the configuration. A short command spends most of its time loading classes.
    */
   private static void preloadClasses() {
-    CommandOptions.logErrorsOnly(); // The log reads this when it is first used.
+    CommandOptions.logErrorsOnly(); // This must be set before logging is initialized.
     NodeThreads.start(
         "preload",
         () -> {
@@ -149,7 +150,8 @@ public final class Main {
   /** Reads and executes a command line. */
   public static CommandLine commandLine(String... args) {
     CommandLine primacy;
-    // Only the given command if there is one: reading the annotations of all delays each start.
+    // Register only the requested command, because reading the annotations of all of them slows
+    // down startup.
     if (args.length > 0 && COMMANDS.contains(args[0]) && !args[0].equals(COMPLETION)) {
       primacy = new CommandLine(CommandSpec.create().name("primacy"));
       primacy.addSubcommand(args[0], type(args[0]));
@@ -191,7 +193,7 @@ public final class Main {
       case "repair" -> RecoveryCommands.Repair.class;
       case "accept" -> AcceptCommand.class;
       case "doctor" -> DoctorCommand.class;
-      case COMPLETION -> GenerateCompletion.class; // It describes all others.
+      case COMPLETION -> GenerateCompletion.class; // It inspects all other commands.
       case "backends" -> BackendsCommand.class;
       default -> throw new IllegalArgumentException(command);
     };
@@ -200,7 +202,7 @@ public final class Main {
   /** Makes a command and its subcommands print errors as text, or as JSON with --json. */
   public static CommandLine reportFailures(CommandLine command, String... args) {
     FailureReporter reporter = new FailureReporter(Arrays.asList(args).contains("--json"));
-    // Otherwise, the argument @name becomes the content of a file with this name, if there is one.
+    // Otherwise picocli would replace an argument @name with the contents of the file "name".
     command.setExpandAtFiles(false);
     return command.setExecutionExceptionHandler(reporter).setParameterExceptionHandler(reporter);
   }

@@ -125,7 +125,7 @@ final class RunCommands {
       mixinStandardHelpOptions = true)
   static final class Exec implements Callable<Integer> {
 
-    /** Tells the node which processes belong to the program. */
+    /** The system property that tells the node which process group holds the program. */
     private static final String GROUP = "primacy.group";
 
     @Parameters(index = "0", paramLabel = "ELECTION", description = "The election.")
@@ -168,7 +168,7 @@ final class RunCommands {
       requireOneElection(node);
       requireProgram(node.exec().command());
       PrintWriter errors =
-          requireNonNull(spec).commandLine().getErr(); // The output is the program's.
+          requireNonNull(spec).commandLine().getErr(); // Standard output belongs to the program.
       EventPrinter events = printer(node.elections().node(), output, errors);
       return System.getProperty(SupervisorConnection.PROPERTY) == null
           ? supervise(node, events)
@@ -210,12 +210,18 @@ final class RunCommands {
       throw NodeProcess.run(node.with(elections, node.exec()), events, runner);
     }
 
-    /* The shutdown hook hands over and sets the exit code. It waits for the calling thread. */
+    /*
+     * The shutdown hook hands over and sets the exit code. It waits for the calling thread, so that
+     * thread must not call System.exit itself.
+     */
     private static void exit() {
       NodeThreads.exitAsync(ExitCode.OK);
     }
 
-    /** A program is killed some time before the end of the lease, which a short one never has. */
+    /**
+     * The program is killed a fixed time before the lease expires, and an adaptive lease may be
+     * shorter than that.
+     */
     private static void requireFixedLease(NodeConfig node) {
       if (node.elections().shortestLease().isPresent()) {
         throw new CommandException(

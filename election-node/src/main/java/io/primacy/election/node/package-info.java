@@ -1,4 +1,4 @@
-/** The node: configuration, lifecycle, health and commands around the elections it stands in. */
+/** The standalone node and the operator commands. */
 @NullMarked
 package io.primacy.election.node;
 

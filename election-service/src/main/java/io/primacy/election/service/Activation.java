@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One leadership, as its components see it. Belongs to one fencing token; the next leadership is
- * another activation. All methods may be called from any thread and return at once.
+ * One leadership, as its components see it. Each fencing token has its own activation. All methods
+ * are thread-safe and do not block.
  */
 public final class Activation {
 
@@ -37,8 +37,8 @@ public final class Activation {
   }
 
   /**
-   * Whether the components must stop: this node was asked to finish, or no longer leads. Never
-   * becomes false again. A component that is starting must give up then.
+   * Whether the components must stop, because this node was asked to hand over or no longer leads.
+   * Once true, it stays true. A component that is still starting must then abort.
    */
   public boolean isCancelled() {
     return cancelled.isDone() || !leadership.isHeld();
@@ -56,7 +56,7 @@ public final class Activation {
     }
   }
 
-  /** How long the components have had to stop; zero if they do not have to. */
+  /** The time since the cancellation; zero if there was none. */
   Duration sinceCancelled() {
     return cancelled.isDone() ? Duration.ofNanos(System.nanoTime() - cancelledAt) : Duration.ZERO;
   }

@@ -12,8 +12,8 @@ final class Callbacks {
   private Callbacks() {}
 
   /**
-   * Reports something to code of the application, which includes its loggers. What that code throws
-   * must not keep components from being stopped.
+   * Calls application code, which includes loggers. An exception there must not prevent components
+   * from being stopped.
    */
   static void runSafely(Runnable call) {
     try {
@@ -22,7 +22,7 @@ final class Callbacks {
       try {
         LOG.log(Level.WARNING, "A listener, an extension or a logger threw", e);
       } catch (Exception | Error again) {
-        // The logger is what fails, so nothing can be reported.
+        // The logger itself is failing, so nothing can be reported.
       }
     }
   }

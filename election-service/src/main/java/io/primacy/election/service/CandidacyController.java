@@ -19,12 +19,11 @@ import java.util.stream.Collectors;
  * <p>While a health check fails, this node is not eligible, and a leader hands over. The same
  * applies while a component is stuck, because this node could only refuse to lead. The candidate
  * attribute {@value #HEALTH_ATTRIBUTE} shows the reason to all nodes. Boosts are added to the
- * priority, within its limits, and listed in {@value #BOOST_ATTRIBUTE}. The store is written to
- * only if the resulting candidacy changes, so a reason should not contain a value that changes all
- * the time.
+ * priority, within its limits, and listed in {@value #BOOST_ATTRIBUTE}. The candidacy is written to
+ * the store only if it changes, so a reason should not contain a value that changes all the time.
  *
- * <p>A node that was withdrawn, also by an operator, becomes a candidate again only by {@link
- * #campaign}. Thread-safe; no method waits.
+ * <p>A node that was withdrawn, even by an operator, becomes a candidate again only through {@link
+ * #campaign}. Thread-safe; no method blocks.
  */
 final class CandidacyController implements LifecycleListener {
 
@@ -44,7 +43,7 @@ final class CandidacyController implements LifecycleListener {
   private OptionalInt givesWayTo = OptionalInt.empty();
   private boolean campaigning;
 
-  /** Does not campaign yet. */
+  /** Creates the controller. The node becomes a candidate only with {@link #campaign}. */
   CandidacyController(LeaderElection election, Candidacy configured) {
     this.election = requireNonNull(election, "election");
     this.configured = requireNonNull(configured, "configured");
@@ -64,7 +63,7 @@ final class CandidacyController implements LifecycleListener {
    * Keeps this node from leading until {@link #accept}.
    *
    * @param check the name of the check, for example {@code "disk"}; replaces its previous reason
-   * @param reason for people, for example {@code "1 GiB free, 5 GiB required"}
+   * @param reason a human-readable text, for example {@code "1 GiB free, 5 GiB required"}
    */
   synchronized void reject(String check, String reason) {
     failures.put(check, reason);
@@ -90,7 +89,7 @@ final class CandidacyController implements LifecycleListener {
     accept(ofComponent(component));
   }
 
-  /* No health check has this name, because it contains a space. */
+  /* The space ensures that this name cannot clash with a health check's. */
   private static String ofComponent(String name) {
     return "component " + name;
   }
@@ -147,7 +146,7 @@ final class CandidacyController implements LifecycleListener {
 
   private void update() {
     if (campaigning) {
-      // The views of the election show the result. An unchanged candidacy is not written.
+      // The result shows in the election's views. An unchanged candidacy causes no write.
       election.change(candidacy());
     }
   }
@@ -164,7 +163,10 @@ final class CandidacyController implements LifecycleListener {
     }
   }
 
-  /* One line, cut to the length that a record can hold, without half a character at the end. */
+  /*
+   * Fits the value on one line within the record's length limit, without splitting a surrogate
+   * pair.
+   */
   private static String shortened(String value) {
     String line = wellFormed(value);
     if (line.length() <= LONGEST_VALUE) {

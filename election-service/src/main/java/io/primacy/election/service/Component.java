@@ -10,8 +10,8 @@ import io.primacy.election.EndReason;
  * never overlap, except for a call that did not return in time; no component starts until that call
  * has returned.
  *
- * <p>{@link #stop} is called once for each {@link #start} that returned. A start that throws must
- * release everything itself.
+ * <p>{@link #stop} is called once for each {@link #start} that returned. If {@code start} throws,
+ * it must clean up itself.
  */
 public interface Component {
 
@@ -20,8 +20,8 @@ public interface Component {
 
   /**
    * Starts the component and returns within the start limit. The thread is interrupted when the
-   * limit is over or the leadership ends: throw an exception then. Code that cannot be interrupted
-   * must check {@link Activation#isCancelled}.
+   * limit expires or the leadership ends, and should then throw an exception. Code that cannot be
+   * interrupted must check {@link Activation#isCancelled}.
    *
    * @param activation the leadership; pass its fencing token to every resource that checks it
    * @throws Exception ends the leadership: the other components stop, another node can lead, and
@@ -31,9 +31,9 @@ public interface Component {
 
   /**
    * Stops the component and returns within the stop limit. The thread is interrupted shortly before
-   * the limit is over. If the reason {@linkplain EndReason#isOrderly() is orderly}, this node still
+   * the limit expires. If the reason {@linkplain EndReason#isOrderly() is orderly}, this node still
    * leads, at most for the drain limit, and can finish its work. Otherwise another node may already
-   * lead: release everything and finish nothing.
+   * lead: release all resources and abandon unfinished work.
    *
    * @throws Exception is logged; the component counts as stopped
    */

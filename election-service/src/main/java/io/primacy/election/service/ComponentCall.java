@@ -87,12 +87,12 @@ final class ComponentCall {
   private void runLate(Runnable task) {
     try {
       ServiceThreads.daemon(threads, name + "-late", task).start();
-    } catch (OutOfMemoryError e) { // This thread can be used instead.
+    } catch (OutOfMemoryError e) { // No thread can be created, so use this one.
       task.run();
     }
   }
 
-  /** The stack of the thread without the methods of the JDK, for the log. */
+  /** The thread's top stack frames outside the JDK, for the log. */
   String where() {
     return Arrays.stream(thread.getStackTrace())
         .filter(frame -> !"java.base".equals(frame.getModuleName()))

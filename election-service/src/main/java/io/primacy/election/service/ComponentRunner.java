@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * returned.
  *
  * <p>If the process halts because of such a call ({@link WhenStuck#HALT}), all components together
- * must stop before the drain limit is over, or before the lease of a lost leadership ends.
+ * must stop before the drain limit expires, or before the lease of a lost leadership does.
  */
 final class ComponentRunner implements LeaderWork {
 
@@ -34,8 +34,10 @@ final class ComponentRunner implements LeaderWork {
   private final Halt halt;
   private final ThreadFactory threads;
 
-  private final ArrayDeque<Component> started = new ArrayDeque<>(); // Only one call at a time.
-  private final Map<String, Long> stuck = new ConcurrentSkipListMap<>(); // Name to token.
+  // Needs no lock: calls never overlap.
+  private final ArrayDeque<Component> started = new ArrayDeque<>();
+  // Tokens by component name.
+  private final Map<String, Long> stuck = new ConcurrentSkipListMap<>();
 
   ComponentRunner(
       List<Component> components, Supplier<LifecycleSettings> settings, Timing timing, Halt halt) {
@@ -134,7 +136,8 @@ final class ComponentRunner implements LeaderWork {
       if (mustHalt()) {
         halt.now("no thread can be created to stop " + component.name() + " in " + activation);
       }
-      stopHere(component, activation, reason); // Only the drain limit applies.
+      // Without a thread, only the drain limit bounds the call.
+      stopHere(component, activation, reason);
       return;
     }
     if (!returns(call, beforeInterrupt, activation)) {
@@ -156,8 +159,9 @@ final class ComponentRunner implements LeaderWork {
   }
 
   /*
-   * With HALT, all components together have nine tenths of the drain limit, because another node
-   * leads after it. After a sudden loss they have the margin that other nodes add to a lease.
+   * With HALT, all components share nine tenths of the drain limit, because another node takes over
+   * when it expires. After a sudden loss of leadership, they share only the safety margin that
+   * other nodes add to the lease.
    */
   private Duration stopLimit(Activation activation) {
     Duration each = settings.get().stopLimit();
@@ -177,7 +181,10 @@ final class ComponentRunner implements LeaderWork {
     return activation.reason().filter(reason -> !reason.isOrderly()).isPresent();
   }
 
-  /* With HALT, this also ends just before the lease, which nobody renews if the store is silent. */
+  /*
+   * Waits for a call. With HALT, the wait also ends just before the lease expires, as it will if
+   * the store is unreachable.
+   */
   private boolean returns(ComponentCall call, Duration limit, Activation activation) {
     if (!mustHalt() || wasLost(activation)) {
       return call.await(limit);
@@ -213,7 +220,7 @@ final class ComponentRunner implements LeaderWork {
     }
     call.whenReturned(
         thrown -> {
-          // The component started after its call was abandoned, so only this code can stop it.
+          // The start succeeded after it was abandoned, so nothing else will stop the component.
           if (starting && thrown.isEmpty()) {
             EndReason reason = activation.reason().orElse(EndReason.CONTENDER_FAILED);
             stopHere(component, activation, reason);

@@ -115,14 +115,15 @@ public final class ElectionService implements AutoCloseable {
     return lifecycle;
   }
 
-  /** Begins to describe a service. The service closes the elections when it is closed. */
+  /** Returns a builder. Closing the service also closes the elections. */
   public static Builder builder(Elections elections) {
     return new Builder(elections);
   }
 
   /** Makes this node a candidate in all its elections. Returns without waiting for the store. */
   public void start() {
-    health.start(); // First: this node must not lead before its health checks have passed.
+    // Start the checks first, so that this node cannot lead before they have passed.
+    health.start();
     database.ifPresent(DatabaseAffinity::start);
     candidacies.forEach(this::campaign);
     loop.execute(this::refresh);
@@ -199,7 +200,7 @@ public final class ElectionService implements AutoCloseable {
     loop.execute(loop::close);
   }
 
-  /* An exception of one extension must concern neither the others nor this node. */
+  /* An exception in one extension must not affect the others or this node. */
   private void notifyExtensions(Consumer<NodeExtension> call) {
     extensions.forEach(extension -> Callbacks.runSafely(() -> call.accept(extension)));
   }
@@ -234,7 +235,10 @@ public final class ElectionService implements AutoCloseable {
     }
   }
 
-  /** This node leads only while one database server is writable, and rather beside that one. */
+  /**
+   * Lets this node lead only while exactly one database server is writable, and raises its priority
+   * if that server is nearby.
+   */
   private final class DatabaseReaction implements DatabaseAffinity.Listener {
 
     private final DatabaseConfig config;
@@ -262,7 +266,7 @@ public final class ElectionService implements AutoCloseable {
     }
   }
 
-  /** Describes what a service consists of. */
+  /** Collects the parts of a service. */
   public static final class Builder {
 
     private final Elections elections;
@@ -352,8 +356,8 @@ public final class ElectionService implements AutoCloseable {
     /**
      * Creates the service and opens its extensions.
      *
-     * @throws ConfigurationException with everything that does not fit together, or if an extension
-     *     cannot be opened. Nothing is left open then, except for the elections.
+     * @throws ConfigurationException listing all inconsistent settings, or if an extension cannot
+     *     be opened. Nothing is left open then, except for the elections.
      */
     public ElectionService build() {
       List<String> problems = new ArrayList<>();

@@ -33,9 +33,10 @@ public record ElectionStatus(
   }
 
   /**
-   * The same status for people: a standby names the leader of the record, which may be dead.
+   * Corrects the detail text of a standby, which names the recorded leader even if that node is
+   * dead.
    *
-   * @param leader whether the recorded leader leads
+   * @param leader the state of the recorded leader
    */
   ElectionStatus with(LeaderState leader) {
     boolean isGone = leader == LeaderState.SILENT || leader == LeaderState.ENDED;

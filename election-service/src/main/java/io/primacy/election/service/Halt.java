@@ -3,7 +3,7 @@ package io.primacy.election.service;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 
-/** Ends the process at once. */
+/** Halts the JVM because a component did not stop in time. */
 @FunctionalInterface
 interface Halt {
 
@@ -16,8 +16,8 @@ interface Halt {
   void now(String why);
 
   /**
-   * Ends the process without shutdown hooks, because a hook could wait for the component that
-   * hangs. The supervisor closes the session; without one it ends with its lease.
+   * Halts without running shutdown hooks, because a hook might wait for the stuck component. A
+   * supervisor then closes the session; without one, the session expires with its lease.
    */
   static void process(String why) {
     Thread report =
@@ -31,7 +31,7 @@ interface Halt {
             });
     try {
       report.start();
-      report.join(REPORT_MILLIS); // Writing blocks if nobody reads the output.
+      report.join(REPORT_MILLIS); // Logging blocks if nobody reads the output.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {

@@ -6,9 +6,9 @@ import io.primacy.election.NodeView;
 import java.util.Optional;
 
 /**
- * Whether the recorded leader of an election leads. A record names a dead leader until another one
- * follows, so this also depends on the session of the leader. All commands, the status page, HTTP
- * and metrics use this decision.
+ * Whether an election's recorded leader is really leading. The record names a dead leader until
+ * another node takes over, so this also depends on the leader's session. All commands, the status
+ * page, HTTP and the metrics use this decision.
  */
 public enum LeaderState {
 
@@ -18,10 +18,12 @@ public enum LeaderState {
   /** The leadership was transferred, and the next leader has not confirmed it yet. */
   TAKES_OVER(true),
 
-  /** The leader does not renew its session. Another node follows, if one may lead. */
+  /**
+   * The leader has stopped renewing its session. Another node will take over, if one is eligible.
+   */
   SILENT(false),
 
-  /** The session in which the leader led is over. Another node follows, if one may lead. */
+  /** The leader's session has ended. Another node will take over, if one is eligible. */
   ENDED(false),
 
   /** The record names no leader. */
@@ -33,7 +35,7 @@ public enum LeaderState {
     this.leads = leads;
   }
 
-  /** Whether there is a leader, or will be one at once. */
+  /** Whether there is a leader, or one is just taking over. */
   public boolean leads() {
     return leads;
   }
@@ -41,7 +43,7 @@ public enum LeaderState {
   /**
    * Decides from an election record and the session record of its leader.
    *
-   * @param session of the leader; empty if it is not known, and then the election record decides
+   * @param session the leader's session; if empty, the election record alone decides
    * @param wallMillis the present time, on the clock of {@link NodeView#renewedAt}
    */
   public static LeaderState of(ElectionView view, Optional<NodeView> session, long wallMillis) {

@@ -43,7 +43,7 @@ final class Lifecycle implements Contender, ElectionObserver {
    *
    * @param components in the order in which they are started
    * @param settings the limits, read at each call of a component
-   * @throws IllegalArgumentException if two components have one name
+   * @throws IllegalArgumentException if two components have the same name
    */
   static Lifecycle of(
       Elections elections,
@@ -163,7 +163,7 @@ final class Lifecycle implements Contender, ElectionObserver {
     board.post(new LifecycleStateMachine.Input.Over(token, words(reason) + late));
   }
 
-  /** The contender of the application, called without limits of its own. */
+  /** The application's own contender, which is called without start and stop limits. */
   record ContenderWork(Contender contender) implements LeaderWork {
 
     @Override

@@ -11,7 +11,7 @@ import java.util.TreeMap;
  * Limits for starting and stopping components: section {@code primacy.lifecycle}.
  *
  * @param startLimit how long one component may take to start
- * @param stopLimit how long one component may take to stop, or to give up starting
+ * @param stopLimit how long one component may take to stop, or to abort its start
  * @param whenStuck what happens if a component takes longer to stop
  */
 public record LifecycleSettings(Duration startLimit, Duration stopLimit, WhenStuck whenStuck) {
@@ -21,20 +21,20 @@ public record LifecycleSettings(Duration startLimit, Duration stopLimit, WhenStu
     /** It is reported, and this node does not lead the election again until it has stopped. */
     REPORT,
     /**
-     * The process ends at once, without closing anything, and before another node can lead. So all
-     * components together have nine tenths of the drain limit to stop, and not longer than the
-     * lease. If the leadership was lost, they have {@code timing.margin}.
+     * The process halts immediately, without closing anything, before another node can take over.
+     * All components together therefore have nine tenths of the drain limit to stop, and never
+     * longer than the lease. If the leadership was lost, they have {@code timing.margin}.
      */
     HALT
   }
 
   /**
    * Checks that all components of an election can stop one after the other while the leadership is
-   * still held. A stop limit that is not shorter than the drain limit says nothing about a single
-   * component: then the drain limit applies to all of them together.
+   * still held. If the stop limit is at least the drain limit, the drain limit applies to all
+   * components together, and there is nothing to check.
    *
    * @param components the number of components for each election
-   * @throws ConfigurationException with every election whose components could need too long
+   * @throws ConfigurationException listing every election whose components could take too long
    */
   void requireTimeToStop(Duration drainLimit, Map<String, Integer> components) {
     if (stopLimit.compareTo(drainLimit) >= 0) {

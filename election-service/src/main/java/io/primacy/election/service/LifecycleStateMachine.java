@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param held whether that leadership is still held
  * @param started whether all components have started
  * @param ending whether the components are stopping
- * @param failed whether a component failed to start, until the pause after that is over
+ * @param failed whether a component failed to start, until the backoff that follows is over
  * @param backsOff whether the store has shown, since that failure, that this node may not lead
  * @param stuck how many components did not return in time and still have not, of all leaderships
  * @param mayLead whether the store last showed that this node may lead but does not
@@ -84,7 +84,10 @@ record LifecycleStateMachine(
     return with(true, started, true, input instanceof Input.StartFailed);
   }
 
-  /* A failure lasts until the store has shown that this node pauses, then that it may lead. */
+  /*
+   * The FAILED phase lasts until the store has shown first that this node is backing off, and then
+   * that it may lead again.
+   */
   private LifecycleStateMachine seen(Input.Seen seen) {
     if (seen.token() < token) {
       return this;
@@ -130,7 +133,7 @@ record LifecycleStateMachine(
     /** A component failed to start. */
     record StartFailed(long token, String reason) implements OfLeadership {}
 
-    /** The node was asked to finish. It still leads. */
+    /** The node was asked to hand over. It still leads. */
     record Asked(long token, String reason) implements OfLeadership {}
 
     /** The leadership is over, even if components still run. */
@@ -152,7 +155,7 @@ record LifecycleStateMachine(
      */
     record Seen(long token, Outlook outlook, String reason) implements Input {}
 
-    /** What a view of the election shows about this node. */
+    /** What a view of the election says about this node's chance to lead. */
     enum Outlook {
       LEADS,
       MAY_LEAD,

@@ -28,13 +28,13 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces another lock with Primacy without two masters. For one release of the application
- * between the last one with the old lock and the first one with Primacy only.
+ * Migrates from another lock to Primacy without a split brain. Use it for one release of the
+ * application, between the last release with the old lock and the first with Primacy alone.
  *
  * <p>This release works only while it holds the old lock and also leads in Primacy. So it never
- * works at the same time as the release before or after it, and all three can be installed node by
- * node, forward and back. It is a candidate only while it holds the old lock. Otherwise one node
- * could hold the old lock while another one leads, and neither would work.
+ * works at the same time as the release before or after it, and you can roll all three forward and
+ * back node by node. It is a candidate only while it holds the old lock. Otherwise one node could
+ * hold the old lock while another one leads, and neither would work.
  *
  * <p>To stop a node, close this object before the old lock is released. The guide is
  * docs/develop/migration.md.
@@ -54,12 +54,12 @@ public final class LockMigration implements AutoCloseable {
   private final Prober<Boolean> checks;
   private final Contender work = new Work();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
-  private boolean isCandidate; // Confined to the loop, as the next three.
+  private boolean isCandidate; // This and the next three fields are confined to the loop.
   private boolean isRefused;
   private boolean isClosing;
   private CompletableFuture<Void> withdrawn = CompletableFuture.completedFuture(null);
-  private volatile boolean oldLockHeld; // In the last check.
-  private volatile @Nullable BothLocks leadership; // Until the contender has stopped.
+  private volatile boolean oldLockHeld; // The result of the last check.
+  private volatile @Nullable BothLocks leadership; // Set until the contender has stopped.
   private volatile boolean failing;
 
   private LockMigration(
@@ -171,7 +171,9 @@ public final class LockMigration implements AutoCloseable {
     withdrawn.whenComplete((out, why) -> whenWorkStopped(this::finish));
   }
 
-  /** The elections can be closed, or the session lost, while the contender still stops. */
+  /**
+   * The contender may still be stopping after the elections were closed or the session was lost.
+   */
   private void whenWorkStopped(Runnable then) {
     BothLocks last = leadership;
     if (last == null) {
@@ -201,7 +203,7 @@ public final class LockMigration implements AutoCloseable {
 
   private void campaignOrWithdraw() {
     BothLocks current = leadership;
-    boolean lost = current != null && current.lost; // It may be held again by now.
+    boolean lost = current != null && current.lost; // The old lock may have been reacquired since.
     boolean wanted = oldLockHeld && !lost && !isClosing;
     if (isCandidate && !wanted) {
       withdraw();
@@ -215,7 +217,8 @@ public final class LockMigration implements AutoCloseable {
       election.campaign(candidacy, work);
       isCandidate = true;
       isRefused = false;
-    } catch (IllegalStateException e) { // Another contender, which is not withdrawn here.
+      // The election has another contender, which this class must not withdraw.
+    } catch (IllegalStateException e) {
       if (!isRefused) {
         isRefused = true;
         LOG.log(Level.ERROR, "This node holds the old lock, but does not work. " + e.getMessage());
@@ -249,17 +252,17 @@ public final class LockMigration implements AutoCloseable {
     }
   }
 
-  /** Passes the calls to the contender of the application, with a leadership of both locks. */
+  /** Forwards calls to the application's contender, with a leadership that requires both locks. */
   private final class Work implements Contender {
 
     @Override
     public void granted(Leadership inPrimacy) throws Exception {
       BothLocks both = new BothLocks(inPrimacy);
-      leadership = both; // Before the next line: a check that finds a loss now must see it.
+      leadership = both; // Publish this first, so that a concurrent check can mark it as lost.
       if (!oldLockHeld) {
         both.lost = true;
       }
-      if (!both.lost) { // Otherwise, the candidacy already ends.
+      if (!both.lost) { // If it is lost, the candidacy is already being withdrawn.
         both.hasWorked = true;
         contender.granted(both);
       }
@@ -284,7 +287,7 @@ public final class LockMigration implements AutoCloseable {
 
     private final Leadership inPrimacy;
     private final CompletableFuture<Void> workStopped = new CompletableFuture<>();
-    private volatile boolean lost; // The old lock. Never false again.
+    private volatile boolean lost; // Whether the old lock was lost. Never reset.
     private boolean hasWorked; // Used only by the calls of the contender.
 
     BothLocks(Leadership inPrimacy) {
@@ -311,7 +314,7 @@ public final class LockMigration implements AutoCloseable {
 
     @Override
     public boolean isHeld() {
-      // Twice, because the lease can expire while the old lock is checked.
+      // Check the lease twice, because it can expire while the old lock is being checked.
       return inPrimacy.isHeld() && !lostOldLock() && inPrimacy.isHeld();
     }
 

@@ -31,7 +31,8 @@ public interface NodeExtension extends AutoCloseable {
   default void phaseChanged(String election, LifecycleState before, LifecycleState now) {}
 
   /**
-   * A health check or the database changed whether this node may lead.
+   * A health check or the database changed whether this node may lead. Each is first reported as
+   * unhealthy at startup, before it has a result.
    *
    * @param reason why the check failed; empty if it passed
    */

@@ -99,7 +99,7 @@ public final class NodeStatus {
    * What an operator should look at, although this node works or has worked: another application
    * takes part in one of its elections, a directive keeps it from leading, or the store does not
    * answer or refuses this process. Do not report the application as unhealthy: a changed password
-   * concerns all instances at the same moment, and a load balancer would remove them all.
+   * affects all instances at the same moment, and a load balancer would remove them all.
    */
   public Optional<String> warning() {
     return problem().isPresent() ? Optional.empty() : warning(session()).or(this::restriction);
@@ -120,8 +120,8 @@ public final class NodeStatus {
   }
 
   /**
-   * The sessions that this node watches of those in an election, by node: those of the leader, and
-   * if this node leads, of the other candidates.
+   * The sessions that this node watches in an election, by node: the leader's and, if this node
+   * leads, those of the other candidates.
    */
   public Map<String, NodeView> watchedSessions(ElectionStatus election) {
     Map<String, NodeView> watched = new HashMap<>();
@@ -158,7 +158,8 @@ public final class NodeStatus {
       throw new IllegalArgumentException("This node is not a candidate in '" + name + "'.");
     }
     LeaderElection election = elections.election(name);
-    LifecycleState lifecycle = lifecycles.apply(name); // Before the leadership: see isActive().
+    // Read this before the leadership; see isActive().
+    LifecycleState lifecycle = lifecycles.apply(name);
     OptionalLong held =
         election.leadership().stream().mapToLong(led -> led.token().value()).findFirst();
     ElectionStatus status = new ElectionStatus(name, lifecycle, held, election.view());

@@ -11,7 +11,7 @@ final class Restriction {
 
   private Restriction() {}
 
-  /** The drain of a node, with its author and its remedy. */
+  /** Describes a node's drain, with who set it and how to clear it. */
   static Optional<String> drain(ElectionView view, String node) {
     return view.directives()
         .of(Directive.Kind.DRAIN, node)

@@ -2,13 +2,16 @@ package io.primacy.election.service;
 
 import io.primacy.election.NodeView;
 
-/** Whether a node still works in the session that an election names, as far as others can know. */
+/**
+ * Whether a node is still alive in the session that an election record refers to, as far as other
+ * nodes can tell.
+ */
 public enum SessionState {
 
   /** The session is open, and was renewed within its lease. */
   RENEWED,
 
-  /** The session was not renewed for its lease: the node is dead, suspended or cut off. */
+  /** The session was not renewed within its lease: the node is dead, frozen or disconnected. */
   SILENT,
 
   /** The session is closed, or the node has opened another one. */

@@ -39,7 +39,10 @@ final class StateBoard {
     listeners.add(listener);
   }
 
-  /* A process that was suspended may ask for the state before any thread noticed the end. */
+  /*
+   * After a process pause, the state may be read before any thread has noticed that the lease
+   * expired.
+   */
   LifecycleState state() {
     Shown now = shown;
     boolean leads =

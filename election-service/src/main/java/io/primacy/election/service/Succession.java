@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Who leads an election and who follows, according to the stored records.
+ * Who leads an election and who would take over, according to the stored records.
  *
  * @param sessions by node; a candidate without one counts as dead
  * @param wallMillis the present time, on the clock of {@link NodeView#renewedAt}
@@ -39,7 +39,9 @@ public record Succession(ElectionView view, Map<String, NodeView> sessions, long
         && SessionState.of(session, candidate.incarnation(), wallMillis) == SessionState.RENEWED;
   }
 
-  /** A pause that prevents this node from following another one, and others from following it. */
+  /**
+   * An active pause that prevents this node from taking over, and others from taking over from it.
+   */
   public Optional<Directive> pause(String node) {
     return view.directives().pausesOf(node).stream()
         .filter(pause -> pause.until().orElseThrow() > wallMillis)

@@ -6,9 +6,9 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
- * One line for each transition, for programs that read logs: {@code election=ledger node=n1 token=7
- * from=ACTIVATING to=ACTIVE reason="3 started"}. To logger {@value #NAME} of the platform, at INFO;
- * into FAILED at WARNING.
+ * Logs one line per transition, for log parsers: {@code election=ledger node=n1 token=7
+ * from=ACTIVATING to=ACTIVE reason="3 started"}. It uses the logger {@value #NAME}, at INFO, or at
+ * WARNING for a transition to FAILED.
  */
 final class TransitionLog implements LifecycleListener {
 
@@ -34,7 +34,7 @@ final class TransitionLog implements LifecycleListener {
   }
 
   private String line(String election, LifecycleState before, LifecycleState now) {
-    // What ends belongs to the leadership that it ends.
+    // A transition that ends a leadership is logged with that leadership's token.
     OptionalLong token = now.token().isPresent() ? now.token() : before.token();
     return "election="
         + election
@@ -50,7 +50,7 @@ final class TransitionLog implements LifecycleListener {
         + quoted(now.detail());
   }
 
-  /* One line whatever a component threw. */
+  /* Quotes the text and keeps it on one line, whatever a component's exception contained. */
   private static String quoted(String text) {
     StringBuilder quoted = new StringBuilder("\"");
     text.chars()

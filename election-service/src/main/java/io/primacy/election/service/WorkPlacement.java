@@ -27,7 +27,7 @@ final class WorkPlacement {
   static final Duration LONGEST_DEPLOYMENT = Duration.ofMinutes(30);
 
   private static final Duration WARN_EVERY = Duration.ofHours(1);
-  private static final int MAX_NAMES = 20; // In one message.
+  private static final int MAX_NAMES = 20; // The most names that one message lists.
 
   private final Elections elections;
   private final LeaderElection election;
@@ -76,7 +76,7 @@ final class WorkPlacement {
     warnIfLasting(rules.differing(view, self));
   }
 
-  /* A pause or a dead successor makes a handover fail, so it is tried again. */
+  /* The handover is retried, because a pause or a dead successor makes it fail. */
   private void handOver(Leadership leadership, String successor) {
     long now = time.nanoTime();
     if (handingOver || now - nextHandover < 0) {

@@ -33,7 +33,7 @@ record WorkRules(Set<String> work) {
     return List.copyOf(new TreeSet<>(work));
   }
 
-  /** The number of names and their checksum, because the names may not fit into an attribute. */
+  /** A count and a checksum, because the names themselves may not fit into an attribute. */
   String summary() {
     return work.isEmpty() ? NONE : work.size() + ":" + Integer.toHexString(names().hashCode());
   }
@@ -53,7 +53,10 @@ record WorkRules(Set<String> work) {
     return Math.max(Candidacy.LOWEST, Math.min(priority - Candidacy.HIGHEST, lowestWithWork - 1));
   }
 
-  /** Who takes over if this node leads. Nobody does if an operator has ranked this node higher. */
+  /**
+   * The node to hand over to if this node leads without work. Empty if an operator has ranked this
+   * node higher.
+   */
   Optional<String> successor(ElectionView view, String self) {
     int own = view.directives().rank(self, Candidacy.LOWEST);
     return better(view, self)
@@ -62,7 +65,10 @@ record WorkRules(Set<String> work) {
         .findFirst();
   }
 
-  /** The nodes with other work than this one. Nodes without work lose nothing and do not count. */
+  /**
+   * The nodes whose work differs from this node's. Nodes without work do not count, because they
+   * have no jobs that could be left undone.
+   */
   List<String> differing(ElectionView view, String self) {
     return work.isEmpty()
         ? List.of()

@@ -1,23 +1,26 @@
 package io.primacy.fence.jdbc;
 
 /**
- * The advisory lock of an election: SQL expressions for a row {@code f} of {@code primacy_fence}.
- * Transactions of a leader share it, and a new leader takes it alone.
+ * An election's advisory lock, as SQL expressions for a row {@code f} of {@code primacy_fence}. The
+ * leader's transactions hold it in shared mode, and a new leader takes it exclusively.
  *
- * <p>PostgreSQL grants it in order, so that a stream of transactions cannot block a new leader
- * forever, which is possible with share locks on the row alone. Also, some nodes find the
- * transactions of a suspended leader only by this lock.
+ * <p>PostgreSQL grants advisory locks in request order. With row locks alone, a steady stream of
+ * transactions could starve a new leader. Some nodes also rely on this lock to find a frozen
+ * leader's transactions.
  *
- * <p>Every role of the database can take every advisory lock, so nothing relies on this one. Only a
- * holder that has also locked the table takes part in the election: that requires the right to
- * change it. Nobody waits for a stranger.
+ * <p>Any database role can take any advisory lock, so safety never depends on this one. A holder
+ * counts as a participant only if it has also locked the table, which requires write permission.
+ * Nobody waits for any other holder, called a stranger here.
  */
 final class AdvisoryLock {
 
   private static final String KEY = "(f.tableoid::int4, f.lock_id)";
   private static final String SHARED = "pg_advisory_xact_lock_shared" + KEY;
 
-  /** Shares the lock until the transaction ends, if nobody else holds or requests it alone. */
+  /**
+   * Takes the lock in shared mode until the transaction ends, unless someone holds or has requested
+   * it exclusively.
+   */
   static final String TRY_SHARE = "pg_try_advisory_xact_lock_shared" + KEY;
 
   /** The processes {@code l.pid} that hold or request the lock, without a closing parenthesis. */
@@ -27,7 +30,7 @@ final class AdvisoryLock {
           + " and l.database = (select oid from pg_database where datname = current_database())"
           + " and l.pid <> pg_backend_pid()";
 
-  /* Readers are strangers, too. */
+  /* Whether {@code l.pid} is a participant. A session that only reads the table is a stranger. */
   private static final String TAKES_PART =
       "exists (select from pg_locks t where t.pid = l.pid and t.locktype = 'relation'"
           + " and t.relation = f.tableoid and t.granted and t.mode <> 'AccessShareLock'))";
@@ -36,9 +39,9 @@ final class AdvisoryLock {
       "exists " + PROCESSES + " and l.mode = 'ExclusiveLock' and " + TAKES_PART;
 
   /**
-   * Shares the lock until the transaction ends. Waits for a new leader that enters, and at most 10
-   * s if a stranger holds the lock, too; the transaction fails then. That is more than a new leader
-   * needs by default.
+   * Takes the lock in shared mode until the transaction ends, waiting for a new leader that is
+   * entering. If a stranger holds the lock too, the transaction fails after 10 s, which is longer
+   * than a new leader needs by default.
    */
   static final String SHARE =
       "case when "
@@ -53,7 +56,10 @@ final class AdvisoryLock {
           + SHARED
           + " is null then false else set_config('lock_timeout', '0', true) is not null end";
 
-  /** Takes the lock alone, without waiting. False if it is worth waiting for. */
+  /**
+   * Tries to take the lock exclusively. False means that only participants hold it, so waiting is
+   * worthwhile.
+   */
   static final String TRY =
       "case when pg_try_advisory_xact_lock"
           + KEY
@@ -63,7 +69,7 @@ final class AdvisoryLock {
           + TAKES_PART
           + " end";
 
-  /** Takes the lock alone. */
+  /** Takes the lock exclusively. */
   static final String TAKE = "pg_advisory_xact_lock" + KEY;
 
   /** The processes that hold the lock and take part in the election. */

@@ -5,14 +5,15 @@ import java.lang.System.Logger.Level;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Who commits the transactions that the application guards under one entry. Thread-safe.
+ * Tracks whether the application or the fence commits the transactions guarded under one entry.
+ * Thread-safe.
  *
  * <p>In MySQL, {@code guard} marks its connection as working, and {@code commit} removes the mark.
- * If a framework commits, nobody would remove it, and the next leader would end connections that
- * are back in the pool. {@code guard} is not told which way it is, so it marks connections until
- * the application seems to commit itself.
+ * If a framework commits, the mark stays, and the next leader would terminate connections that are
+ * back in the pool. {@code guard} does not know who will commit, so it marks connections until the
+ * application seems to commit itself.
  *
- * <p>This is a guess: a retry after a rollback looks the same. It never affects the checks of
+ * <p>This is a heuristic: a retry after a rollback looks the same. It never affects the checks of
  * {@code guard} and {@code commit}, only the protection of commits inside the work, and it is
  * logged. {@code transact} and {@code guardUntilReleased} do not depend on it.
  */
@@ -28,7 +29,10 @@ final class CommitTracker {
 
   private final AtomicReference<Known> known = new AtomicReference<>(Known.NOTHING);
 
-  /** Final: if an application uses both ways, a needless disconnect is better than a late write. */
+  /**
+   * This is permanent: if an application commits both ways, a needless disconnect is better than a
+   * late write.
+   */
   void sawCommit() {
     known.set(Known.FENCE);
   }

@@ -9,9 +9,9 @@ import java.util.Optional;
 import javax.sql.DataSource;
 
 /**
- * The permission of one leadership to write to a database, valid until a later leadership has
- * entered. Returned by {@link JdbcFence#enter}. Thread-safe; transactions under the same entry do
- * not wait for each other.
+ * A leader's permission to write to a database, valid until a later leader enters the fence.
+ * Returned by {@link JdbcFence#enter}. Thread-safe; transactions under the same entry do not wait
+ * for each other.
  */
 public final class FenceEntry {
 
@@ -30,8 +30,8 @@ public final class FenceEntry {
   private final FenceTable.Row row;
   private final CommitTracker tracker = new CommitTracker();
   private volatile Runnable refused = () -> {}; // Called for each transaction that is refused.
-  private volatile boolean endsIdleTransactions; // Checked once.
-  private volatile boolean noLeaderWaits; // As the last commit found it.
+  private volatile boolean endsIdleTransactions; // Cached after the first check.
+  private volatile boolean noLeaderWaits; // As seen by the last commit.
 
   FenceEntry(DataSource source, String election, FenceTable.Row row) {
     this.source = source;
@@ -56,14 +56,15 @@ public final class FenceEntry {
    * next leader.
    *
    * <p>Costs one round trip; {@link #commit} costs none. If the transaction does not finish when a
-   * later leader enters, the database ends its connection, and the commit fails with any {@link
-   * SQLException}. {@link #transact} reports this as {@link StaleTokenException}.
+   * later leader enters, the database terminates its connection, and the commit fails with an
+   * arbitrary {@link SQLException}. {@link #transact} reports this as {@link StaleTokenException}.
    *
    * <p>In MySQL and MariaDB, a deadlock or DDL ends the transaction, and the next statement begins
    * another one without a guard. So end each transaction with {@link #commit}, or call this method
    * again directly before a framework commits. If the work can commit by itself, as a stored
    * procedure can, use {@link #guardUntilReleased} instead. If you use {@code commit}, call {@link
-   * #release} after a rollback of your own. A refused guard rolls back there.
+   * #release} after a rollback of your own. In these databases, a rejected guard rolls back the
+   * transaction.
    *
    * @param connection a connection without autocommit
    * @throws StaleTokenException if a later leader has entered; roll back
@@ -82,9 +83,10 @@ public final class FenceEntry {
 
   /**
    * Like {@link #guard}, for code that calls {@link #release} after each transaction, even after
-   * this method has failed. In MySQL and MariaDB, a later leader ends the connection unless it is
-   * released within the patience, so that not even a stored procedure can commit late. There, end
-   * the transaction with {@link #commit}, or call this again directly before a framework commits.
+   * this method has failed. In MySQL and MariaDB, a later leader terminates the connection unless
+   * it is released within the {@linkplain JdbcFence#withPatience grace period}, so that not even a
+   * stored procedure can commit late. There, end the transaction with {@link #commit}, or call this
+   * again directly before a framework commits.
    */
   public void guardUntilReleased(Connection connection) throws SQLException, StaleTokenException {
     guarded(FenceTables.of(connection), connection);
@@ -92,9 +94,9 @@ public final class FenceEntry {
 
   /**
    * Declares that the guarded work on a connection has ended, so that a later leader neither waits
-   * for the connection nor ends it. Call this after the commit or the rollback, and before the
-   * connection returns to its pool. {@link #transact} does it itself, and so does {@link #commit}
-   * after {@link #guard}.
+   * for the connection nor terminates it. Call this after the commit or the rollback, and before
+   * the connection returns to its pool. {@link #transact} does it itself, and so does {@link
+   * #commit} after {@link #guard}.
    *
    * <p>Costs one round trip in MySQL and MariaDB, and closes the connection if that fails. Has no
    * effect in PostgreSQL, or if the connection is closed.
@@ -132,10 +134,10 @@ public final class FenceEntry {
    * Commits the open transaction of a connection if no later leader has entered. The check is sent
    * together with the commit, so it needs neither {@link #guard} nor an additional round trip.
    *
-   * <p>Before its commit, the transaction neither delays a later leader nor is ended by one. If its
-   * process is suspended, its rows stay locked until the database ends the transaction. Therefore,
-   * {@code idle_in_transaction_session_timeout} must be set. MySQL and MariaDB have no such
-   * setting: there, call {@link #guard} first. This method then costs two round trips.
+   * <p>Before its commit, the transaction neither delays a later leader nor is terminated by one.
+   * If its process is suspended, its rows stay locked until the database ends the transaction.
+   * Therefore, {@code idle_in_transaction_session_timeout} must be set. MySQL and MariaDB have no
+   * such setting: there, call {@link #guard} first. This method then costs two round trips.
    *
    * @param connection a connection without autocommit
    * @throws IllegalStateException if the connection is in autocommit mode, or if {@code
@@ -234,7 +236,7 @@ public final class FenceEntry {
     return result;
   }
 
-  /* A lost connection may have lost the request or the answer; only the database knows. */
+  /* If the connection was lost, only the database knows whether the commit arrived. */
   private FenceTable.Outcome outcomeOf(
       FenceTable table,
       FenceTable.Transaction transaction,
@@ -275,8 +277,10 @@ public final class FenceEntry {
     T ask(Connection connection) throws SQLException;
   }
 
-  /* Takes another connection only if the failed one was lost and is closed: an exhausted pool would
-  wait for it until its timeout. */
+  /*
+   * Runs a query, on a new connection only if the failed one is closed. Otherwise an exhausted pool
+   * would block until its timeout.
+   */
   private <T> T ask(Connection failed, Query<T> query) throws SQLException {
     if (failed.isClosed()) {
       try (Connection another = source.getConnection()) {
@@ -286,7 +290,7 @@ public final class FenceEntry {
     try {
       return query.ask(failed);
     } finally {
-      failed.rollback(); // The question began a transaction.
+      failed.rollback(); // The query began a transaction.
     }
   }
 

@@ -50,7 +50,10 @@ interface FenceTable {
     }
   }
 
-  /** A guarded transaction: its id, and the run of the server in which the id is unique. */
+  /**
+   * A guarded transaction: its id, and the server run (since the last restart or crash) in which
+   * that id is unique.
+   */
   record Transaction(long id, String run) {}
 
   /** What became of a transaction whose commit failed. */
@@ -73,7 +76,7 @@ interface FenceTable {
   Transaction guard(Connection connection, String election, Row mine)
       throws SQLException, StaleTokenException;
 
-  /** Removes what the guards have left on a connection whose transaction has ended. */
+  /** Removes the guards' marks from a connection whose transaction has ended. */
   default void release(Connection connection, Row mine) {}
 
   /** Like {@link #guard}, for a transaction whose end the fence may never see. */
@@ -93,8 +96,8 @@ interface FenceTable {
   boolean canLoseGuard();
 
   /**
-   * Fails if the database never ends idle transactions, and a suspended leader would keep the rows
-   * locked of one that it did not guard at its beginning.
+   * Fails if the database has no timeout for idle transactions. Without one, a frozen leader would
+   * keep its row locks forever in a transaction that it did not guard at the start.
    *
    * @throws IllegalStateException if a setting is missing
    */
@@ -104,8 +107,8 @@ interface FenceTable {
    * Commits if this entry is the last one. After a failure, the transaction is still open, unless
    * the connection was lost.
    *
-   * @param inOrder whether to wait for a new leader that enters. This can take longer
-   * @return whether no new leader waited, so that the next commit needs no order
+   * @param inOrder whether to queue behind a new leader that is entering, which can be slower
+   * @return whether no new leader was waiting, so that the next commit need not queue
    * @throws IllegalStateException if the transaction had to be guarded at its beginning
    */
   boolean commit(Connection connection, String election, Row mine, boolean inOrder)
@@ -120,8 +123,8 @@ interface FenceTable {
       throws SQLException, StaleTokenException;
 
   /**
-   * Ends the connections of transactions that prevent this leader from entering, then enters like
-   * {@link #enter}, with a short wait.
+   * Terminates the connections whose transactions prevent this leader from entering, then enters
+   * like {@link #enter}, with a short wait.
    *
    * @param ended receives the ids that the server gives to these connections
    */
@@ -130,7 +133,7 @@ interface FenceTable {
 
   /**
    * After the row is written, waits for the work of former leaders that has {@linkplain
-   * #canLoseGuard lost its guard}, and then ends its connections.
+   * #canLoseGuard lost its guard}, and then terminates its connections.
    *
    * @param patientUntil when to stop waiting, as {@link System#nanoTime}
    * @param latest when to fail
@@ -145,7 +148,10 @@ interface FenceTable {
   /** Whether a leader could not enter because another transaction holds a lock. */
   boolean isBlocked(SQLException e);
 
-  /** What can hold a lock that {@link #enterByForce} did not end, and where to find it. */
+  /**
+   * Advice for an error message: what else can hold the lock after {@link #enterByForce}, and how
+   * to find it.
+   */
   String otherHolders();
 
   /**

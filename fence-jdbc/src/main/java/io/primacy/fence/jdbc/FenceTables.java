@@ -10,12 +10,12 @@ final class FenceTables {
 
   private FenceTables() {}
 
-  /** The table of the database that a connection leads to. */
+  /** The table for the connection's database. */
   static FenceTable of(Connection connection) throws SQLException {
     return of(connection, MysqlDurability.AUTO);
   }
 
-  /** The same, for the methods that judge the server: those that migrate or enter. */
+  /** The same, for migrating and entering, which check the server's durability. */
   static FenceTable of(Connection connection, MysqlDurability durability) throws SQLException {
     String found = connection.getMetaData().getDatabaseProductName();
     return switch (String.valueOf(found)) {

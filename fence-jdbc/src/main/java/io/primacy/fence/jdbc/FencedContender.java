@@ -60,9 +60,9 @@ public final class FencedContender implements Contender {
   }
 
   /**
-   * Creates a contender of a node that takes a free name, which can change.
+   * Creates a contender for a node that picks a free name, which can change.
    *
-   * @param node the present name of this node, for messages
+   * @param node supplies this node's current name, for messages
    */
   public FencedContender(
       LeaderElection election, JdbcFence fence, Supplier<String> node, Code code) {

@@ -3,7 +3,7 @@ package io.primacy.fence.jdbc;
 import java.sql.Connection;
 import java.sql.SQLException;
 
-/** Ends transactions on connections of the application, which can be broken or pooled. */
+/** Ends transactions on the application's connections, which may be broken or pooled. */
 final class Jdbc {
 
   private static final int ANSWER_SECONDS = 5;
@@ -11,9 +11,9 @@ final class Jdbc {
   private Jdbc() {}
 
   /**
-   * Rolls back the transaction if it is still open, and restores autocommit. If this fails, closes
-   * the connection: to turn autocommit on would commit the transaction, and so would some pools.
-   * Throws nothing, because the result of the transaction is known already.
+   * Rolls back the transaction if it is still open, and restores autocommit. If the rollback fails,
+   * this closes the connection, because turning autocommit on would commit the transaction, and so
+   * would some pools. It never throws, because the transaction's outcome is already known.
    */
   static void restore(Connection connection, boolean autoCommit) {
     try {
@@ -27,7 +27,7 @@ final class Jdbc {
   /** Closes a connection without a commit. */
   static void discard(Connection connection) {
     try (connection) {
-      connection.abort(Runnable::run); // A pool cannot use it again.
+      connection.abort(Runnable::run); // This keeps a pool from reusing it.
     } catch (SQLException e) {
       // It was closed before.
     }

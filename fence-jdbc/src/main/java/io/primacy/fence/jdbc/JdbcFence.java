@@ -36,10 +36,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JdbcFence {
 
-  /** The default time that transactions under lower tokens get to finish. */
+  /** The default grace period in which transactions with lower tokens can finish. */
   public static final Duration PATIENCE = Duration.ofSeconds(1);
 
-  /* Ended transactions release their locks at once; this is a margin for a busy server. */
+  /* Terminated transactions release their locks immediately; this is a margin for a busy server. */
   private static final Duration SETTLING = Duration.ofSeconds(4);
 
   private final DataSource source;
@@ -50,7 +50,9 @@ public final class JdbcFence {
   /* Distinguishes this process from one that got the same token before the store was wiped. */
   private final UUID process = UUID.randomUUID();
 
-  /* If this entry is repeated, the work that is under way is its own, and must not be ended. */
+  /*
+   * When the same token enters again, the work in progress is its own and must not be terminated.
+   */
   private final AtomicReference<FenceTable.@Nullable Row> lastEntered = new AtomicReference<>();
 
   private JdbcFence(
@@ -79,7 +81,7 @@ public final class JdbcFence {
   }
 
   /**
-   * Returns a fence with another time for transactions under lower tokens to finish.
+   * Returns a fence with another grace period in which transactions with lower tokens can finish.
    *
    * @param time 1 ms to 1 hour
    */
@@ -91,8 +93,8 @@ public final class JdbcFence {
   }
 
   /**
-   * Returns a fence that judges a MySQL or MariaDB server like a store with this value of {@code
-   * election.mysql.durability}. Has no effect with PostgreSQL.
+   * Returns a fence that checks a MySQL or MariaDB server's durability as the store does for this
+   * value of {@code election.mysql.durability}. Has no effect with PostgreSQL.
    */
   public JdbcFence withDurability(MysqlDurability chosen) {
     return new JdbcFence(source, election, patience, requireNonNull(chosen, "chosen"));
@@ -136,8 +138,8 @@ public final class JdbcFence {
   }
 
   /**
-   * The longest time that {@link #enter} waits for other transactions: the patience plus 4 s. MySQL
-   * and MariaDB count in whole seconds, and can take one more.
+   * The longest time that {@link #enter} waits for other transactions: the grace period plus 4 s.
+   * MySQL and MariaDB count in whole seconds, and can take one more.
    */
   public Duration longestEnter() {
     return patience.plus(SETTLING);
@@ -145,14 +147,15 @@ public final class JdbcFence {
 
   /**
    * Enters with the token of a new leadership. After that, no transaction under a lower token can
-   * commit. Open guarded transactions get the patience to finish; then the database ends their
-   * connections. The same fence may repeat this with the same token.
+   * commit. Open guarded transactions get the {@linkplain #withPatience grace period} to finish;
+   * then the database terminates their connections. The same fence may repeat this with the same
+   * token.
    *
    * @param token the token of the new leadership
    * @param node the name of this node, for messages
    * @throws StaleTokenException if another process has entered with the same or a higher token
    * @throws SQLTimeoutException if transactions under lower tokens did not finish and could not be
-   *     ended within {@link #longestEnter}
+   *     terminated within {@link #longestEnter}
    */
   public FenceEntry enter(FencingToken token, String node)
       throws SQLException, StaleTokenException {

@@ -26,7 +26,7 @@ final class MysqlGuard {
   private static final int NOT_TAKEN = 0;
   private static final int HELD_ALREADY = 2;
 
-  /* A new leader holds a name for an instant after it has waited for it. */
+  /* After waiting for a named lock, a new leader holds it briefly, so a guard may have to wait. */
   private static final int WAIT_SECONDS = 1;
 
   private static final String GUARD_UNTIL_RELEASE = guard(UNTIL_RELEASE.take(WAIT_SECONDS));
@@ -37,7 +37,10 @@ final class MysqlGuard {
   private static final String NAME = "concat(?, connection_id())";
   private static final String RELEASE = "release_lock(" + NAME + ")";
 
-  /* The work of transact can call commit, and go on. */
+  /*
+   * Keeps the row mark while the connection is still guarded, because the work in transact can call
+   * commit and continue.
+   */
   private static final String AFTER_COMMIT =
       "do %1$s, if(is_used_lock(%2$s) <=> connection_id(), 0, %1$s)".formatted(RELEASE, NAME);
 
@@ -128,14 +131,17 @@ final class MysqlGuard {
     return marks;
   }
 
-  /* A refused transaction has locked the row, too, and would delay each later leader. */
+  /*
+   * Rolls back a rejected transaction. It has locked the row too, and would delay every later
+   * leader.
+   */
   private static StaleTokenException refuse(
       Connection connection, String election, Row mine, Row last) {
     StaleTokenException stale = mine.stale(election, last);
     try {
       connection.rollback();
     } catch (SQLException e) {
-      stale.addSuppressed(e); // The marks stay, so that a later leader can end the connection.
+      stale.addSuppressed(e); // Keep the marks, so that a later leader can kill the connection.
       return stale;
     }
     unmark(connection, "do " + RELEASE, ROW.prefix(last.process()));
@@ -163,7 +169,7 @@ final class MysqlGuard {
         ROW.prefix(mine.process()));
   }
 
-  /* Throws nothing, because the result of the transaction is known already. */
+  /* Never throws, because the transaction's outcome is already known. */
   private static void unmark(Connection connection, String sql, Object... prefixes) {
     try (PreparedStatement statement = MysqlSession.prepared(connection, sql, prefixes)) {
       statement.execute();

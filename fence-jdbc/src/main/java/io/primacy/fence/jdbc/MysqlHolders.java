@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 
-/** Finds the connections that have a {@link MysqlMark}, waits for them, and ends them. */
+/** Finds the connections that have a {@link MysqlMark}, waits for them, and kills them. */
 final class MysqlHolders {
 
   private static final int NO_SUCH_CONNECTION = 1094;
@@ -38,7 +38,9 @@ final class MysqlHolders {
     return found;
   }
 
-  /** The connections that may lock the row. Some may be back in their pool, and do other work. */
+  /**
+   * The connections that may hold the row lock. Some may be back in their pool, doing other work.
+   */
   List<Holder> suspected() throws SQLException {
     return with(MysqlMark.ROW);
   }
@@ -62,7 +64,7 @@ final class MysqlHolders {
   }
 
   /**
-   * Tells the server to end connections, which it does a moment later.
+   * Tells the server to kill connections, which takes effect a moment later.
    *
    * @param ended receives their ids
    */

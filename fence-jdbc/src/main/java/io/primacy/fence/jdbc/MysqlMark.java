@@ -3,11 +3,11 @@ package io.primacy.fence.jdbc;
 import java.util.UUID;
 
 /**
- * The named locks by which a new leader finds the connections of former ones: only administrators
- * can see who has locked a row. A named lock outlasts commits and rollbacks.
+ * The named locks by which a new leader finds earlier leaders' connections. They are needed because
+ * only administrators can see who has locked a row. A named lock survives commits and rollbacks.
  *
- * <p>Each name ends with the id of its connection. Every user can take any name, so it begins with
- * a part of the column {@code process}, which only readers of the table know.
+ * <p>Each name ends with its connection id. Any user can take any name, so it starts with part of
+ * the {@code process} column, which only readers of the table know.
  */
 enum MysqlMark {
 
@@ -19,8 +19,9 @@ enum MysqlMark {
   ROW(36, "."),
 
   /**
-   * The connection has been guarded at some time, which is all that {@code commit} demands:
-   * applications may guard once and commit in batches. Never released, and no reason to end it.
+   * The connection has been guarded at least once. That is all {@code commit} requires, because
+   * applications may guard once and commit in batches. This mark is never released, and is no
+   * reason to kill the connection.
    */
   EVER_GUARDED(36, "g."),
 
@@ -31,8 +32,8 @@ enum MysqlMark {
   UNTIL_RELEASE(MysqlMark.INHERITED, "r.");
 
   /**
-   * How many characters of the column {@code process} each leader takes over from the one before.
-   * They let it find the work of all earlier leaders, even if one died while it entered.
+   * How many characters of the {@code process} column each leader inherits from its predecessor.
+   * They let it find the work of all earlier leaders, even if one of them died while entering.
    */
   static final int INHERITED = 19;
 
@@ -51,7 +52,8 @@ enum MysqlMark {
 
   /**
    * SQL for a query of {@code primacy_fence}: 2 if the connection holds the lock already, 1 if it
-   * has taken it, and 0 if it could not. The server counts, so a lock is never taken twice.
+   * has taken it, and 0 if it could not. Named locks are reentrant, so this avoids taking one
+   * twice.
    */
   String take(int seconds) {
     return "if(%s, 2, get_lock(%s, %d))".formatted(isHeld(), nameInRow(), seconds);

@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * Recognises a proxy that gives its clients other connection ids than the server does. It takes the
- * id in a {@code KILL} for one of its own, and ends the wrong client.
+ * Detects a proxy that gives its clients different connection ids than the server does. Such a
+ * proxy interprets the id in a {@code KILL} as one of its own, and disconnects the wrong client.
  */
 final class MysqlProxy {
 
-  /* JDBC has no method for the id that a client was greeted with. */
+  /* JDBC has no method for the connection id from the handshake. */
   private static final Map<String, String> GETTERS =
       Map.of(
           "com.mysql.cj.jdbc.JdbcConnection", "getId",
@@ -26,12 +26,16 @@ final class MysqlProxy {
       return true;
     }
     OptionalLong clientId = handshakeId(session.connection());
-    // An expression, which a proxy does not answer itself. The greeting has only 32 bits.
+    // Use an expression, so that a proxy does not answer by itself. The id in the handshake has
+    // only 32 bits.
     long onServer = session.numbers("select 0 + connection_id()").get(0);
     return clientId.isPresent() && (int) clientId.getAsLong() != (int) onServer;
   }
 
-  /* ProxySQL answers exactly this text itself. Its ids can equal those of the server by chance. */
+  /*
+   * ProxySQL answers exactly this query itself. Comparing ids is not enough, because they can match
+   * by chance.
+   */
   private static boolean isProxySql(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement();
         ResultSet rows = statement.executeQuery("select @@version_comment limit 1")) {

@@ -14,9 +14,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A connection of the application while the fence uses it for statements that commit themselves, so
- * that no lock remains if this process is suspended. Only their wait for locks is limited. The
- * connection can belong to a pool, so {@link #close} restores its settings.
+ * An application connection that the fence has borrowed for autocommit statements, so that no lock
+ * is left if this process freezes. The statements have a lock timeout, but no other. The connection
+ * may belong to a pool, so {@link #close} restores its settings.
  */
 final class MysqlSession implements AutoCloseable {
 
@@ -26,7 +26,10 @@ final class MysqlSession implements AutoCloseable {
   private static final String WAIT = "wait_timeout";
   private static final String AUTOCOMMIT = "autocommit";
 
-  /* MariaDB has the first limit for statements, and MySQL the second. */
+  /*
+   * The settings that a session changes. The statement timeout is max_statement_time in MariaDB and
+   * max_execution_time in MySQL.
+   */
   private static final Set<String> CHANGED =
       Set.of(
           "innodb_lock_" + WAIT,
@@ -57,7 +60,7 @@ final class MysqlSession implements AutoCloseable {
     changed.replaceAll((name, value) -> name.endsWith(WAIT) ? Long.toString(seconds(wait)) : "0");
     changed.put(AUTOCOMMIT, "1");
     MysqlSession session = new MysqlSession(connection, settings, autoCommit);
-    /* MariaDB Connector/J does not notice if MySQL begins without autocommit. */
+    /* MariaDB Connector/J does not notice when a MySQL session starts without autocommit. */
     session.run("rollback");
     try {
       connection.setAutoCommit(true);
@@ -69,7 +72,7 @@ final class MysqlSession implements AutoCloseable {
     }
   }
 
-  /** A wait as the server takes it: rounded up, and never 0. */
+  /** Converts a wait to the server's format: whole seconds, rounded up, and never 0. */
   static long seconds(Duration wait) {
     return Math.max(SHORTEST_WAIT.toSeconds(), wait.plusMillis(999).toSeconds());
   }
@@ -78,7 +81,7 @@ final class MysqlSession implements AutoCloseable {
     return connection;
   }
 
-  /* Without the query timeout of the driver or the pool: the wait for locks has its own limit. */
+  /* Disables the driver's or pool's query timeout, because lock waits have their own limit. */
   void run(String sql, Object... arguments) throws SQLException {
     try (PreparedStatement statement = prepared(connection, sql, arguments)) {
       statement.setQueryTimeout(0);

@@ -23,7 +23,10 @@ final class MysqlSettings {
           + " 'sync_binlog', 'innodb_lock_wait_timeout', 'lock_wait_timeout', 'max_statement_time',"
           + " 'max_execution_time', 'autocommit')";
 
-  /* The driver reports all its options in this URL. Without a mode, it never reconnects. */
+  /*
+   * The driver reports all its options in the URL. It reconnects only if the URL has a
+   * high-availability mode.
+   */
   private static final Pattern REPLAYS =
       Pattern.compile("(?is)jdbc:mariadb:[a-z_-]+://.*[?&]transactionReplay(=true)?(&.*)?");
 
@@ -51,7 +54,7 @@ final class MysqlSettings {
     }
   }
 
-  /** Refuses a driver that would continue the transaction of a connection that was ended. */
+  /** Rejects a driver that would replay the transaction of a killed connection. */
   static void requireNoReplay(Connection connection) throws SQLException {
     if (REPLAYS.matcher(String.valueOf(connection.getMetaData().getURL())).matches()) {
       throw new SQLFeatureNotSupportedException(

@@ -130,7 +130,7 @@ final class MysqlTable implements FenceTable {
     }
   }
 
-  /* The server has no ids for transactions that outlast them. */
+  /* MySQL has no transaction ids that can be looked up afterwards. */
   @Override
   public Transaction guard(Connection connection, String election, Row mine)
       throws SQLException, StaleTokenException {
@@ -198,7 +198,7 @@ final class MysqlTable implements FenceTable {
       }
       MysqlHolders holders = new MysqlHolders(session, last.get().process());
       List<Holder> working = holders.working();
-      // The suspected ones may do unrelated work, so try without ending them first.
+      // The suspected connections may be doing unrelated work, so first try without killing them.
       if (ended.isEmpty() && !working.isEmpty()) {
         requireNotStale(connection, election, mine);
         holders.end(working, ended);
@@ -226,7 +226,8 @@ final class MysqlTable implements FenceTable {
       Set<Long> ended = new TreeSet<>();
       while (true) {
         List<Holder> working = holders.working();
-        // After the search: if a later leader has entered, the work can be its own.
+        // Check this after the search: if a later leader has entered, the work found may be that
+        // leader's.
         entered.requireSame(election, present(connection, election, entered));
         if (working.isEmpty()) {
           return;
@@ -251,7 +252,9 @@ final class MysqlTable implements FenceTable {
             .formatted(entered.token(), election, MysqlHolders.ids(working)));
   }
 
-  /* Checked before each step, so that a stale leader neither delays nor ends other transactions. */
+  /*
+   * Checked before each step, so that a stale leader neither delays nor kills other transactions.
+   */
   private void requireNotStale(Connection connection, String election, Row mine)
       throws SQLException, StaleTokenException {
     Optional<Row> last = row(connection, election);
@@ -309,7 +312,7 @@ final class MysqlTable implements FenceTable {
         + " in information_schema.innodb_trx or with SHOW PROCESSLIST, and end it.";
   }
 
-  /* Errors of the server, except that it has ended the connection. */
+  /* Only SQL state class 40 (transaction rollback) proves that the commit failed. */
   @Override
   public boolean isOutcomeUnknown(SQLException e) {
     return !String.valueOf(e.getSQLState()).startsWith("40");

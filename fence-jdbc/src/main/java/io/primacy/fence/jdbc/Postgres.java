@@ -23,8 +23,11 @@ final class Postgres {
 
   static final String LOCK_NOT_AVAILABLE = "55P03";
 
-  /* All settings end with the transaction. Connection.setTransactionIsolation changes the session:
-  behind PgBouncer, this can be the session of another client when the level is restored. */
+  /*
+   * All these settings end with the transaction. Connection.setTransactionIsolation would change
+   * the session instead, and behind PgBouncer, restoring the level could hit another client's
+   * session.
+   */
   private static final String SETTINGS =
       "set transaction isolation level read committed; set local lock_timeout = %d;"
           + " set local statement_timeout = 0; set local client_min_messages = warning;"
@@ -38,7 +41,7 @@ final class Postgres {
   /**
    * Runs a task in a transaction at READ COMMITTED, and commits it durably. Only the wait for locks
    * is limited; the timeouts and the durability that the application has chosen for its own
-   * transactions do not apply. Rolls back an open transaction before.
+   * transactions do not apply. Any open transaction is rolled back first.
    */
   static <X extends Exception> void inTransaction(
       Connection connection, Duration lockWait, Task<X> task) throws SQLException, X {
@@ -73,7 +76,7 @@ final class Postgres {
     }
   }
 
-  /* Without the query timeout of the driver or the pool: the wait for locks has its own limit. */
+  /* Disables the driver's or pool's query timeout, because lock waits have their own limit. */
   static void run(Connection connection, String sql, Object... arguments) throws SQLException {
     try (PreparedStatement statement = prepared(connection, sql, arguments)) {
       statement.setQueryTimeout(0);

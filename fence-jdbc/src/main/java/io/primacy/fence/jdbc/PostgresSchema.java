@@ -25,8 +25,11 @@ final class PostgresSchema {
   /** The scripts that create and update the table, in their order. */
   private static final List<String> SCRIPTS = List.of("V1__primacy_fence.sql");
 
-  /* One node at a time. Every role of the database can take this lock, so a node that does not get
-  it goes on: if another one changes the schema at the same time, one of the two fails. */
+  /*
+   * Serializes migrations. Any database role can take this lock, so a node that cannot get it
+   * continues without it. If another node then changes the schema at the same time, one of the two
+   * fails.
+   */
   private static final String LOCK = "select pg_advisory_xact_lock(8102094117470888448)";
 
   private static final Duration WAIT = Duration.ofSeconds(5);
@@ -34,7 +37,10 @@ final class PostgresSchema {
   /* The slots are not a version of the schema: every version works with and without them. */
   private static final String SLOTS = "primacy_fence_slots.sql";
 
-  /* A new table in a publication would stop each subscriber that does not have it yet. */
+  /*
+   * Skips published tables, because a new table in a publication would stop every subscriber that
+   * lacks it.
+   */
   private static final String SHOULD_ADD_SLOTS =
       "select pg_has_role(relowner, 'usage') and has_schema_privilege(relnamespace, 'create')"
           + " and not exists (select from pg_publication_tables"
@@ -65,7 +71,7 @@ final class PostgresSchema {
     }
   }
 
-  /* The fence is safe without slots, so a database that refuses them does not stop the start. */
+  /* The fence is safe without slots, so failing to add them does not prevent startup. */
   private static void addSlots(Connection connection) throws SQLException {
     try {
       Postgres.inTransaction(

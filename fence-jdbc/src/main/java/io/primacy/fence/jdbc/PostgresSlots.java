@@ -13,7 +13,7 @@ import java.sql.SQLException;
  * <p>A slot is as safe as the row. Only the transaction that writes the row creates slots, and a
  * trigger deletes them whenever the row changes, which waits for their holders. So if a transaction
  * can lock a slot of its snapshot, the row in that snapshot is the current one, and stays so until
- * the transaction ends. The trigger also binds versions of this library that know no slots.
+ * the transaction ends. The trigger also works for library versions that predate slots.
  *
  * <p>A transaction that gets no slot locks the row. One that has a slot always shares the {@link
  * AdvisoryLock}, because that is how a new leader of any version finds its connection.
@@ -32,7 +32,8 @@ final class PostgresSlots {
    * SQL for a row {@code f} of {@code primacy_fence}: 1 if it has locked a slot, otherwise null. It
    * never waits. The statement must also contain a query of {@code primacy_fence} with {@code for
    * share}, even one that is not executed: only its lock on the table tells a new leader that this
-   * transaction is not a stranger's. The order makes the planner use the index.
+   * transaction is a participant (see {@link AdvisoryLock}). The order makes the planner use the
+   * index.
    */
   static final String TAKE =
       "case when "

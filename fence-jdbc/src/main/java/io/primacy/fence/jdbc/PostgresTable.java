@@ -34,8 +34,10 @@ final class PostgresTable implements FenceTable {
   private static final String ROW =
       "select token, node, process from primacy_fence where election = ?";
 
-  /* Differs after each recovery of the server. After the crash of one process, the server restarts
-  the others: its start time remains, but it discards its statistics. */
+  /*
+   * Identifies a server run, and changes with each recovery. When a single backend crashes, the
+   * server restarts the others and keeps its start time, but resets its statistics.
+   */
   private static final String RUN =
       "extract(epoch from pg_postmaster_start_time()) || ' '"
           + " || extract(epoch from pg_stat_get_bgwriter_stat_reset_time())";
@@ -106,14 +108,18 @@ final class PostgresTable implements FenceTable {
       "update primacy_fence set token = ?, node = ?, process = ?, since = clock_timestamp()"
           + " where election = ? and (token < ? or token = ? and process = ?)";
 
-  /* Waits for no transaction of a leader. After that, xmax names the transactions that have locked
-  the row: with another one beside this, PostgreSQL stores them as a list. */
+  /*
+   * Takes a key-share lock, which never waits for a leader's transaction. With more than one
+   * locker, xmax then is a MultiXact that lists the transactions holding the row.
+   */
   private static final String JOIN_HOLDERS =
       "select 1 from primacy_fence where election = ? and token < ? for key share";
 
-  /* Without other holders, xmax is an id of this transaction, and not that of a list. With autosave,
-  the driver puts each request into a savepoint, which has an id of its own. pg_locks shows that id
-  only until the savepoint is released, so both statements are one request. */
+  /*
+   * Without other holders, xmax is an id of this transaction, not a MultiXact. With autosave, the
+   * driver puts each request into a savepoint, which has an id of its own. pg_locks shows that id
+   * only until the savepoint is released, so both statements are one request.
+   */
   private static final String END_HOLDERS =
       JOIN_HOLDERS
           + "; select pid, pg_terminate_backend(pid) from (select l.pid from primacy_fence f,"
@@ -177,7 +183,7 @@ final class PostgresTable implements FenceTable {
     return false;
   }
 
-  /* In one round trip. */
+  /* Checks and commits in one round trip. */
   @Override
   public boolean commit(Connection connection, String election, Row mine, boolean inOrder)
       throws SQLException {
@@ -217,7 +223,10 @@ final class PostgresTable implements FenceTable {
     return enter(connection, election, mine, wait, () -> {});
   }
 
-  /* Enters in the same transaction, before others can take the place of those that it ended. */
+  /*
+   * Terminates the holders and enters in the same transaction, before new ones can take their
+   * place.
+   */
   @Override
   public Row enterByForce(Connection connection, String election, Row mine, Set<Long> ended)
       throws SQLException, StaleTokenException {
@@ -273,7 +282,7 @@ final class PostgresTable implements FenceTable {
     return Postgres.isOutcomeUnknown(e);
   }
 
-  /* Checked first, so that a stale leader neither delays nor ends other transactions. */
+  /* Checked first, so that a stale leader neither delays nor terminates other transactions. */
   private void requireNotStale(Connection connection, String election, Row mine)
       throws SQLException, StaleTokenException {
     Optional<Row> last = row(connection, election);
@@ -295,8 +304,10 @@ final class PostgresTable implements FenceTable {
     mine.requireSame(election, row(connection, election).orElseThrow());
   }
 
-  /* Without the advisory lock, the update waits for one transaction after the other, and
-  lock_timeout begins anew for each. So the statement as a whole needs a limit, too. */
+  /*
+   * Without the advisory lock, the update waits for one transaction after another, and lock_timeout
+   * restarts for each. So the whole statement needs a timeout, too.
+   */
   private static void update(Connection connection, String election, Row mine, long latest)
       throws SQLException {
     long left = Math.max(ROUND.toMillis(), (latest - System.nanoTime()) / 1_000_000);
@@ -313,7 +324,7 @@ final class PostgresTable implements FenceTable {
           mine.token(),
           mine.process());
     } catch (SQLException e) {
-      // An earlier cancellation is that of an administrator.
+      // A cancellation before the timeout came from an administrator.
       boolean timedOut =
           CANCELLED.equals(e.getSQLState()) && System.nanoTime() + ROUND.toNanos() - latest > 0;
       throw timedOut ? new SQLException(e.getMessage(), Postgres.LOCK_NOT_AVAILABLE, e) : e;
@@ -347,8 +358,8 @@ final class PostgresTable implements FenceTable {
   }
 
   /*
-   * After a recovery, the server can give the id of a lost transaction to another one, so
-   * "committed" proves nothing.
+   * After a crash recovery, the server can reuse a lost transaction's id, so "committed" counts
+   * only within the same server run.
    */
   @Override
   public Outcome outcomeOf(Connection connection, Transaction transaction, SQLException failure)

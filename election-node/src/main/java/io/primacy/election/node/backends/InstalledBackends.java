@@ -43,13 +43,13 @@ public final class InstalledBackends {
   private static final String CLASS_PATH = "the class path";
 
   /*
-   * A second loader would load the libraries again, with their buffers and threads. Weak, because a
-   * node uses only one of its backends. Guarded by itself.
+   * Cached, because a second loader would duplicate the libraries with their buffers and threads.
+   * The references are weak, because a node uses only one backend. Guarded by itself.
    */
   private static final Map<BackendFolder, WeakReference<ClassLoader>> LOADERS = new HashMap<>();
 
   /**
-   * A backend, or a folder without one.
+   * A backend, or a folder that should contain one but does not.
    *
    * @param name the name in {@code election.provider}; empty if the folder contains no provider
    * @param version the version in the manifest of its jar
@@ -161,7 +161,10 @@ public final class InstalledBackends {
    */
   private record BackendFolder(Path place, List<Path> jars) {
 
-    /** Only these jars of a release contain providers. Opening all of them takes time. */
+    /**
+     * In a release, only jars with this prefix contain providers. Opening the others would take
+     * time.
+     */
     private static final String PRIMACY_JAR_PREFIX = "primacy-";
 
     /** The folders in a directory, in the order of their names; none if there is no directory. */
@@ -172,7 +175,7 @@ public final class InstalledBackends {
           .toList();
     }
 
-    /** The loader that finds these jars, and of this program what is shared. */
+    /** The class loader for these jars, which also sees the classes shared with this program. */
     ClassLoader loader() {
       synchronized (LOADERS) {
         WeakReference<ClassLoader> known = LOADERS.get(this);
@@ -231,7 +234,9 @@ public final class InstalledBackends {
     }
   }
 
-  /** Finds the provider of one folder, whose classes the program loads. */
+  /**
+   * Looks for providers only in one folder, while the application class loader loads the classes.
+   */
   private static final class OnClassPath extends URLClassLoader {
 
     OnClassPath(String name, URL[] urls, ClassLoader program) {
@@ -245,8 +250,8 @@ public final class InstalledBackends {
   }
 
   /**
-   * Lets a backend use only the JDK, the API, the SPI and SLF4J of this program. So it never gets a
-   * library of the node in another version than its own.
+   * Lets a backend see only the JDK, the API, the SPI and SLF4J, so that the node's libraries never
+   * shadow the backend's own versions.
    */
   private static final class SharedClasses extends ClassLoader {
 
@@ -257,7 +262,7 @@ public final class InstalledBackends {
             "io.primacy.election.spi.embedded",
             "io.primacy.election.spi.jdbc");
 
-    /* All logs go to the log of this program. */
+    /* Shared, so that backends write to this program's log. */
     private static final String LOGGING = "org.slf4j";
 
     private final ClassLoader program;

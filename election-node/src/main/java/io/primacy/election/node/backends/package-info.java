@@ -1,4 +1,4 @@
-/** Backends in folders of their own, each with its libraries and a class loader. */
+/** Loads each backend from its own folder, with its own libraries and class loader. */
 @NullMarked
 package io.primacy.election.node.backends;
 

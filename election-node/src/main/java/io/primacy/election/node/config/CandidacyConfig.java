@@ -53,7 +53,7 @@ public record CandidacyConfig(String election, Candidacy candidacy) {
         .toList();
   }
 
-  /* names: what the file contains for each name that was read. */
+  /* Reads one candidacy. {@code names} maps each name read so far to its spelling in the file. */
   private static Optional<CandidacyConfig> candidacy(Section section, Map<String, String> names) {
     section.refuseUnknownKeys(List.of("name", "priority", "eligible", "attributes", "failback"));
     Optional<String> name = section.read(NAME);
@@ -86,7 +86,7 @@ public record CandidacyConfig(String election, Candidacy candidacy) {
     }
   }
 
-  /* Checked one by one, so that an error names the line. */
+  /* Validates the attributes one at a time, so that an error can name the line. */
   private static Map<String, String> attributes(Section section) {
     Map<String, String> possible = new TreeMap<>();
     section
@@ -166,7 +166,7 @@ public record CandidacyConfig(String election, Candidacy candidacy) {
     }
   }
 
-  /** Whether the leader would stay although the database is near another node. */
+  /** Whether the database boost would have no effect, because this candidacy has no failback. */
   public boolean ignoresBoostOf(DatabaseConfig database) {
     return database.boost() > 0 && database.concerns(election) && !candidacy.failback().isWanted();
   }

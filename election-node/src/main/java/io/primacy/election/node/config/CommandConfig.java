@@ -12,15 +12,18 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What a command for operators knows before it contacts the store, from a file or from a URL.
- * Unlike a node, it needs neither a name nor a list of elections. Immutable.
+ * The configuration of an operator command, from a file or a URL. Unlike a node, a command needs
+ * neither a name nor a list of elections. Immutable.
  */
 public final class CommandConfig {
 
   static final String NODE = "election.node";
   static final String APPLICATION = "election.application";
 
-  /** The name of a command without a node. It never has a session, so it can hide no node. */
+  /**
+   * The node name of a command that has none. A command never opens a session, so it cannot clash
+   * with a real node.
+   */
   static final String NO_NODE = "primacy-command";
 
   private static final String NAMESPACE = "election.namespace";
@@ -48,7 +51,7 @@ public final class CommandConfig {
   /**
    * Reads a HOCON file.
    *
-   * @throws ConfigurationException with everything that is wrong with it
+   * @throws ConfigurationException listing all problems
    */
   public static CommandConfig read(Path file) {
     NodeConfigReader reader = new NodeConfigReader(file);
@@ -58,9 +61,9 @@ public final class CommandConfig {
   }
 
   /**
-   * Checks settings that come from no file.
+   * Checks settings that do not come from a file.
    *
-   * @throws ConfigurationException with everything that is wrong with them
+   * @throws ConfigurationException listing all problems
    */
   public static CommandConfig of(Map<String, String> keys, Providers providers) {
     return new CommandConfig(keys, providers, parse(keys, providers), Optional.empty());
@@ -88,7 +91,7 @@ public final class CommandConfig {
     return new CommandConfig(changed, providers, parse(changed, providers), file);
   }
 
-  /** The store, the namespace and the times, for a process that is only a client. */
+  /** The store, namespace and timing, for a client-only process. */
   public ElectionsConfig store() {
     return store;
   }
@@ -103,13 +106,15 @@ public final class CommandConfig {
     return !keys.containsKey(NODE) && !keys.containsKey(APPLICATION);
   }
 
-  /** Whether the times are the defaults, which need not be those of the nodes. */
+  /** Whether the timing is just the default, which may differ from the nodes' timing. */
   public boolean guessesTimes() {
     return isAnonymous()
         && keys.keySet().stream().noneMatch(key -> key.startsWith("election.timing."));
   }
 
-  /** The elections that the file lists, in its order. Without any, the store must name them. */
+  /**
+   * The elections that the file lists, in order. If there are none, they are read from the store.
+   */
   public List<String> elections() {
     return file.stream()
         .flatMap(node -> node.candidacies().stream())
@@ -117,7 +122,10 @@ public final class CommandConfig {
         .toList();
   }
 
-  /** A file that names a node or elections means the default namespace, as it does for a node. */
+  /**
+   * Whether the namespace is known. A file that names a node or elections implies the default
+   * namespace, as it does for a node.
+   */
   public boolean hasNamespace() {
     return keys.containsKey(NAMESPACE) || !isAnonymous() || !elections().isEmpty();
   }

@@ -34,7 +34,7 @@ public record ConfigChange(
   /**
    * Compares two versions.
    *
-   * @throws ConfigurationException with all differences that need a restart
+   * @throws ConfigurationException listing all changes that need a restart
    */
   public static ConfigChange between(NodeConfig now, NodeConfig next) {
     List<String> fixed = new ArrayList<>();

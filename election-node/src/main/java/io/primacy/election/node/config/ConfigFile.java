@@ -41,7 +41,7 @@ record ConfigFile(SourceFiles files) {
         throw tooDeep();
       }
       return config.root();
-    } catch (StackOverflowError e) { // The library calls itself for each level.
+    } catch (StackOverflowError e) { // The HOCON library recurses for each level of nesting.
       throw tooDeep();
     } catch (ConfigException.UnresolvedSubstitution e) {
       throw refused(place(e) + unresolved(e) + " Set it in the environment or in the file.");

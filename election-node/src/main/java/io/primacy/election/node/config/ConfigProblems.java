@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Collects what is wrong or doubtful in a configuration file and in the files that it includes. */
+/** Collects the errors and warnings for a configuration file and the files that it includes. */
 final class ConfigProblems {
 
   /** What is wrong with one key, and where it is. */
@@ -34,7 +34,8 @@ final class ConfigProblems {
       Comparator.comparingInt((Located found) -> found.place().file())
           .thenComparingInt(found -> found.place().line());
 
-  private static final Pattern LONG = Pattern.compile("\\S{200,}"); // A name, for example.
+  // An overlong word, such as a name.
+  private static final Pattern LONG = Pattern.compile("\\S{200,}");
   private static final Pattern INDEXES = Pattern.compile("\\[\\d+]");
 
   private final SourceFiles files;
@@ -50,12 +51,12 @@ final class ConfigProblems {
     found.add(new Located(key, place(key, origin), sentence));
   }
 
-  /** Reports what is valid, but is probably not what somebody meant. */
+  /** Reports a value that is valid but probably a mistake. */
   void warn(String key, @Nullable ConfigOrigin origin, String sentence) {
     warn(key, place(key, origin), sentence);
   }
 
-  /* Messages name the keys of elections without the first section. */
+  /* Messages write election keys without the leading "primacy.", so add it back. */
   private Place place(String key, @Nullable ConfigOrigin origin) {
     String full = key.startsWith("election.") ? "primacy." + key : key;
     return files.place(INDEXES.matcher(full).replaceAll(""), origin);
@@ -69,7 +70,7 @@ final class ConfigProblems {
     return found.size();
   }
 
-  /** The doubts in the order of the files. */
+  /** The warnings, in file order. */
   List<String> warnings() {
     return warnings.stream()
         .sorted(IN_ORDER)
@@ -86,7 +87,7 @@ final class ConfigProblems {
     }
   }
 
-  /* What is doubtful about a value is probably the cause of its error. */
+  /* Appends the warnings about the same value, because they probably explain the error. */
   private Located withWarnings(Located problem) {
     String key = INDEXES.matcher(problem.key()).replaceAll("");
     String causes =

@@ -69,12 +69,12 @@ public final class ConfigSnapshot {
     return file;
   }
 
-  /** The name of the node as the file contains it, if it was read as another number. */
+  /** The node name as written in the file, if HOCON read it as a different number. */
   public Optional<String> nodeAsWritten() {
     return nodeAsWritten;
   }
 
-  /** A description for each key that has another value in a later version of the file. */
+  /** Describes each key whose value differs in a later version of the file. */
   Map<String, String> changedIn(ConfigSnapshot later) {
     Map<String, String> changed = new TreeMap<>();
     Set<String> keys = new TreeSet<>(values.keySet());
@@ -95,7 +95,10 @@ public final class ConfigSnapshot {
     return value.equals(ABSENT) || shown.contains(key) ? value : HIDDEN;
   }
 
-  /* General settings, and settings of the provider that are declared and not secret. */
+  /*
+   * Whether a value may be shown: general settings, and declared provider settings that are not
+   * secret.
+   */
   private static boolean isPlain(String key, ElectionProvider provider) {
     if (!key.startsWith("election.")) {
       return false;

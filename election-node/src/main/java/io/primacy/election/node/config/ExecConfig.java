@@ -13,8 +13,8 @@ import java.util.Set;
  * @param command the program and its arguments; empty if the command line names them
  * @param stopCommand asks the program to stop; empty for SIGTERM
  * @param killBefore how long before the end of the lease the program is killed
- * @param ready when the program counts as started; empty: at once
- * @param passSecrets whether the program finds the passwords of Primacy in its environment
+ * @param ready when the program counts as started; if empty, immediately
+ * @param passSecrets whether the program inherits Primacy's passwords in its environment
  */
 public record ExecConfig(
     List<String> command,
@@ -46,8 +46,8 @@ public record ExecConfig(
   }
 
   /**
-   * The environment variables that the documentation uses for the passwords of Primacy. A program
-   * that knows one of them can change the leader.
+   * The environment variables that the documentation uses for Primacy's passwords. A program that
+   * knows one could change the leader.
    */
   private static final Set<String> SECRETS =
       Set.of(
@@ -66,7 +66,7 @@ public record ExecConfig(
     return new ExecConfig(List.of(), List.of(), lease.dividedBy(4), Optional.empty(), false);
   }
 
-  /** Removes from the environment of a program what only Primacy needs to know. */
+  /** Removes Primacy's passwords from a program's environment. */
   public void withholdSecrets(Map<String, String> environment) {
     if (!passSecrets) {
       environment.keySet().removeAll(SECRETS);

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Estimates how many characters the values have when each substitution is replaced. A few lines
- * that repeat each other can stand for more than any memory holds, and the library would try.
+ * Estimates the size of the values after all substitutions are expanded. A few lines that refer to
+ * each other can expand beyond any heap, and the HOCON library would try.
  */
 final class ExpandedSize {
 
@@ -111,13 +111,14 @@ final class ExpandedSize {
         }
       }
       size = part.replaces() ? added : atMost(size + added);
-      sizes.put(key, size); // A value can refer to the one before it.
+      sizes.put(key, size); // A value can refer to its key's previous value.
     }
     return size;
   }
 
   private long sizeWithInner(String key) {
-    long own = size(key); // Not remembered here: it grows while the key itself is measured.
+    // Do not cache this, because it grows while the key itself is being measured.
+    long own = size(key);
     Long inner = sizesWithInner.get(key);
     if (inner == null) {
       inner = 0L;

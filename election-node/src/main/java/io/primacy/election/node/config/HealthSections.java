@@ -81,10 +81,10 @@ final class HealthSections {
     }
   }
 
-  /** A server whose database has an unknown type yet. */
+  /** A server before the database type is known. */
   private record Server(String name, boolean near, JdbcAccess access, Section section) {
 
-    /* The driver of a tool can have a URL that tells nothing. */
+    /* Rejects only the URL of another known type, because a wrapping driver can have any URL. */
     Optional<DatabaseConfig.Server> of(DatabaseType type) {
       for (DatabaseType other : DatabaseType.values()) {
         if (other != type && other.hasUrl(access)) {
@@ -133,7 +133,7 @@ final class HealthSections {
 
   private static Optional<CheckConfig> check(
       String name, Section section, List<CandidacyConfig> candidacies) {
-    // Not a constant: the classes of all checks would delay each command.
+    // This is not a constant, because loading all check classes would slow down every command.
     List<String> types = CheckConfig.types().stream().map(CheckConfig.Type::name).toList();
     Optional<String> asked =
         section.read(Setting.text("type", "what to check: " + String.join(", ", types)));
@@ -206,7 +206,7 @@ final class HealthSections {
         .map(settings -> new Server(name, settings.get(NEAR), JdbcAccess.of(settings), section));
   }
 
-  /* A higher priority alone does not replace a leader. */
+  /* Requires failback, because a higher priority alone does not replace a leader. */
   private static boolean movesLeaders(
       Section section, DatabaseConfig database, List<CandidacyConfig> candidacies) {
     List<CandidacyConfig> unmoved =
@@ -242,7 +242,8 @@ final class HealthSections {
     candidacies.forEach(candidacy -> known.add(candidacy.election()));
     Set<String> named = new TreeSet<>(settings.find(DECIDES).orElse(List.of()));
     for (String name : named) {
-      if (!known.contains(name) && !known.isEmpty()) { // Otherwise, their error says enough.
+      // If no election was read, that error is enough.
+      if (!known.contains(name) && !known.isEmpty()) {
         section.problem(
             DECIDES.name(),
             section.key()

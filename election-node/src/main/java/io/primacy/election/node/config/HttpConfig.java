@@ -9,9 +9,9 @@ import java.util.Optional;
 /**
  * Where a process answers load balancers, probes and Prometheus: {@code primacy.http}.
  *
- * @param bind the address or name of this machine to listen at; {@code 0.0.0.0} is all of them
+ * @param bind the address or host name to listen on; {@code 0.0.0.0} means all interfaces
  * @param port 1 to 65535
- * @param names further host names of this machine in the address of the status page
+ * @param names additional host names under which the status page may be opened
  */
 public record HttpConfig(String bind, int port, List<String> names) {
 

@@ -18,9 +18,9 @@ import java.util.Optional;
  * @param checks the health checks
  * @param database the database that the leader must be near, if any
  * @param lifecycle how the node starts and stops its components
- * @param watchdog how a supervisor watches over the node, if it has one
- * @param http where the node answers load balancers, probes and Prometheus; empty: nowhere
- * @param statistics where the node records renewals and pauses for {@code doctor}; empty: nowhere
+ * @param watchdog how a supervisor monitors the node, if it has one
+ * @param http where the node answers load balancers, probes and Prometheus, if anywhere
+ * @param statistics where the node records renewals and pauses for {@code doctor}, if anywhere
  * @param exec the program that the leader runs with {@code ./primacy exec}
  * @param snapshot the values of the file, for a comparison with a later version
  */
@@ -41,7 +41,7 @@ public record NodeConfig(
     checks = List.copyOf(checks);
   }
 
-  /** The same elections for another process on this machine, for example an operator command. */
+  /** The same elections for a client-only process on this machine, such as an operator command. */
   public ElectionsConfig asVisitor() {
     return elections.asClientOnly();
   }
@@ -64,7 +64,7 @@ public record NodeConfig(
   /**
    * Reads the file again.
    *
-   * @throws ConfigurationException with everything that is wrong with it now
+   * @throws ConfigurationException listing all problems
    */
   public NodeConfig again() {
     return read(snapshot.file());
@@ -73,7 +73,7 @@ public record NodeConfig(
   /**
    * Reads a HOCON file.
    *
-   * @throws ConfigurationException with everything that is wrong with it
+   * @throws ConfigurationException listing all problems
    */
   public static NodeConfig read(Path file) {
     NodeConfigReader reader = new NodeConfigReader(file);
@@ -85,7 +85,7 @@ public record NodeConfig(
   /**
    * Reads the HOCON file of a node or a witness. A witness has no candidacies.
    *
-   * @throws ConfigurationException with everything that is wrong with it
+   * @throws ConfigurationException listing all problems
    */
   public static NodeConfig readNodeOrWitness(Path file) {
     NodeConfigReader reader = new NodeConfigReader(file);
@@ -94,7 +94,7 @@ public record NodeConfig(
     return config;
   }
 
-  /* A logger of its own, because commands for operators print only errors of the others. */
+  /* Uses its own logger, because operator commands show only errors from the others. */
   static void warn(String warning) {
     System.getLogger("primacy.config").log(Level.WARNING, "{0}", warning);
   }
@@ -103,14 +103,14 @@ public record NodeConfig(
    * The configuration of a witness: that of a node without elections.
    *
    * @param elections node, namespace, provider, timing
-   * @param http where the witness answers; empty: nowhere
+   * @param http where the witness serves HTTP, if anywhere
    */
   public record WitnessConfig(ElectionsConfig elections, Optional<HttpConfig> http) {
 
     /**
      * Reads a HOCON file.
      *
-     * @throws ConfigurationException with everything that is wrong with it
+     * @throws ConfigurationException listing all problems
      */
     public static WitnessConfig read(Path file) {
       NodeConfigReader reader = new NodeConfigReader(file);

@@ -71,7 +71,7 @@ final class NodeConfigReader {
     this.problems = new ConfigProblems(files);
   }
 
-  /** What is valid, but is probably not what somebody meant. */
+  /** Warnings about values that are valid but probably mistakes. */
   List<String> warnings() {
     return problems.warnings();
   }
@@ -116,7 +116,7 @@ final class NodeConfigReader {
     return new CommandConfig(keys, providers(), read.elections(), Optional.of(read));
   }
 
-  /* The search for stores takes a noticeable part of a command. */
+  /* Cached, because searching for stores takes a noticeable part of a command's time. */
   private Providers providers() {
     if (providers == null) {
       providers = installed.get();
@@ -124,7 +124,10 @@ final class NodeConfigReader {
     return providers;
   }
 
-  /* Another node can still run with the names without the included files. */
+  /*
+   * The first release could ignore included files, so another node may still be running with the
+   * names from the main file alone.
+   */
   private void requireReleasedNames(SharedNames names, boolean alsoWitness) {
     if (!files.ignored()) {
       return;
@@ -135,7 +138,7 @@ final class NodeConfigReader {
           new NodeConfigReader(file, SourceFiles.asReleased(file), installed).read(alsoWitness);
       released = SharedNames.of(config.elections(), config.candidacies());
     } catch (ConfigurationException e) {
-      return; // No node could run without the included files.
+      return; // The file is invalid without its includes, so no node can be running that way.
     }
     names.conflictWith(released, file).ifPresent(conflict -> problems.add("", null, conflict));
     problems.throwIfAny();
@@ -208,7 +211,7 @@ final class NodeConfigReader {
     }
   }
 
-  /* If a bracket closes too late, the next section is inside of this one. */
+  /* Explains a misplaced closing bracket, which nests the next section inside this one. */
   private static String sentence(ConfigurationException.Problem problem) {
     String name = problem.key().replaceFirst("^election\\.", "").replaceFirst("[.\\[].*", "");
     return NODE_SECTIONS.contains(name) || name.equals(HTTP)

@@ -64,7 +64,7 @@ public record ReadyConfig(
         return address;
       }
     } catch (URISyntaxException e) {
-      // The error says what to write.
+      // Fall through: the setting's own error shows the expected format.
     }
     throw new IllegalArgumentException();
   }

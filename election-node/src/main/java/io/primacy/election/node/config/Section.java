@@ -31,7 +31,8 @@ import java.util.regex.Pattern;
 final class Section {
 
   /**
-   * Decides which values are names that all nodes must read alike, also those of older versions.
+   * Decides which values are names that all nodes must read identically, including nodes of older
+   * versions.
    */
   @FunctionalInterface
   interface NameRule {
@@ -56,7 +57,7 @@ final class Section {
   private final NameRule names;
   private final Map<String, String> values = new TreeMap<>();
   private final Map<String, ConfigOrigin> origins = new TreeMap<>();
-  private final Map<String, String> numbers = new TreeMap<>(); // As HOCON writes them.
+  private final Map<String, String> numbers = new TreeMap<>(); // In HOCON's normalized form.
   private final Map<String, String> retyped = new TreeMap<>();
   private final Set<String> nested = new TreeSet<>(); // Lists that contain a list or an object.
 
@@ -144,21 +145,24 @@ final class Section {
     return new Section(key, object.withoutKey(name), entry, problems, names);
   }
 
-  /** This section, with another key in errors. */
+  /** This section under another key in error messages. */
   Section as(String documentedKey) {
     return new Section(documentedKey, object, entry, problems, names);
   }
 
   /**
-   * This section with names that keep the meaning that they had in the first release, which read
-   * {@code 1.10} without quotes as the number 1.1. Otherwise, two nodes of different versions would
-   * lead at the same time, each under its own name. Each such name is reported.
+   * This section with a rule for names, which keep the meaning they had in the first release. That
+   * release read an unquoted {@code 1.10} as the number 1.1. If this changed, two nodes of
+   * different versions could both lead, each under its own name. Each such name causes a warning.
    */
   Section naming(NameRule rule) {
     return new Section(key, object, entry, problems, rule);
   }
 
-  /** What the file contains for a name that was read as a number; empty if it means itself. */
+  /**
+   * The original text of a name that was read as a different number; empty if it was read as
+   * written.
+   */
   Optional<String> retyped(String name) {
     values();
     return Optional.ofNullable(retyped.get(name));
@@ -205,8 +209,8 @@ final class Section {
   }
 
   /**
-   * Reports what would change a value silently: a list in a list, and the spaces around a value if
-   * the setting ignores them, which it removes. A path can contain some.
+   * Reports what would silently change a value: a nested list, or surrounding whitespace that the
+   * setting ignores, which this also strips. A path may contain such whitespace on purpose.
    *
    * @param name the key of the setting in this section
    */
@@ -232,16 +236,19 @@ final class Section {
         .toList();
   }
 
-  /* The arguments of a program keep their spaces. */
+  /* Whether whitespace makes no difference to the setting. It does for a program's arguments. */
   private static boolean areEqual(Setting<?> setting, List<String> some, List<String> others) {
     try {
       return setting.parse(some).equals(setting.parse(others));
     } catch (IllegalArgumentException e) {
-      return false; // The error quotes the value.
+      return false; // The value is invalid, which is reported separately.
     }
   }
 
-  /* HOCON has several forms of a whole number, for example 1e6. A setting knows only one. */
+  /*
+   * HOCON allows several notations for an integer, such as 1e6, but a setting accepts only one. So
+   * fall back to the normalized form.
+   */
   private Map<String, String> given(List<Setting<?>> declared) {
     Map<String, String> given = new TreeMap<>(values());
     for (Setting<?> setting : declared) {
@@ -279,7 +286,7 @@ final class Section {
     return list.stream().map(Section::text).toList();
   }
 
-  /** The texts in this section by their names, which the file chooses. */
+  /** The string values in this section, whose keys are chosen by the user. */
   Map<String, String> texts() {
     Map<String, String> texts = new TreeMap<>();
     object.forEach(
@@ -293,7 +300,10 @@ final class Section {
     return texts;
   }
 
-  /** Makes an object from values of this section; empty if they do not fit, which is reported. */
+  /**
+   * Builds an object from this section's values. If they are inconsistent, reports that and returns
+   * empty.
+   */
   <T> Optional<T> make(Supplier<T> maker) {
     try {
       return Optional.of(maker.get());
@@ -320,7 +330,10 @@ final class Section {
     problems.add(full(name), origin == null ? object.origin() : origin, sentence);
   }
 
-  /** Reports a problem with a full key. A missing key has the line of the entry that needs it. */
+  /**
+   * Reports a problem by its full key. A missing key is reported at the line of the entry that
+   * needs it.
+   */
   void report(String fullKey, String sentence) {
     String name = fullKey.startsWith(full("")) ? fullKey.substring(full("").length()) : fullKey;
     problems.add(fullKey, origins.getOrDefault(name, entry ? object.origin() : null), sentence);
@@ -402,7 +415,7 @@ final class Section {
     return INDEX.matcher(name).replaceFirst("");
   }
 
-  /* The library keeps the text of a number, but not in unwrapped(). */
+  /* The library keeps a number's original text, but unwrapped() does not return it. */
   private static String text(ConfigValue value) {
     return switch (value.valueType()) {
       case STRING, NUMBER, BOOLEAN -> value.atKey(ONLY).getString(ONLY);

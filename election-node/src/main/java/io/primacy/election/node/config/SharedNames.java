@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The names that decide who leads: of the node, the namespace, the elections and the store. If two
- * nodes read the same file differently, both lead. During an update, one of them can be of the
- * first release, so each later version must read these names like it.
+ * The names that determine who leads: those of the node, the namespace, the elections and the
+ * store. If two nodes read the same file differently, both can lead. During an upgrade, one of them
+ * may run the first release, so every later version must read these names as it did.
  *
  * @param values the names by their keys
  * @param elections the elections in which the node is a candidate
@@ -63,13 +63,13 @@ record SharedNames(Map<String, String> values, List<String> elections) {
     return setting -> key.equals(store.name() + "." + setting.name());
   }
 
-  /* 0100 and 100 are the same number of bytes, but not the same directory. */
+  /* 0100 and 100 are the same size, but not the same directory name. */
   private static boolean differ(Setting<?> setting, String written, String number) {
     Object read;
     try {
       read = setting.parse(number);
     } catch (IllegalArgumentException e) {
-      return false; // The error quotes what is written.
+      return false; // Keep the original text, so that the error quotes it.
     }
     try {
       return !read.equals(setting.parse(written));
@@ -79,7 +79,8 @@ record SharedNames(Map<String, String> values, List<String> elections) {
   }
 
   /**
-   * Why a node must not start with these names, if it may have run with others before.
+   * The reason why a node must not start with these names, because an older node may have read
+   * different ones.
    *
    * @param released the names that the first release read
    * @param file the configuration file, without a directory

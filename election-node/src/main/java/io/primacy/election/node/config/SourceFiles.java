@@ -37,8 +37,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A configuration file and the files that it includes. The library would ignore an included file
- * that it cannot read, and read damaged text from one in another encoding.
+ * Reads a configuration file and the files that it includes. Left to itself, the HOCON library
+ * would ignore an unreadable include, and garble one in another encoding.
  */
 final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
 
@@ -57,7 +57,9 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
     }
   }
 
-  /* Far more than people write. The library needs up to 200 bytes for a character. */
+  /*
+   * Far more than any hand-written file. The library needs up to 200 bytes of heap per character.
+   */
   private static final long LARGEST =
       Math.min(4 << 20, Math.max(64 << 10, Runtime.getRuntime().maxMemory() / 256));
 
@@ -70,14 +72,14 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
   private final boolean asReleased;
   private final List<String> names = new ArrayList<>();
   private final Map<String, WrittenText> texts = new HashMap<>();
-  private final Deque<Source> open = new ArrayDeque<>(); // The innermost file that is being read.
+  private final Deque<Source> open = new ArrayDeque<>(); // The files being read, innermost first.
   private final List<Missing> missing = new ArrayList<>();
   private final ExpandedSize size = new ExpandedSize();
   private @Nullable ConfigIncluder library;
   private boolean ignored;
   private long total; // Bytes of all files.
 
-  /** An included file that does not exist. HOCON permits that, but it can be a wrong name. */
+  /** An included file that does not exist. HOCON allows that, but it may be a typo. */
   private record Missing(Place place, String sentence) {}
 
   /** A file that is being read. */
@@ -114,8 +116,8 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
   }
 
   /**
-   * The files that the first release read: if the path of a file had no directory, it ignored what
-   * the file includes.
+   * Reads the files as the first release did, which ignored a file's includes if its path had no
+   * directory.
    */
   static SourceFiles asReleased(Path main) {
     return new SourceFiles(main, true);
@@ -167,7 +169,7 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
     return found.size() == 1 ? found.get(0) : place;
   }
 
-  /** The first mistake in the syntax of the file with this place, unless it comes later. */
+  /** The file's first syntax error, unless it comes after this place. */
   Optional<String> syntaxErrorBefore(Place place) {
     return Optional.ofNullable(texts.get(place.name()))
         .flatMap(WrittenText::syntaxError)
@@ -184,7 +186,7 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
     void add(String key, Place place, String sentence);
   }
 
-  /** Reports values that are probably not what somebody meant. */
+  /** Reports values that are probably mistakes. */
   void reportWarnings(Warnings warnings) {
     missing.forEach(file -> warnings.add("", file.place(), file.sentence()));
     for (String name : names) {
@@ -264,13 +266,13 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
     return this;
   }
 
-  /* Classpath resources and addresses. */
+  /* Leaves classpath resources and URLs to the library. */
   private ConfigObject byLibrary(ConfigIncludeContext context, String what, Include include) {
     ConfigObject found = ConfigFactory.empty().root();
     try {
       found = library == null ? found : library.include(context, what);
     } catch (ConfigException.IO e) {
-      // It is required and does not exist.
+      // A required include is missing, which is reported below.
     }
     if (found.isEmpty()) {
       reportMissing(context, what, include);
@@ -328,7 +330,7 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
         : full.toString();
   }
 
-  /* Without an ending, the library tries all. */
+  /* If the name has no extension, the library tries all of them. */
   private static List<Path> existing(Path path) {
     String name = path.toString();
     return ENDINGS.stream().anyMatch(name::endsWith)
@@ -336,7 +338,10 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
         : ENDINGS.stream().map(end -> Path.of(name + end)).filter(SourceFiles::mayExist).toList();
   }
 
-  /* Also true if the permissions of a directory hide it, which must not pass for a missing file. */
+  /*
+   * Also true if directory permissions hide the file, which must not be mistaken for a missing
+   * file.
+   */
   private static boolean mayExist(Path file) {
     return !Files.notExists(file);
   }
@@ -357,11 +362,14 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
     }
   }
 
-  /* The first release ignored such a file, so nodes can still run without the names in it. */
+  /*
+   * The first release ignored unreadable includes, so nodes may still be running without the names
+   * in them.
+   */
   private static final String CAUTION =
       " If it contains the name of a node, namespace, election or store, stop all nodes first.";
 
-  /* The text of a file. An error consists of what, the reason and the caution. */
+  /* Reads a file. An error message consists of {@code what}, the reason and {@code caution}. */
   private String read(Path path, String what, String caution) {
     if (Files.isDirectory(path)) {
       throw refused(what + "is a directory. Name the file in it." + caution);
@@ -386,7 +394,8 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
     ByteBuffer bytes = ByteBuffer.wrap(content);
     try {
       String text = StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
-      if (text.indexOf('\0') >= 0) { // Valid in UTF-8, but really UTF-16 without a mark.
+      // This is valid UTF-8, but really UTF-16 without a byte order mark.
+      if (text.indexOf('\0') >= 0) {
         throw refused(what + "is not text in UTF-8. Save it as such." + caution);
       }
       return text.contains("\n") ? text : text.replace('\r', '\n');

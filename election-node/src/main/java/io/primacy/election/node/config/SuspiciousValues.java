@@ -12,14 +12,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds values that HOCON reads differently than people who know other formats expect. They are
- * valid, so the node starts, and a message names them. No message contains a value, which may be
- * secret.
+ * Finds values that are valid HOCON, but probably do not mean what someone used to other formats
+ * intended. The node still starts, and logs a warning. Warnings never contain the value, which may
+ * be secret.
  */
 final class SuspiciousValues {
 
   /**
-   * A value that is probably not what somebody meant.
+   * A warning about one value.
    *
    * @param key the full key
    */
@@ -28,7 +28,7 @@ final class SuspiciousValues {
   private static final String TYPOGRAPHIC = "“”„‟‘’‚‛«»‹›＂＇";
   private static final Pattern HEALTH_COMMAND =
       Pattern.compile("primacy\\.health\\.checks\\..*\\.command");
-  /* Copied from a page or a chat. Spaces without a break, and characters of no width. */
+  /* Non-breaking spaces and zero-width characters, which come from copying a web page or a chat. */
   private static final Pattern INVISIBLE =
       Pattern.compile("[\\u00A0\\u00AD\\u2007\\u200B\\u200E\\u200F\\u202A-\\u202F\\u2060\\uFEFF]");
 
@@ -49,7 +49,7 @@ final class SuspiciousValues {
     return TYPOGRAPHIC.indexOf(letter) >= 0;
   }
 
-  /** All doubtful values of a file. */
+  /** The warnings for all values of a file. */
   static List<Warning> in(WrittenText written) {
     List<Warning> warnings = new ArrayList<>();
     Map<String, Integer> lists = new HashMap<>();
@@ -93,9 +93,9 @@ final class SuspiciousValues {
   }
 
   /*
-   * Whether the same key has two values. A substitution is meant to replace a default.
-   *
-   * texts: the values so far by key, without those of other objects in a list
+   * Warns if a key is assigned twice, except by a substitution, which is meant to override a
+   * default. {@code texts} holds the values so far by key, without those of other objects in the
+   * same list.
    */
   private static Optional<String> replaced(Value value, Map<String, Value> texts) {
     if (value.isElement() || value.isAdded()) {
@@ -111,7 +111,7 @@ final class SuspiciousValues {
                 "this value replaces the one in line " + other.line() + ". Remove one of them.");
   }
 
-  /* Whether a command consists of a program and arguments without commas between them. */
+  /* Whether a command is a list with a single element that looks like a program with arguments. */
   private static boolean isOnlyWord(@Nullable Value before, Value value, @Nullable Value next) {
     boolean isFirst = before != null && before.shape() == Shape.LIST;
     boolean isLast = next == null || !next.isElement() || !next.key().equals(value.key());

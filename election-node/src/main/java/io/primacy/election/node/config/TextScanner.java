@@ -15,12 +15,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the text of a HOCON file, also if it contains mistakes. The library decides what is valid;
- * this class only finds out what somebody wrote where.
+ * Scans the text of a HOCON file, even if it has syntax errors. The library decides what is valid;
+ * this class only records what was written where.
  */
 final class TextScanner {
 
-  /* Characters that are not allowed in a text without quotes, except those that end it. */
+  /* Characters that unquoted strings must not contain, apart from those that end them. */
   private static final String SPECIAL = "$\":=+`^?!@*&\\";
   private static final Pattern SUBSTITUTIONS = Pattern.compile("(?:\\$\\{[^}]*}\\s*)*");
   private static final Pattern ASSIGNMENT =
@@ -30,7 +30,7 @@ final class TextScanner {
       Pattern.compile(
           "include\\s*(?:required\\(\\s*)?(?:(\"|file\\()|url\\(|classpath\\().*", Pattern.DOTALL);
 
-  /** Lines without a key and a value that are right elsewhere, and what to write here. */
+  /** Lines that are valid in other formats, with advice on what to write in HOCON. */
   private static final Map<Pattern, String> FOREIGN_SYNTAX =
       Map.of(
           Pattern.compile("include\\s"),
@@ -59,7 +59,8 @@ final class TextScanner {
   private int lineStart;
   private int nextIndentation; // Of the line that nextLine has found.
   private @Nullable SyntaxError syntaxError;
-  private @Nullable Frame unclosed; // The first whose bracket is missing, judged by indentation.
+  // The first bracket that is never closed, judging by indentation.
+  private @Nullable Frame unclosed;
 
   private TextScanner(String text) {
     this.text = text;
@@ -336,7 +337,7 @@ final class TextScanner {
       frames.pop();
     }
     at++;
-    // More of the same value, for example [a] ${others}.
+    // The value continues, as in [a] ${others}.
     if (frame != null && skip(false) && "${[\"".indexOf(text.charAt(at)) >= 0) {
       Frame outer = frames.peek();
       value(frame.key(), outer != null && outer.isList(), true);
@@ -351,7 +352,10 @@ final class TextScanner {
     return end - lineStart;
   }
 
-  /* Skips spaces and comments, and with lines also line ends and commas. False at the end. */
+  /*
+   * Skips whitespace and comments, and if {@code lines} is set, also line breaks and commas.
+   * Returns false at the end of the text.
+   */
   private boolean skip(boolean lines) {
     boolean hasComma = false;
     while (at < text.length()) {

@@ -48,7 +48,7 @@ public record WatchdogConfig(
 
   static WatchdogConfig read(Section primacy, Duration lease) {
     Section section = primacy.section("watchdog", "for example { stall-limit = 2s }");
-    // Values that are wrong have been reported. The others are checked nevertheless.
+    // Invalid values have already been reported. Check the others anyway.
     Settings settings =
         section.readAll(
             List.of(STALL_LIMIT, START_LIMIT, FIRST_PAUSE, LAST_PAUSE, MOST, WITHIN, DEVICE));
@@ -78,10 +78,11 @@ public record WatchdogConfig(
   /**
    * The supervisor restarts a node after a pause, which doubles each time.
    *
-   * @param firstPause the pause before the first restart, and after a run of {@code within}
+   * @param firstPause the pause before the first restart, and after the node has run for {@code
+   *     within}
    * @param longestPause the limit of the pause
-   * @param most the supervisor gives up after so many restarts within a time
-   * @param within that time
+   * @param most the supervisor gives up after this many restarts within the window
+   * @param within the length of that window
    */
   public record Restarts(Duration firstPause, Duration longestPause, int most, Duration within) {}
 

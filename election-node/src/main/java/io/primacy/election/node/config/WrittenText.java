@@ -7,12 +7,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The text of a HOCON file as somebody wrote it, with the quotes, comments and mistakes that the
- * library drops or cannot locate.
+ * The text of a HOCON file as written, with the quotes, comments and mistakes that the library
+ * drops or cannot locate.
  *
  * @param values all values, in the order of the file
  * @param includes the included files that are not addresses or on the classpath
- * @param syntaxError the first mistake in the syntax
+ * @param syntaxError the first syntax error
  */
 record WrittenText(List<Value> values, List<Include> includes, Optional<SyntaxError> syntaxError) {
 
@@ -62,7 +62,8 @@ record WrittenText(List<Value> values, List<Include> includes, Optional<SyntaxEr
    * @param text the text with its quotes; empty for an object or list
    * @param isElement whether it is a value in a list
    * @param isAdded whether it is added to an earlier value
-   * @param isCut whether a comment begins without a space, so that it was perhaps meant as text
+   * @param isCut whether a comment follows without a space, and so may have been meant as part of
+   *     the value
    */
   record Value(
       String key,
@@ -74,7 +75,7 @@ record WrittenText(List<Value> values, List<Include> includes, Optional<SyntaxEr
       boolean isCut) {}
 
   /**
-   * A mistake in the syntax.
+   * A syntax error.
    *
    * @param sentence what is wrong and what to write, without values, which may be secret
    */

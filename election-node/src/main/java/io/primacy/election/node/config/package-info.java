@@ -1,4 +1,4 @@
-/** What a node is told: one HOCON file, checked as a whole. */
+/** A node's configuration: one HOCON file, validated as a whole. */
 @NullMarked
 package io.primacy.election.node.config;
 

@@ -3,8 +3,8 @@ package io.primacy.election.node.console;
 import java.util.function.Supplier;
 
 /**
- * Receives the events of a node, on any thread. Must not wait, because its callers watch the node,
- * the program and the lease, and must not throw.
+ * Receives a node's events, on any thread. It must not block or throw, because its callers monitor
+ * the node, the program and the lease.
  */
 @FunctionalInterface
 public interface EventSink {
@@ -12,7 +12,7 @@ public interface EventSink {
   /** Receives an event. */
   void accept(NodeEvent event);
 
-  /** Says where to get the name of the node, which changes if the node takes a free one. */
+  /** Sets the source of the node's name, which changes if the node picks a free one. */
   default void namedBy(Supplier<String> node) {}
 
   /** Waits for a short time until all events are reported. Call this before the process ends. */

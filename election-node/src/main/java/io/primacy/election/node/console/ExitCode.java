@@ -15,19 +15,19 @@ public final class ExitCode {
   /** The command line is wrong, or the command was not confirmed. */
   public static final int USAGE = 2;
 
-  /** The coordination service did not answer in time, or refused. */
+  /** The store did not answer in time, or rejected the request. */
   public static final int UNAVAILABLE = 69;
 
-  /** A defect of this program. */
+  /** A bug in Primacy. */
   public static final int SOFTWARE = 70;
 
-  /** A supervised node died too often and is not started again. */
+  /** A supervised node crashed repeatedly and is not restarted. */
   public static final int GAVE_UP = 71;
 
   /** A file cannot be written. */
   public static final int CANNOT_WRITE = 73;
 
-  /** A component did not stop in time, and the process ended itself. */
+  /** A component did not stop in time, so the process halted. */
   public static final int STUCK = 76;
 
   /** The configuration cannot be used. */

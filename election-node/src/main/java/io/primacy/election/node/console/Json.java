@@ -20,13 +20,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Json {
 
-  /** Only commands that print or read JSON wait for the creation of a mapper. */
+  /** Created lazily, so that only commands that use JSON pay for the mapper. */
   private static final class Mapper {
     static final ObjectMapper MAPPER =
         new ObjectMapper(new JsonFactoryBuilder().characterEscapes(new Escapes()).build());
   }
 
-  /** JSON itself requires escapes for the characters below the space only. */
+  /**
+   * Also escapes the control characters that JSON itself allows: it requires escapes only below
+   * U+0020.
+   */
   private static final class Escapes extends CharacterEscapes {
     private static final long serialVersionUID = 1L;
     private static final int DELETE = 0x7f;
@@ -63,7 +66,7 @@ public final class Json {
     return JsonNodeFactory.instance.arrayNode();
   }
 
-  /** A constant as documents and commands write it: {@code not-eligible}. */
+  /** An enum constant as it appears in output: {@code not-eligible}. */
   public static String word(Enum<?> value) {
     return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
@@ -73,7 +76,7 @@ public final class Json {
     return object().put("election", election).put("done", true).put("what", what);
   }
 
-  /** A record as an object. */
+  /** Converts a record or a map to a JSON object. */
   public static ObjectNode object(Object record) {
     return Mapper.MAPPER.valueToTree(record);
   }

@@ -36,7 +36,7 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
       "%d{HH:mm:ss.SSS} %-5level %logger{24} "
           + "%replace(%msg%n%ex{short}){'[\\p{Cc}\\p{Cf}&&[^\\n\\t]]', '?'}%nopex";
 
-  private final List<String> unknown = new ArrayList<>(); // Levels, as messages.
+  private final List<String> unknown = new ArrayList<>(); // A warning for each unknown log level.
 
   @Override
   public ExecutionStatus configure(LoggerContext context) {
@@ -49,12 +49,11 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
     // One line for each change of an election through a voter of JGroups-raft:
     // docs/operate/security.md.
     setLevel(context, "primacy.audit", "primacy.log.audit", "INFO");
-    // One line for each considerable change of a lease that adapts: docs/operate/tuning.md.
+    // One line for each significant change of an adaptive lease.
     setLevel(context, "primacy.lease", "primacy.log.lease", "INFO");
-    // SuspiciousValues about the configuration, also of commands, which print only errors
-    // otherwise.
+    // Configuration warnings. Even commands print these, although they otherwise print only errors.
     setLevel(context, "primacy.config", "primacy.log.config", "WARN");
-    // While a store is away, the node itself reports what its libraries complain about.
+    // Libraries are noisy while a store is unreachable, and the node reports that itself.
     setLevel(context, Logger.ROOT_LOGGER_NAME, "primacy.log.libraries", "OFF");
     ConsoleAppender<ILoggingEvent> stderr = new ConsoleAppender<>();
     stderr.setContext(context);
@@ -82,7 +81,7 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
     context.getLogger(logger).setLevel(level == null ? Level.toLevel(byDefault) : level);
   }
 
-  /** Logback without its search for a configuration, which would delay each command. */
+  /** Logback without its search for a configuration file, which would slow down every command. */
   public static final class Provider extends LogbackServiceProvider {
 
     /** Makes SLF4J use this class. Has an effect only before the first use of a logger. */
@@ -106,15 +105,16 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
   }
 
   /**
-   * Writes each message before the caller continues, because the process may end next. But if
-   * nobody reads the output, the election must continue, so the wait is short.
+   * Writes each message before the caller continues, because the process may be about to exit. The
+   * wait is short, because elections must continue even if nobody reads the output.
    */
   static final class LogStream extends OutputStream {
 
     private static final Duration LIMIT = Duration.ofMillis(100);
 
     private final PrintStream target;
-    private @Nullable OutputQueue<byte[]> messages; // Guarded by this. Most commands log nothing.
+    // Guarded by this. Created lazily, because most commands log nothing.
+    private @Nullable OutputQueue<byte[]> messages;
 
     LogStream(PrintStream target) {
       this.target = target;
@@ -145,7 +145,7 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
     }
   }
 
-  /** Reads the pattern when it is first needed: most commands log nothing. */
+  /** Parses the pattern lazily, because most commands log nothing. */
   private static final class LineEncoder extends EncoderBase<ILoggingEvent> {
 
     private @Nullable PatternLayoutEncoder lines; // Guarded by this.

@@ -7,9 +7,9 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 /**
- * Writes output on a thread of its own: when nobody reads the output, writing blocks, and the
- * callers must continue. If too many parts wait, further ones are dropped until all waiting ones
- * are written. Then their number is reported.
+ * Writes output on its own thread, because writing blocks when nobody reads the output, and callers
+ * must not block. When the queue is full, new items are dropped until it has drained. Then the
+ * number of dropped items is reported.
  */
 final class OutputQueue<T> {
 
@@ -21,7 +21,7 @@ final class OutputQueue<T> {
   // All guarded by this.
   private final ArrayDeque<T> waiting = new ArrayDeque<>();
   private boolean writing;
-  private boolean stalled; // Since a flush without success.
+  private boolean stalled; // Set when a flush times out.
   private int dropped;
 
   /**
@@ -46,7 +46,8 @@ final class OutputQueue<T> {
   }
 
   /**
-   * Waits until everything is written, at most for the limit, and only once for a stalled reader.
+   * Waits up to the limit until everything is written. After one timeout, it does not wait again
+   * until the reader resumes.
    */
   synchronized void flush(Duration limit) {
     long end = System.nanoTime() + limit.toNanos();

@@ -9,14 +9,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Finds out when nodes renewed their sessions, on the wall clock of this machine. A session record
- * contains only a time on the clock of its node, which can be wrong. If that time is not plausible,
- * the record must be read again: a change proves that the node works, and shows how wrong its clock
- * is. Not thread-safe.
+ * Estimates when nodes last renewed their sessions, by this machine's wall clock. A session record
+ * only has a timestamp from its own node's clock, which may be wrong. If the timestamp is
+ * implausible, the record must be read again: a change proves that the node is alive, and reveals
+ * its clock skew. Not thread-safe.
  */
 public final class RenewalTimes {
 
-  /** Clocks that differ less than this are equal. */
+  /** Smaller clock differences are ignored. */
   private static final long TOLERANCE_MILLIS = 1_000;
 
   /**
@@ -65,8 +65,8 @@ public final class RenewalTimes {
       long behind = agrees ? 0 : age;
       now = new Seen(read.version(), nanos, nanos, behind, before.plausible(), true, false);
     } else {
-      // A node renews its session several times within a lease. But if its clock is ahead, only the
-      // whole lease shows that it does not.
+      // A node renews its session several times per lease. If its clock is ahead, though, it takes
+      // a whole lease to be sure that it has stopped.
       long patience = age < -TOLERANCE_MILLIS ? lease : lease / 2;
       now =
           new Seen(
@@ -79,7 +79,8 @@ public final class RenewalTimes {
               millis(nanos - before.since()) >= patience);
     }
     seen.put(read.node(), now);
-    long latest = wallMillis - millis(nanos - now.since()); // It was written before it was read.
+    // It cannot have been written after it was read.
+    long latest = wallMillis - millis(nanos - now.since());
     return read.withRenewedAt(OptionalLong.of(Math.min(renewedAt + now.behind(), latest)));
   }
 

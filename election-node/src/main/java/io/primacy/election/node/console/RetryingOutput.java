@@ -13,12 +13,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Output that sometimes cannot be written, for example because the disk is full. Keeps the last
- * part of it, and tries again with the next output. So a caller never fails.
+ * Wraps an output that can fail temporarily, for example on a full disk. It buffers the most recent
+ * output and retries with the next write, so callers never see a failure.
  */
 public final class RetryingOutput extends OutputStream {
 
-  /** Thousands of events. */
+  /** Enough for thousands of events. */
   static final int MAX_BYTES = 1 << 20;
 
   private static final byte[] LINE_BREAK = {'\n'};
@@ -28,8 +28,8 @@ public final class RetryingOutput extends OutputStream {
 
   // All guarded by this.
   private final ArrayDeque<byte[]> waiting = new ArrayDeque<>();
-  private int size; // Of all that waits.
-  private boolean isCutOff; // The first part may have been written to some extent.
+  private int size; // The total size of the buffered output.
+  private boolean isCutOff; // The first buffer may have been partly written.
   private boolean isReported;
 
   /**
@@ -75,7 +75,7 @@ public final class RetryingOutput extends OutputStream {
     }
   }
 
-  /** Returns why this failed, if it is to be reported. */
+  /** Returns the failure if it is the first one, otherwise null. */
   private synchronized @Nullable IOException writeAll(byte[] next) {
     waiting.add(next);
     size += next.length;

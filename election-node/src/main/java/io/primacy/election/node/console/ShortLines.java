@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads lines of ASCII text from a source that may send one without an end. */
+/** Reads ASCII lines from a source that may send a line of unbounded length. */
 public final class ShortLines {
 
   /** The rest of a longer line is dropped. */

@@ -3,12 +3,12 @@ package io.primacy.election.node.console;
 import java.time.Instant;
 
 /**
- * A time that a record contains. It can be any number, because people also write records. Outside
- * of the years 1 to 9999, which every program can read, the nearest time of these years counts.
+ * Sanitizes a timestamp from a record. It can be any number, because people edit records too. It is
+ * clamped to the years 1 to 9999, which every program can parse.
  */
 public final class StoredTime {
 
-  /* A day less, because time zones differ. */
+  /* The range is a day shorter at each end, to allow for time zones. */
   private static final long FIRST = Instant.parse("0001-01-02T00:00:00Z").toEpochMilli();
   private static final long LAST = Instant.parse("9999-12-30T00:00:00Z").toEpochMilli();
 

@@ -1,4 +1,4 @@
-/** How commands and nodes speak: lines, tables, JSON, events, exit codes. */
+/** The output of commands and nodes: text, tables, JSON, events and exit codes. */
 @NullMarked
 package io.primacy.election.node.console;
 

@@ -17,22 +17,23 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Recognises the processes of a program that has no control group, also after their parents have
- * ended. They inherit two marks: an environment variable, and a limit for resident memory.
+ * Recognizes the processes of a program that has no control group, even after their parents have
+ * exited. They inherit two marks: an environment variable, and a limit for resident memory.
  *
- * <p>The limit is the reliable one. Servers that show a title, such as PostgreSQL, overwrite their
- * environment, and only the same user can read it. A process keeps its limits when it does this,
- * when it starts a session and when it changes its user, and everybody can read them. Linux has
- * ignored this particular limit since version 2.4.30, so its value can be any large number.
+ * <p>The limit is the reliable one. Servers that set their process title, such as PostgreSQL,
+ * overwrite their environment, and only the same user can read it. A process keeps its limits when
+ * it does this, when it starts a session and when it changes its user, and everybody can read them.
+ * Linux has ignored this particular limit since version 2.4.30, so its value can be any large
+ * number.
  *
  * <p>Other users can therefore give their processes the same limit. So a marked process only counts
  * if it belongs to the user of this node, or to one that the program is known to use.
  *
  * <p>If this node runs as root, that is not sufficient: other users can start marked processes of
- * these users, for example with sudo, and this node could kill them. So such a process only counts
- * if it has lost its parent, because all others are found by their parents, if it has not become a
- * process of root by itself, as sudo does, and if it is not outside of the {@linkplain
- * ProgramNamespaces namespace} of the program.
+ * these users, for example with sudo, and this node could kill them. So a marked process then
+ * counts only under three conditions: it is an orphan (all others are found through their parents),
+ * it did not become root through a setuid program such as sudo, and it is not outside the
+ * {@linkplain ProgramNamespaces namespace} of the program.
  *
  * <p>Not thread-safe.
  */
@@ -43,11 +44,12 @@ final class MarkedProcesses {
       Pattern.compile("^Max resident set +\\S+ +([0-9]+)", Pattern.MULTILINE);
   private static final Pattern REAL_USER = Pattern.compile("^Uid:\\s+([0-9]+)", Pattern.MULTILINE);
   private static final Pattern PARENT = Pattern.compile("^PPid:\\s+([0-9]+)", Pattern.MULTILINE);
-  private static final long KIBIBYTE = 1024; // The unit of the shell.
-  private static final long HIGHEST = 1L << 52; // As a number of bytes, it fits into a long.
+  private static final long KIBIBYTE = 1024; // The unit of ulimit.
+  // Small enough to fit into a long when converted to bytes.
+  private static final long HIGHEST = 1L << 52;
   private static final String ROOT = "0";
   private static final String INIT = "1";
-  private static final int AT_SECURE = 23; // The name and number in Linux.
+  private static final int AT_SECURE = 23; // As defined by Linux.
 
   /* Linux allows about 6 MiB for the environment and the arguments of a process. */
   private static final int MAX_BYTES = 8 << 20;
@@ -76,7 +78,7 @@ final class MarkedProcesses {
     this.namespaces = new ProgramNamespaces(proc);
   }
 
-  /** A mark that no other program has. It is below the limit of this process, which is final. */
+  /** Creates a unique mark. It is below this process's hard limit, which cannot be raised. */
   static String newMark(Path proc) {
     long highest =
         find(HARD_LIMIT, proc.resolve("self").resolve("limits"))
@@ -90,24 +92,25 @@ final class MarkedProcesses {
     return Map.of(VARIABLE, mark);
   }
 
-  /** The command of a shell that marks it and the program that it becomes. */
+  /** The shell command that marks the shell, and so the program that it execs. */
   String shellCommand() {
     return limit.isEmpty() ? "" : "ulimit -m " + mark + "; ";
   }
 
-  /** Takes note of the namespace of a process that a node has started for the program. */
+  /** Records the namespace of a process that the node started for the program. */
   void addNamespace(long pid) {
     namespaces.add(Long.toString(pid));
   }
 
-  /** Takes note that all processes have ended. */
+  /** Forgets the program after all its processes have exited. */
   void clear() {
     namespaces.clear();
   }
 
-  /** Takes note that a process certainly belongs to the program. */
+  /** Records the user of a process that certainly belongs to the program. */
   void add(long pid) {
-    // Anybody can start a process of root, for example with sudo, which then asks for a password.
+    // Never trust root this way: anybody can start a root process, such as sudo waiting for a
+    // password.
     user(Long.toString(pid)).filter(user -> !user.equals(ROOT)).ifPresent(users::add);
   }
 
@@ -123,7 +126,7 @@ final class MarkedProcesses {
                     && !namespaces.isOutside(process))));
   }
 
-  /* Linux gives such a process to the first process, or to one that manages this node. */
+  /* Linux reparents an orphan to init, or to a subreaper among this node's ancestors. */
   private boolean hasLostParent(String process) {
     String parent = find(PARENT, proc.resolve(process).resolve("status")).orElse("");
     Optional<String> adopts = Optional.of("self");
@@ -134,8 +137,8 @@ final class MarkedProcesses {
   }
 
   /*
-   * Whether a process has the rights of root because of its executable file. Linux notes this in
-   * its auxiliary vector, and can hide the vector of such a process.
+   * Whether a process is root because of a setuid executable. Linux flags that in the auxiliary
+   * vector, and may hide the vector of such a process.
    */
   private boolean isPrivilegedProgram(String process) {
     if (!user(process).equals(Optional.of(ROOT))) {
@@ -143,7 +146,7 @@ final class MarkedProcesses {
     }
     byte[] vector = read(proc.resolve(process).resolve("auxv")).getBytes(ISO_8859_1);
     ByteBuffer pairs = ByteBuffer.wrap(vector).order(ByteOrder.nativeOrder());
-    // Pairs of a type and a value. A program for 32 bits has shorter ones.
+    // The vector consists of pairs of type and value, which are shorter in a 32-bit program.
     boolean isLong = vector.length >= Long.BYTES && pairs.getLong(0) < 1 << 16;
     while (pairs.remaining() >= 2 * (isLong ? Long.BYTES : Integer.BYTES)) {
       long type = isLong ? pairs.getLong() : pairs.getInt();

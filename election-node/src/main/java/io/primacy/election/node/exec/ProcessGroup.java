@@ -17,12 +17,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The program of a leader with everything that it has started. The node and its supervisor both
- * have an object of this class for the same processes, and each of them can kill them.
+ * A leader's program with all the processes that it has started. The node and its supervisor each
+ * have an instance for the same processes, and either can kill them.
  *
- * <p>On Linux, the processes are in a control group (version 2). A process does not leave it when
- * it starts a session or loses its parent. Without a control group, the processes are found by
- * their parents and by {@linkplain MarkedProcesses marks that they inherit}.
+ * <p>On Linux, the processes are in a cgroup (version 2), which they do not leave by starting a
+ * session or becoming orphans. Without a cgroup, they are found through their parents and by
+ * {@linkplain MarkedProcesses inherited marks}.
  *
  * <p>Thread-safe.
  */
@@ -40,11 +40,11 @@ public final class ProcessGroup {
   private final String id;
   private final Optional<Path> cgroup;
 
-  // All only without a control group, and changed only by the owner of the lock.
+  // These fields are used only without a control group, and written only under the lock.
   private final MarkedProcesses marked;
   private final List<String> launcher;
   private volatile Set<ProcessHandle> known = Set.of(); // Empty only if all have ended.
-  private boolean searching; // Regularly, on a thread of its own.
+  private boolean searching; // Whether the periodic scan thread is running.
 
   private ProcessGroup(String id) {
     this.id = id;
@@ -87,7 +87,10 @@ public final class ProcessGroup {
     return of(group.toString());
   }
 
-  /* If a node and its supervisor were killed at the same time, their program still runs. */
+  /*
+   * Kills programs that were left running because their node and supervisor were killed at the same
+   * time.
+   */
   private static void endAbandoned(Path own, String prefix) throws IOException {
     List<String> neighbours = Files.readAllLines(own.resolve("cgroup.procs"));
     List<Path> groups;
@@ -97,15 +100,15 @@ public final class ProcessGroup {
     for (Path group : groups) {
       ProcessGroup abandoned = of(group.toString());
       abandoned.kill();
-      abandoned.remove(); // If it was empty before.
+      abandoned.remove(); // This succeeds only if the group is already empty.
     }
   }
 
   /**
-   * Whether the supervisor that created a control group has ended.
+   * Whether the supervisor that created a control group has exited.
    *
-   * @param neighbours the processes beside the group. A supervisor is one of them. Any other
-   *     process of the machine can have its id after it has ended.
+   * @param neighbours the processes in the parent group, where a live supervisor would be. Its
+   *     process id alone proves nothing, because any other process may have reused it.
    */
   static boolean isAbandoned(Path group, String prefix, List<String> neighbours) {
     String name = String.valueOf(group.getFileName());
@@ -152,7 +155,7 @@ public final class ProcessGroup {
   }
 
   /**
-   * The command that a shell needs to execute first, so that the program that it becomes is found.
+   * The command that the launching shell must run first, so that the program it execs can be found.
    */
   public String shellCommand() {
     return cgroup.isPresent() ? "" : marked.shellCommand();
@@ -167,14 +170,14 @@ public final class ProcessGroup {
     if (cgroup.isPresent()) {
       Files.writeString(cgroup.get().resolve("cgroup.procs"), Long.toString(process.pid()));
     } else {
-      addKnown(process); // First, so that it can be killed.
+      addKnown(process); // Register it first, so that it can be killed.
       ProgramNamespaces.awaitEntry(process);
       addNamespace(process);
     }
   }
 
   /**
-   * Takes note of a process that the node has added to its object of this group.
+   * Tells the supervisor's instance about a process that the node has added to its own.
    *
    * @return false if the process has ended
    */
@@ -203,7 +206,10 @@ public final class ProcessGroup {
     known = all;
   }
 
-  /* Processes are found by their parents while these exist. */
+  /*
+   * Scans regularly, because processes can be found through their parents only while those are
+   * alive.
+   */
   private synchronized void searchRegularly() {
     try {
       while (!known.isEmpty()) {
@@ -224,7 +230,8 @@ public final class ProcessGroup {
   public synchronized void scan() {
     if (!known.isEmpty()) {
       Set<ProcessHandle> found = search();
-      // A process is missing if it was started by one that ended while all were listed.
+      // Confirm an empty result: a scan misses a process whose parent exited while the list was
+      // being read.
       known = found.isEmpty() ? search() : found;
       known.forEach(process -> marked.add(process.pid()));
       if (known.isEmpty()) {
@@ -248,7 +255,8 @@ public final class ProcessGroup {
   /** Sends SIGKILL to all processes. Does not wait. */
   public void kill() {
     if (cgroup.isEmpty()) {
-      known.forEach(ProcessHandle::destroyForcibly); // A search could take longer than the lease.
+      // Kill the known ones first, because a scan can outlast the lease.
+      known.forEach(ProcessHandle::destroyForcibly);
       scan();
       known.forEach(ProcessHandle::destroyForcibly);
       return;
@@ -259,7 +267,7 @@ public final class ProcessGroup {
         Files.writeString(kill, "1");
         return;
       }
-      // Before Linux 5.14.
+      // Linux has cgroup.kill only since 5.14.
       for (String pid : Files.readAllLines(cgroup.get().resolve("cgroup.procs"))) {
         ProcessHandle.of(Long.parseLong(pid)).ifPresent(ProcessHandle::destroyForcibly);
       }
@@ -295,9 +303,9 @@ public final class ProcessGroup {
   }
 
   /**
-   * Waits until all processes have ended.
+   * Waits until all processes have exited.
    *
-   * @return false if the limit is over, or the thread was interrupted, which it still is then
+   * @return false on timeout or interrupt; the interrupt flag stays set
    */
   public boolean awaitEmpty(Duration limit) {
     long end = System.nanoTime() + limit.toNanos();
@@ -315,8 +323,8 @@ public final class ProcessGroup {
   }
 
   /**
-   * Kills all processes and returns when they have ended. Has no limit and cannot be interrupted,
-   * because another node can lead afterwards.
+   * Kills all processes and waits until they have exited. There is no timeout and it cannot be
+   * interrupted, because another node can lead as soon as it returns.
    *
    * @param hangs called once a minute while a process still exists
    */
@@ -348,7 +356,7 @@ public final class ProcessGroup {
     }
   }
 
-  /* A process that has ended exists until its parent asks for its exit code. */
+  /* A zombie counts as alive until its parent collects its exit code, so check the state too. */
   private static boolean isRunning(ProcessHandle process) {
     if (!process.isAlive()) {
       return false;

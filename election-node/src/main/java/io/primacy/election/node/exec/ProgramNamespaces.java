@@ -28,7 +28,10 @@ final class ProgramNamespaces {
   private final Path proc;
   private final String own;
 
-  /* Linux gives the number of a namespace to another one as soon as nobody has it open. */
+  /*
+   * The namespaces are kept open, because Linux reuses a namespace's number as soon as nobody has
+   * it open.
+   */
   private final Map<String, Closeable> open = new HashMap<>();
 
   ProgramNamespaces(Path proc) {
@@ -37,7 +40,7 @@ final class ProgramNamespaces {
   }
 
   /**
-   * The command that starts another one in a new namespace, or nothing where this is not permitted,
+   * The command prefix that starts a program in a new namespace. Empty where that is not permitted,
    * as in most containers.
    */
   static List<String> command() {
@@ -82,7 +85,7 @@ final class ProgramNamespaces {
     }
   }
 
-  /** Takes note of the namespace of a process of the program, unless it is that of this node. */
+  /** Records the namespace of one of the program's processes, unless it is this node's own. */
   void add(String process) {
     String namespace = namespace(process);
     if (!namespace.isEmpty() && !namespace.equals(own) && !open.containsKey(namespace)) {
@@ -110,7 +113,7 @@ final class ProgramNamespaces {
       try {
         namespace.close();
       } catch (IOException e) {
-        // Nothing was written.
+        // Nothing was written, so nothing is lost.
       }
     }
     open.clear();

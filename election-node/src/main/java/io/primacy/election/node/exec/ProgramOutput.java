@@ -29,10 +29,10 @@ final class ProgramOutput {
   private volatile boolean found;
 
   /**
-   * Reads nothing yet.
+   * Creates the reader without starting it.
    *
-   * @param text not empty
-   * @param lost called when output cannot be written for the first time
+   * @param text the text to look for; not empty
+   * @param lost called the first time that output cannot be written
    */
   ProgramOutput(String text, Consumer<IOException> lost) {
     this.text = text.getBytes(StandardCharsets.UTF_8);
@@ -86,13 +86,13 @@ final class ProgramOutput {
     }
   }
 
-  /** The end of the current line, as long as the text. */
+  /** Keeps the last bytes of the current line, as many as the search text has. */
   private final class Line {
 
-    private final byte[] end = new byte[text.length]; // A ring.
+    private final byte[] end = new byte[text.length]; // A ring buffer.
     private long length;
 
-    /** Adds a byte. Takes no longer in a long line. */
+    /** Adds a byte. The cost does not grow with the length of the line. */
     boolean endsWithText(byte next) {
       if (next == '\n') {
         length = 0;

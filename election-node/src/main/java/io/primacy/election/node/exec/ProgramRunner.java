@@ -37,16 +37,17 @@ import org.jspecify.annotations.Nullable;
  * the program have ended. If the lease cannot be renewed, the program is killed before the lease
  * ends, by this class and independently by the supervisor.
  *
- * <p>A program starts in four steps, so that no interruption at any point leaves a program without
- * a limit: a shell is started and waits; it is moved to the process group; the supervisor confirms
- * that it kills this group in time; and only then does the shell become the program. If this
- * process dies before the last step, the shell reads the end of its input and ends.
+ * <p>A program starts in four steps, so that a crash at any point cannot leave it running
+ * unsupervised: a shell is started and waits; it is moved to the process group; the supervisor
+ * confirms that it kills this group in time; and only then does the shell become the program. If
+ * this process dies before the last step, the shell reads end of file and exits.
  */
 public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.Work {
 
   /**
-   * The drain limit of the elections. The configured one limits the program instead: after it, the
-   * program is killed, but the leadership lasts until the program has ended.
+   * The drain limit passed to the elections. The configured drain limit applies to the program
+   * instead: when it expires, the program is killed, but the leadership lasts until the program has
+   * exited.
    */
   public static final Duration LONGEST_DRAIN = Duration.ofDays(1);
 
@@ -59,14 +60,14 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
   private static final Duration TICK = Duration.ofMillis(100);
   private static final Duration POLL = Duration.ofMillis(10);
 
-  /* The check only reads a field. A late answer shows a busy machine, not a failed program. */
+  /* The check only reads a field, so a late result means a busy machine, not a failed program. */
   static final Schedule SCHEDULE = new Schedule(TICK, Duration.ofSeconds(30), 1, 1);
 
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
   private static final Set<Integer> STOPPED_BY_SIGNAL = Set.of(128 + 2, 128 + 15); // INT, TERM
 
-  /** The exit code of a single run that never began: the same as after SIGTERM. */
+  /** The exit code for {@code --once} if the program never started: the same as after SIGTERM. */
   private static final int NEVER_RAN = 128 + 15;
 
   private final String election;
@@ -82,19 +83,22 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
   private volatile int exitCode;
   private volatile boolean hasRun;
 
-  /* The program has succeeded. That is no failed health check, but this node must not lead either. */
+  /*
+   * Set after the program has exited successfully. That is not a health failure, but this node must
+   * not lead again during the restart delay.
+   */
   private volatile boolean resting;
 
   private @Nullable Program program; // Confined to the calls of granted and revoked.
 
   // All guarded by this.
-  private boolean leadsWithoutProgram; // From a failure until the leadership has ended.
+  private boolean leadsWithoutProgram; // Set from a failure until the leadership has ended.
   private String failure = "";
   private Duration pause = FIRST_PAUSE;
   private long pauseEnd = System.nanoTime();
 
   /**
-   * Starts nothing yet.
+   * Creates the runner without starting the program.
    *
    * @param node with a command, and with the configured drain limit
    * @param group contains the program; the supervisor can kill it too
@@ -151,8 +155,8 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
   }
 
   /**
-   * The exit code of the program if it runs only once. Otherwise only if it was stopped with this
-   * node, and not just by the signal.
+   * The node's exit code. With {@code --once}, it is the program's. Otherwise it is the program's
+   * only if that was stopped together with this node, and did not simply die of the signal.
    */
   @Override
   public int closed() {
@@ -192,7 +196,8 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
         exitCode = requireNonNull(ending.process).exitValue();
       }
     } finally {
-      endAll(); // Whatever has failed: another node can lead as soon as this method returns.
+      // Do this even after a failure, because another node can lead as soon as this method returns.
+      endAll();
       program = null;
       synchronized (this) {
         leadsWithoutProgram = false;
@@ -219,7 +224,7 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
     group.end(() -> events.accept(ProgramEvents.stillExists(node)));
   }
 
-  /** Prevents this node from leading without a program, and for a pause afterwards. */
+  /** Fails while this node leads without a program, and during the restart delay that follows. */
   @Override
   public synchronized Result check(Duration limit) {
     return leadsWithoutProgram || (!failure.isEmpty() && untilPauseEnds() > 0)
@@ -259,7 +264,7 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
     private final long begun = System.nanoTime();
     private @Nullable Process process;
     private @Nullable Thread watch;
-    private boolean began; // Whether the shell was told to become the program.
+    private boolean began; // Whether the shell was told to exec the program.
     private volatile boolean stopping;
     private volatile boolean killed;
 
@@ -336,7 +341,7 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
               "the program ended with exit code " + running.exitValue() + " before it was ready");
         }
         if (ending.isDone()) {
-          return; // It is stopped next.
+          return; // The leadership is ending, so the program is about to be stopped.
         }
         if (System.nanoTime() - begun > ready.limit().toNanos()) {
           throw new IOException(
@@ -348,7 +353,7 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
     }
 
     /*
-     * Kills the program when the lease is almost over, or when its first process has ended by
+     * Kills the program when the lease is about to expire, or when its main process has exited by
      * itself. Returns when no process is left.
      */
     private void watch(Process running) {
@@ -407,7 +412,7 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
     private void kill(String reason) {
       if (!killed) {
         killed = true;
-        group.kill(); // Before anything that could take time.
+        group.kill(); // Kill first, because reporting could take time.
         events.accept(ProgramEvents.killed(election, token, reason));
       }
       group.kill();
@@ -433,7 +438,7 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
       ready.close();
       int code = running.onExit().join().exitValue();
       if (watch != null) {
-        awaitEnd(watch); // It must not affect the next program.
+        awaitEnd(watch); // The old watcher must not affect the next program.
       }
       return ranUntilNow ? code : 0;
     }

@@ -25,7 +25,7 @@ final class ReadyCheck {
   private final Optional<ProgramOutput> output;
 
   /**
-   * Checks nothing yet.
+   * Creates the check without running it.
    *
    * @param outputLost called when output of the program cannot be written for the first time
    */

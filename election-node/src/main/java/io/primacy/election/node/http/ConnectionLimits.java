@@ -25,8 +25,8 @@ import org.eclipse.jetty.util.IO;
 import org.eclipse.jetty.util.thread.Scheduler;
 
 /**
- * Limits the number of connections and the duration of each. When too many are open, the oldest one
- * is closed, not the new one: the new one may be a health check, which needs milliseconds.
+ * Limits the number of connections and how long each stays open. When there are too many, it closes
+ * the oldest rather than the newest, which may be a health check that needs only milliseconds.
  */
 final class ConnectionLimits implements SelectorManager.AcceptListener, Connection.Listener {
 
@@ -34,14 +34,14 @@ final class ConnectionLimits implements SelectorManager.AcceptListener, Connecti
   static final int MAX_OPEN_PER_ADDRESS = 64;
 
   /**
-   * For the request, the answer, and the client to close its end: as long as Prometheus waits for a
-   * scrape.
+   * The time for the request, the response and the client's close together. It equals Prometheus's
+   * default scrape timeout.
    */
   static final Duration LONGEST = Duration.ofSeconds(10);
 
   /**
-   * Connections that wait for a thread. Only here the new one is refused: a closed connection keeps
-   * its place in the queue of the thread pool.
+   * The limit for connections that wait for a thread. Here the newest is rejected, because closing
+   * an older one would not free its slot in the thread pool's queue.
    */
   private static final int MAX_WAITING = 512;
 
@@ -95,7 +95,8 @@ final class ConnectionLimits implements SelectorManager.AcceptListener, Connecti
   @Override
   public void onOpened(Connection connection) {
     EndPoint endPoint = connection.getEndPoint();
-    if (endPoint.getRemoteSocketAddress() instanceof InetSocketAddress from) { // Else it is closed.
+    // Otherwise the connection is already closed.
+    if (endPoint.getRemoteSocketAddress() instanceof InetSocketAddress from) {
       Scheduler.Task deadline =
           scheduler.schedule(() -> expire(connection), LONGEST.toMillis(), TimeUnit.MILLISECONDS);
       add(connection, new Client(from.getAddress(), endPoint, deadline))
@@ -103,7 +104,7 @@ final class ConnectionLimits implements SelectorManager.AcceptListener, Connecti
     }
   }
 
-  /** Returns the client to disconnect if there are too many: of the address that has the most. */
+  /** If there are too many connections, returns the oldest one of the address that has the most. */
   private synchronized Optional<Client> add(Connection connection, Client client) {
     open.put(connection, client);
     Map<InetAddress, Long> counts =
@@ -130,7 +131,7 @@ final class ConnectionLimits implements SelectorManager.AcceptListener, Connecti
   private void expire(Connection connection) {
     Optional<Client> client = remove(connection);
     if (client.isPresent() && client.get().endPoint().isOutputShutdown()) {
-      close(client.get()); // It was answered, and did not close its end.
+      close(client.get()); // The client got its response, but did not close the connection.
     } else {
       client.ifPresent(slow -> refuse(slow, "it took longer than " + LONGEST.toSeconds() + " s"));
     }
@@ -142,7 +143,7 @@ final class ConnectionLimits implements SelectorManager.AcceptListener, Connecti
     log(client.address(), reason);
   }
 
-  /** Discards unsent data: the system would keep it for minutes for a client that does not read. */
+  /** Discards unsent data, which the kernel would keep for minutes if the client does not read. */
   private static void close(Client client) {
     if (client.endPoint().getTransport() instanceof SocketChannel channel) {
       try {

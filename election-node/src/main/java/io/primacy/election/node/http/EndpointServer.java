@@ -32,8 +32,8 @@ import org.eclipse.jetty.util.Fields;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 
 /**
- * Listens at one port. Slow clients occupy no thread. Each connection serves one request, so {@link
- * ConnectionLimits} limits requests too.
+ * The HTTP server for one port. Slow clients do not occupy a thread. Each connection serves one
+ * request, so {@link ConnectionLimits} also limits requests.
  */
 final class EndpointServer implements AutoCloseable {
 
@@ -51,7 +51,7 @@ final class EndpointServer implements AutoCloseable {
   }
 
   /**
-   * Opens it.
+   * Starts the server.
    *
    * @throws ConfigurationException if this machine has no such address, or the port is taken
    */
@@ -136,7 +136,10 @@ final class EndpointServer implements AutoCloseable {
     private static final String ALLOWED = "GET, HEAD, OPTIONS";
     private static final String ELECTION = "election";
 
-    /** The status page and its data. Balancers, probes and Prometheus can use any host name. */
+    /**
+     * The status page and its data, for which the Host header is checked. Load balancers, probes
+     * and Prometheus may use any host name.
+     */
     private static final Set<String> FOR_PEOPLE = Set.of("", "cluster", "status");
 
     private final Map<String, Endpoint> endpoints;
@@ -163,7 +166,7 @@ final class EndpointServer implements AutoCloseable {
       return true;
     }
 
-    /** Writes an answer as the method wants it: HEAD and OPTIONS get the status without a body. */
+    /** Writes a response. HEAD and OPTIONS get the status without a body. */
     static void write(
         Endpoint.Response answer, String method, Response response, Callback callback) {
       response.setStatus(answer.status());

@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * The names of this machine for browsers. The owner of any other name can let it lead to this
- * machine, and then his pages can read the answers in the browser of a visitor. With an address, no
- * such name is involved.
+ * The host names under which browsers may reach this machine. This prevents DNS rebinding, where an
+ * attacker points their own name at this machine so that their pages can read the responses in a
+ * visitor's browser. IP addresses are always allowed.
  */
 final class HostNames {
 
@@ -39,7 +39,7 @@ final class HostNames {
       known.add(plain(machine.getCanonicalHostName()));
       names = Set.copyOf(known);
     } catch (UnknownHostException e) {
-      // The machine has a name without an address, so no browser can use it.
+      // The machine's name does not resolve, so no browser can use it.
     }
   }
 

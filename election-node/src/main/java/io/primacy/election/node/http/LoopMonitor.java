@@ -5,10 +5,9 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Detects that the event loop of the elections hangs. The loop marks a session as closed when its
- * lease ends; a session that stays open afterwards shows that the loop does not run. A suspended
- * process looks the same for a moment when it continues, so the result needs two observations, one
- * lease apart.
+ * Detects a hung event loop. The loop marks a session as closed when its lease expires, so a
+ * session that stays open afterwards means that the loop is not running. A process that resumes
+ * after a pause briefly looks the same, so it takes two observations, one lease apart.
  */
 final class LoopMonitor {
 

@@ -23,7 +23,7 @@ public final class NodeEndpoints implements NodeExtension {
   private final HttpConfig config;
   private final NodeMetrics metrics;
   private final EventSink events;
-  private Optional<EndpointServer> server = Optional.empty(); // Only for open and close.
+  private Optional<EndpointServer> server = Optional.empty(); // Accessed only by open and close.
 
   public NodeEndpoints(HttpConfig config, NodeMetrics metrics, EventSink events) {
     this.config = config;

@@ -34,16 +34,18 @@ import java.util.function.Supplier;
  * The records of all elections in the namespace and their nodes, as last read from the store, for
  * the status page.
  *
- * <p>All browsers share one snapshot. A request returns it at once, and makes this node read the
- * store again if it is old. So the number of requests does not change the load on the store, and a
- * node that nobody looks at reads nothing. While the store does not answer, the last snapshot
- * stays.
+ * <p>All browsers share one snapshot. A request returns it at once, and triggers a refresh if it is
+ * stale. So the number of requests does not change the load on the store, and a node that nobody
+ * looks at reads nothing. While the store does not answer, the last snapshot stays.
  */
 final class RecordSnapshot {
 
   static final Duration SHORTEST_INTERVAL = Duration.ofSeconds(1);
 
-  /** The pause after reading, in relation to its duration: many elections take long to read. */
+  /**
+   * The pause between reads, as a multiple of their duration, because reading many elections is
+   * slow.
+   */
   private static final int PAUSE_FACTOR = 3;
 
   private final Elections elections;
@@ -127,14 +129,14 @@ final class RecordSnapshot {
         .whenComplete((text, failure) -> ended(begun, text, failure));
   }
 
-  /* Its own elections first. Those of a new node are not listed yet. */
+  /* Puts this node's own elections first, and adds those that the store does not list yet. */
   private static List<String> withOwn(NodeStatus node, List<String> listed) {
     Collection<String> all = new LinkedHashSet<>(node.names());
     all.addAll(listed);
     return List.copyOf(all);
   }
 
-  /* One record after the other, so that the renewals of this node never wait for many reads. */
+  /* Reads one record at a time, so that this node's renewals never queue behind many reads. */
   private static <T> CompletableFuture<Map<String, T>> readSequentially(
       Collection<String> names,
       Function<String, CompletionStage<T>> read,

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The static page that shows {@link RecordSnapshot} to people. The headers allow only its own style
- * and script, so that a browser runs nothing else, even if the page contained foreign HTML.
+ * The static HTML page that displays a {@link RecordSnapshot}. Its Content Security Policy allows
+ * only its own style and script, so a browser would not run injected HTML.
  */
 final class StatusPage {
 

@@ -17,7 +17,7 @@ import javax.management.MBeanServer;
 import javax.management.ObjectName;
 
 /**
- * Shows the node and its elections as MBeans of this JVM: {@code
+ * Exposes the node and its elections as MBeans of this JVM: {@code
  * io.primacy:type=Node,namespace=...,node=...} and {@code type=Election,...,election=...}. Reading
  * them does not call the store.
  */
@@ -26,7 +26,7 @@ public final class ManagedBeans implements NodeExtension {
   private static final Logger LOG = System.getLogger(ManagedBeans.class.getName());
 
   private final MBeanServer server;
-  private final List<ObjectName> registered = new ArrayList<>(); // Only for open and close.
+  private final List<ObjectName> registered = new ArrayList<>(); // Accessed only by open and close.
 
   public ManagedBeans() {
     this(ManagementFactory.getPlatformMBeanServer());
@@ -185,7 +185,7 @@ public final class ManagedBeans implements NodeExtension {
     /** Its namespace. */
     String getNamespace();
 
-    /** The coordination service. */
+    /** The name of the store. */
     String getProvider();
 
     /** The state of its session. */

@@ -10,7 +10,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Recovers a store that may have lost writes, when the nodes cannot see that this is safe. */
+/**
+ * Recovers a store that may have lost writes, when the nodes cannot verify by themselves that this
+ * is safe.
+ */
 @Command(
     name = "accept",
     description = {

@@ -71,7 +71,7 @@ public final class CommandOptions {
     return store.read(System.getenv());
   }
 
-  /** The namespaces that the command can mean. */
+  /** The namespaces that the command may refer to. */
   Namespaces namespaces() {
     return Namespaces.find(store(), Duration.ofSeconds(wait));
   }
@@ -86,7 +86,10 @@ public final class CommandOptions {
     return Namespaces.openForRecovery(store(), Duration.ofSeconds(wait));
   }
 
-  /** A command itself prints what the store answers. Has no effect after the first log message. */
+  /**
+   * Limits the log to errors, because a command reports the store's answers itself. Has no effect
+   * after the first log message.
+   */
   public static void logErrorsOnly() {
     if (System.getProperty(LOG) == null) {
       System.setProperty(LOG, "ERROR");
@@ -115,14 +118,20 @@ public final class CommandOptions {
     print(() -> text, () -> object);
   }
 
-  /** The same, but creates only what is printed. The classes for JSON delay a command. */
+  /**
+   * The same, but builds only the format that is printed, because loading the JSON classes slows a
+   * command down.
+   */
   void print(Supplier<String> text, Supplier<ObjectNode> object) {
     PrintWriter out = out();
     out.println(output.json() ? Json.line(object.get()) : text.get());
     out.flush();
   }
 
-  /** Whether a result could not be written. System.out hides that from the writer around it. */
+  /**
+   * Whether output could not be written. System.out swallows errors, so the writer that wraps it
+   * does not see them.
+   */
   boolean hasLostOutput() {
     return out().checkError() || System.out.checkError();
   }
@@ -161,7 +170,7 @@ public final class CommandOptions {
     @Option(names = "--yes", description = "Do not ask for a confirmation.")
     private boolean yes;
 
-    /** Name and reason, checked. */
+    /** The validated name and reason. */
     Actor actor(CommandOptions options) {
       try {
         return new Actor(by == null ? userAndMachine() : by, reason);
@@ -170,7 +179,7 @@ public final class CommandOptions {
       }
     }
 
-    /** Asks for a confirmation, and ends the command without one. */
+    /** Asks for confirmation, and aborts the command without it. */
     void confirm(CommandOptions options, String whatWillHappen) {
       if (yes) {
         return;

@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The checks. */
+/** The checks that {@code doctor} runs. */
 record Diagnosis(OperatorSession operator) {
 
   /** An IPv4 or IPv6 address with a port. */
@@ -113,7 +113,7 @@ record Diagnosis(OperatorSession operator) {
             + " ms");
   }
 
-  /* A longer lease than necessary is no problem, so this is never more than a note. */
+  /* A lease that is longer than necessary does no harm, so this is at most a note. */
   private Finding shortestLease() {
     String what = "shortest stable lease";
     Optional<Path> file = operator.target().statistics();
@@ -184,7 +184,7 @@ record Diagnosis(OperatorSession operator) {
         : Finding.good(what, "election records can be written");
   }
 
-  /* Notes, because a local trial works without access control. */
+  /* These are only notes, because a local trial works without access control. */
   private List<Finding> storeSettings() {
     try {
       List<String> warnings =
@@ -233,7 +233,7 @@ record Diagnosis(OperatorSession operator) {
   private Optional<Finding> voters() {
     ElectionsConfig config = operator.config();
     Optional<Finding> found = voters(config.provider().servers(config.settings()));
-    // One server in a URL is enough for a command, whatever the nodes use.
+    // A command's URL may name a single server, even if the nodes use several.
     return found.map(
         voters ->
             voters.verdict() == Verdict.BAD && !operator.target().hasFile()
@@ -243,7 +243,7 @@ record Diagnosis(OperatorSession operator) {
                 : voters);
   }
 
-  /** Whether a node without work takes the place of an application. */
+  /** Checks whether a node that does no work is blocking an application. */
   static Optional<Finding> idleLeader(SuccessionPreview preview) {
     String what = "election " + preview.view().election();
     return IdleLeader.in(preview)
@@ -251,7 +251,7 @@ record Diagnosis(OperatorSession operator) {
         .or(() -> IdleLeader.possibleIn(preview).map(found -> Finding.note(what, found)));
   }
 
-  /** Whether an election has a leader, and another node that can follow. */
+  /** Checks that an election has a leader, and a standby that can take over. */
   static Finding redundancy(SuccessionPreview preview) {
     ElectionView view = preview.view();
     List<String> able =
@@ -298,7 +298,7 @@ record Diagnosis(OperatorSession operator) {
       return Optional.empty();
     }
     if (count == 1 && !IP_ADDRESS.matcher(servers.iterator().next()).matches()) {
-      // Not even the addresses of the name show it: a load balancer has one for all servers.
+      // Resolving the name would not help, because a load balancer has one address for all servers.
       return Optional.of(
           Finding.note(
               "voters",

@@ -61,8 +61,8 @@ public final class DirectiveCommands {
     }
 
     /**
-     * Reads elections, without those whose record cannot be read. They do not prevent the command
-     * from changing the others, and are reported at its end.
+     * Reads elections, skipping unreadable records. The command still changes the others, and
+     * reports the unreadable ones at the end.
      */
     final List<ElectionView> readable(OperatorSession operator, List<String> elections) {
       return operator.views(elections, this::reportLater);
@@ -77,10 +77,11 @@ public final class DirectiveCommands {
     }
 
     /**
-     * A directive can be set before a first start, so a name that nobody has used is no error. But
-     * more often it is mistyped, and the directive protects nothing.
+     * Warns about unknown names. That is not an error, because a directive can be set before a
+     * node's first start. More often, though, the name is a typo and the directive protects
+     * nothing.
      *
-     * @return whether the names have been seen
+     * @return whether all names are known
      */
     final boolean warnIfNeverSeen(
         OperatorSession operator, Optional<String> node, List<ElectionView> views) {
@@ -227,7 +228,8 @@ public final class DirectiveCommands {
                   .map(name -> " from " + name + ", and " + name + " does not take over")
                   .orElse("")
               + ", even if the leader is lost.");
-      long now = System.currentTimeMillis(); // Not before the answer, which can take minutes.
+      // Read the time after the confirmation, which can take minutes.
+      long now = System.currentTimeMillis();
       set(operator, elections, Directive.pause(named, requireLength(now), actor, now));
     }
 
@@ -472,7 +474,7 @@ public final class DirectiveCommands {
       }
     }
 
-    /** The elections that this node leads and that have no other node that could follow. */
+    /** The elections that this node leads and that no other node could take over. */
     private static List<String> withoutSuccessor(List<SuccessionPreview> previews, String name) {
       return previews.stream()
           .filter(preview -> preview.isLedBy(name))
@@ -481,7 +483,10 @@ public final class DirectiveCommands {
           .toList();
     }
 
-    /** Why the other candidates do not lead, which can change without the operator. */
+    /**
+     * Explains why the other candidates do not lead, since that may change without the operator's
+     * help.
+     */
     private static String whyNot(OperatorSession operator, List<String> elections, String drained) {
       return operator.previews(operator.views(elections)).stream()
           .flatMap(

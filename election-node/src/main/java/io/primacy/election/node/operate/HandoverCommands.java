@@ -26,7 +26,7 @@ public final class HandoverCommands {
 
   private HandoverCommands() {}
 
-  /** The election with its sessions, if a node without work could follow its leader. */
+  /** Reads the election's sessions, but only if a node that does no work could take over. */
   private static Optional<SuccessionPreview> withIdleNode(
       OperatorSession operator, ElectionView view) {
     // A session that cannot be read must not prevent a handover.
@@ -87,7 +87,7 @@ public final class HandoverCommands {
   /** Hands over to the best other candidate. */
   @Command(
       name = "step-down",
-      aliases = "withdraw", // Its earlier name.
+      aliases = "withdraw", // The command's former name.
       description = {
         "Hand over an election to the best other candidate.",
         "The leader finishes its work first. Exits with 0 when the new leader has confirmed that it"
@@ -282,11 +282,11 @@ public final class HandoverCommands {
     }
 
     /**
-     * The outcome of the way back. The last two changes of leader must be those of the drill: each
-     * other change means that the second node failed. With failback, the first node may have led
-     * again before it was asked to.
+     * The outcome of handing back. The last two changes of leader must be the drill's own; any
+     * other change means that the second node failed. With failback, the first node may have taken
+     * over again before it was asked to.
      *
-     * @param answer to the request to hand back
+     * @param answer the outcome of the request to hand back
      */
     static HandoverOutcome wayBack(
         HandoverOutcome answer, ElectionView after, String first, String second) {
@@ -338,7 +338,7 @@ public final class HandoverCommands {
     return view.leader().map(ElectionView.Holder::node).orElse("the leader");
   }
 
-  /** Who leads: a dead node can still be recorded as the leader. */
+  /** Describes who really leads, since a dead node can still be recorded as the leader. */
   private static String leader(OperatorSession operator, ElectionView view) {
     SuccessionPreview preview = operator.preview(view);
     return preview

@@ -7,12 +7,15 @@ import io.primacy.election.node.run.NodeCommand;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds a node of {@code run}, which does no work, that keeps an application from leading. */
+/**
+ * Detects when a node started by {@code run}, which does no work, keeps an application from
+ * leading.
+ */
 final class IdleLeader {
 
   private IdleLeader() {}
 
-  /** What was found and what to do, if such a node certainly leads. */
+  /** The finding and advice, if such a node is certainly the leader. */
   static Optional<String> in(SuccessionPreview election) {
     return leader(election)
         .filter(NodeCommand.RUN::started)
@@ -29,8 +32,8 @@ final class IdleLeader {
   }
 
   /**
-   * The same if it is only possible: the node of an earlier release does not say which command
-   * started it, and an application need not have a name. Also reports such a node that stands by.
+   * The same when it is only a possibility: nodes of earlier releases do not publish which command
+   * started them, and an application may have no name. Also reports such a node on standby.
    */
   static Optional<String> possibleIn(SuccessionPreview election) {
     List<Candidate> alive =
@@ -64,7 +67,7 @@ final class IdleLeader {
                                 + " stands by. If 'primacy run' started it, nobody works: stop it"));
   }
 
-  /** Says so if a node leads, and the work would end because such a node follows it. */
+  /** Warns if stopping a leader would stop the work, because such a node would take over. */
   static Optional<String> after(SuccessionPreview election, String node) {
     return election.successorOf(node).flatMap(next -> after(election, node, next));
   }
@@ -89,7 +92,10 @@ final class IdleLeader {
         : Optional.empty();
   }
 
-  /** Whether such a node competes with other ones. Only then are the sessions worth reading. */
+  /**
+   * Whether such a node competes with nodes of another kind. Only then is it worth reading the
+   * sessions.
+   */
   static boolean mayFollowIn(ElectionView view) {
     return view.candidates().stream().map(NodeCommand.RUN::started).distinct().count() > 1;
   }

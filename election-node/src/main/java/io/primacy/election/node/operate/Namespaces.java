@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The namespaces that a command can mean: the one that was named, or all that the store contains.
+ * The namespaces that a command may refer to: the one that was named, or all that the store
+ * contains.
  *
  * @param contents empty if the file makes a listing unnecessary, or the store cannot list
  */
@@ -26,7 +27,7 @@ record Namespaces(CommandConfig config, Duration limit, Optional<StoreContents> 
   }
 
   /**
-   * Retries until the store answers or refuses, or the time is over.
+   * Lists the store, retrying until it answers or refuses, or the timeout expires.
    *
    * @throws CommandException with the last failure
    */
@@ -35,7 +36,8 @@ record Namespaces(CommandConfig config, Duration limit, Optional<StoreContents> 
     if (contents.isPresent() || !listing.isSuspect()) {
       return contents;
     }
-    // The backend knows only that it must refuse. A session can say how far the recovery is.
+    // The backend only knows that it must refuse, whereas a session can report the recovery's
+    // progress.
     try (OperatorSession operator = new OperatorSession(config, wait, contents)) {
       String state =
           operator
@@ -46,7 +48,10 @@ record Namespaces(CommandConfig config, Duration limit, Optional<StoreContents> 
     }
   }
 
-  /** Opens the only namespace, or any if the whole store is refused until it is recovered. */
+  /**
+   * Opens the only namespace, or the default one if the store rejects all reads until it is
+   * recovered.
+   */
   static OperatorSession openForRecovery(CommandConfig config, Duration wait) {
     Optional<StoreContents> contents = Optional.empty();
     if (!config.hasNamespace()) {
@@ -60,7 +65,7 @@ record Namespaces(CommandConfig config, Duration limit, Optional<StoreContents> 
   }
 
   /**
-   * At least one name.
+   * The namespaces; never empty.
    *
    * @throws CommandException if none is known
    */
@@ -88,7 +93,7 @@ record Namespaces(CommandConfig config, Duration limit, Optional<StoreContents> 
         + " Check that the nodes use this address and the same settings, and that one has started.";
   }
 
-  /** Opens the only namespace. An empty store is refused like a namespace that is unknown. */
+  /** Opens the only namespace. An empty store is an error, just like an unknown namespace. */
   OperatorSession openWithElections() {
     if (!config.hasNamespace()
         && contents.filter(found -> found.namespaces().isEmpty()).isPresent()) {
@@ -103,8 +108,8 @@ record Namespaces(CommandConfig config, Duration limit, Optional<StoreContents> 
   }
 
   /**
-   * Opens the only namespace. A command waits for nodes in proportion to their lease, so it adopts
-   * theirs if it has none of its own and theirs is longer.
+   * Opens the only namespace. A command's timeouts depend on the nodes' lease, so if it has no
+   * configured timing and their lease is longer, it adopts theirs.
    *
    * @throws CommandException with the choices, if there are several
    */

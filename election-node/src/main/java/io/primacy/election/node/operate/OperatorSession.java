@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class OperatorSession implements AutoCloseable {
 
-  /* Longer than the operations themselves wait: their error says more than a timeout here. */
+  /* Longer than the operations' own timeout, because their error is more informative. */
   private static final int CALL_TIMEOUTS = Operations.CALL_TIMEOUTS_PER_CHANGE + 2;
 
   private final CommandConfig target;
@@ -67,7 +67,7 @@ final class OperatorSession implements AutoCloseable {
     this.elections = Elections.open(target.store());
   }
 
-  /** Returns this session, or closes it if there is nothing that a command could concern. */
+  /** Returns this session. If the namespace has no elections, closes it and throws instead. */
   OperatorSession requiringElections() {
     try {
       if (names().isEmpty()) {
@@ -106,7 +106,7 @@ final class OperatorSession implements AutoCloseable {
     return target.store();
   }
 
-  /** The file or the URL. */
+  /** The configuration, from a file or a URL. */
   CommandConfig target() {
     return target;
   }
@@ -168,7 +168,10 @@ final class OperatorSession implements AutoCloseable {
                     .orElseGet(operations()::elections));
   }
 
-  /* A user who may use one namespace need not be allowed to list the others. */
+  /*
+   * Ignores failures, because a user with access to one namespace may not be allowed to list the
+   * others.
+   */
   private Optional<StoreContents> contents() {
     if (contents.isEmpty()) {
       contents = listing().ask().exceptionally(failure -> Optional.empty()).join();
@@ -208,7 +211,7 @@ final class OperatorSession implements AutoCloseable {
     }
     boolean isListed = !target.elections().isEmpty();
     if (!isListed && current(election).exists()) {
-      return election; // A shard, for example.
+      return election; // It may be a shard's election, which is not listed.
     }
     throw refused(
         "Election '"
@@ -219,7 +222,7 @@ final class OperatorSession implements AutoCloseable {
             + Texts.closest(election, names()));
   }
 
-  /** The same, but without a list in a file, the election may be one that starts later. */
+  /** The same, but if no file lists the elections, also accepts one that does not exist yet. */
   String knownOrFuture(String election) {
     return target.elections().isEmpty() ? requireValid("election", election) : known(election);
   }
@@ -236,7 +239,7 @@ final class OperatorSession implements AutoCloseable {
   /**
    * The current elections, sessions and shard groups, and the records that cannot be read.
    *
-   * @param groups of those elections that are the election of a shard group
+   * @param groups the shard groups among these elections
    * @param readAt when the sessions were read
    */
   record Snapshot(
@@ -262,7 +265,7 @@ final class OperatorSession implements AutoCloseable {
       return leases;
     }
 
-    /** Of the renewals of all these nodes. */
+    /** The renewal interruptions of all these nodes, combined. */
     Interruptions interruptions() {
       return sessions.values().stream()
           .map(NodeView::interruptions)
@@ -271,8 +274,8 @@ final class OperatorSession implements AutoCloseable {
   }
 
   /**
-   * Reads all elections of the configuration, also if some records cannot be read. Fails if the
-   * store does not answer, also for a witness, which has no elections.
+   * Reads all configured elections, even if some records are unreadable. Fails if the store does
+   * not answer, even for a witness, which has no elections.
    */
   Snapshot snapshot() {
     if (isWitness()) {
@@ -321,7 +324,8 @@ final class OperatorSession implements AutoCloseable {
     try {
       session(config().node());
     } catch (
-        CommandException e) { // Its message is about the record, which a witness does not have.
+        // The original message is about a session record, which a witness does not have.
+        CommandException e) {
       Duration waited = Duration.ofNanos(System.nanoTime() - begun);
       throw new CommandException(ExitCode.UNAVAILABLE, noAnswer("read a record", waited));
     }
@@ -347,12 +351,12 @@ final class OperatorSession implements AutoCloseable {
     for (String election : wanted) {
       CompletableFuture<ElectionView> answer = new CompletableFuture<>();
       observing.add(elections.election(election).observe(answer::complete));
-      // An observer does not learn of a record that cannot be read.
+      // Read it directly too, because an observer is not told about an unreadable record.
       withRetries(() -> operations().election(election))
           .whenComplete(
               (view, why) -> {
                 Throwable cause = why instanceof CompletionException ? why.getCause() : why;
-                if (cause instanceof ElectionException) { // Also if the store refuses it.
+                if (cause instanceof ElectionException) { // This includes a refusal by the store.
                   answer.completeExceptionally(cause);
                 }
               });
@@ -382,8 +386,8 @@ final class OperatorSession implements AutoCloseable {
   }
 
   /**
-   * Repeats a read while this command waits. An operation gives up after a number of call timeouts,
-   * which can be long before that. An earlier failure is a refusal, and is final.
+   * Retries a read until the command's timeout. An operation gives up after a number of call
+   * timeouts, which can be much sooner. A failure before that is a refusal, and is not retried.
    */
   <T> CompletableFuture<T> withRetries(Supplier<CompletionStage<T>> read) {
     return withRetries(read, System.nanoTime() + wait.toNanos());
@@ -436,7 +440,7 @@ final class OperatorSession implements AutoCloseable {
     return sessions(views, new RenewalTimes(), unreadable);
   }
 
-  /** The same for repeated reads, which need not find out again whether a clock is wrong. */
+  /** The same for repeated reads, reusing what is already known about clock skew. */
   Map<String, NodeView> sessions(
       Collection<ElectionView> views,
       RenewalTimes times,
@@ -459,7 +463,7 @@ final class OperatorSession implements AutoCloseable {
     return behind;
   }
 
-  /** Reads sessions again until enough is known about their renewals, or the limit is over. */
+  /** Rereads sessions until enough is known about their renewals, or the timeout expires. */
   private Map<String, NodeView> sessions(
       Collection<String> nodes,
       RenewalTimes times,
@@ -504,7 +508,9 @@ final class OperatorSession implements AutoCloseable {
     return target.node().equals(Optional.of(name)) ? name : seenNode(name, views);
   }
 
-  /** The same, but without a file of a node, any name can be that of a node that starts later. */
+  /**
+   * The same, but without a node's file, accepts any valid name, because the node may start later.
+   */
   String knownOrFutureNode(String name, List<ElectionView> views) {
     return target.isAnonymous() ? requireValid("node", name) : knownNode(name, views);
   }
@@ -522,7 +528,10 @@ final class OperatorSession implements AutoCloseable {
     return name;
   }
 
-  /** Explains that a node has never been seen or, without a node, one of these elections. */
+  /**
+   * Explains that the node has never been seen or, if no node is given, that one of the elections
+   * has not.
+   */
   Optional<String> neverSeen(Optional<String> node, List<ElectionView> views) {
     UnknownNames names = new UnknownNames(config().namespace(), views, this::contents);
     return node.isEmpty()
@@ -621,7 +630,7 @@ final class OperatorSession implements AutoCloseable {
     }
   }
 
-  /* The call was repeated meanwhile. A second attempt shows why. */
+  /* Explains a timeout. The call's retries hide the cause, so this probes the store once more. */
   private String noAnswer(String what, Duration limit) {
     String provider = config().provider().name();
     Optional<String> reason;

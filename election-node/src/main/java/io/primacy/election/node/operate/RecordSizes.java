@@ -15,14 +15,17 @@ import java.util.Optional;
 /** The check of {@code doctor} that warns before the record of an election is full. */
 final class RecordSizes {
 
-  /** Nodes keep the last 4 KiB of a record free for the next leader. */
+  /** Nodes reserve the last 4 KiB of a record for the next leader. */
   private static final int USABLE_BYTES = StoredRecord.MAX_BYTES - 4 * 1024;
 
   private static final int WARN_FROM_PERCENT = 80;
 
   private RecordSizes() {}
 
-  /** Reads the stored text, because a view shows neither its size nor lines of later versions. */
+  /**
+   * Reads the raw record, because a view has neither its size nor the lines written by later
+   * versions.
+   */
   static List<Finding> check(OperatorSession operator, List<ElectionView> views) {
     List<Finding> findings = new ArrayList<>();
     if (views.isEmpty()) {

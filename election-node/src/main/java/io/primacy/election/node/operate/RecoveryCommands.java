@@ -33,8 +33,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * Commands for failures that need a decision by a person. Both can lead to two leaders if the
- * operator is wrong: about a dead machine, or about the longest lease.
+ * Commands for failures that need a human decision. Both can cause a split brain if the operator is
+ * wrong: {@code fence} about the machine being dead, and {@code repair} about the longest lease.
  */
 public final class RecoveryCommands {
 
@@ -63,7 +63,7 @@ public final class RecoveryCommands {
         Clock clock = Clock.systemUTC();
         List<ElectionView> views = operator.views(operator.names());
         String known = operator.seenNode(node, views);
-        long leading = // The store may have no session of a recorded leader, after a forged write.
+        long leading = // After a forged write, a recorded leader may have no session in the store.
             views.stream()
                 .flatMap(view -> view.leader().stream())
                 .filter(leader -> leader.node().equals(known))
@@ -234,7 +234,7 @@ public final class RecoveryCommands {
               : "");
     }
 
-    /* A store does not read the rest of a record that is too large. */
+    /* A store truncates an oversized record when it reads it. */
     private static boolean isCut(StoredRecord stored) {
       return stored.value().length == StoredRecord.MAX_BYTES + 1;
     }

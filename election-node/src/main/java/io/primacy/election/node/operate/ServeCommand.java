@@ -87,7 +87,7 @@ public final class ServeCommand implements Callable<Integer> {
     try {
       return StatusPageServer.open(http, operator.elections(), () -> names(operator));
     } catch (ConfigurationException e) {
-      // The server names the settings of a file, and this command has options instead.
+      // The server's errors name file settings, but this command has options instead.
       throw new ConfigurationException(
           e.problems().stream()
               .map(

@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 public final class StatusCommand implements Callable<Integer> {
 
-  /** A namespace with a dead node takes half a lease, so several are read at the same time. */
+  /** Reading a namespace with a dead node takes half a lease, so several are read in parallel. */
   private static final int READERS = 4;
 
   @Mixin private final CommandOptions options;
@@ -77,7 +77,7 @@ public final class StatusCommand implements Callable<Integer> {
     return code;
   }
 
-  /** The elections to show in each namespace; none stands for all. */
+  /** The elections to show in each namespace. An empty list means all. */
   private Map<String, List<String>> wanted(Namespaces namespaces) {
     List<String> names = namespaces.names();
     List<String> asked = elections.stream().distinct().toList();

@@ -32,7 +32,7 @@ import picocli.CommandLine.Help.ColorScheme;
 /** The status as text, JSON and exit code. All describe the moment of the snapshot. */
 record StatusReport(ElectionsConfig config, OperatorSession.Snapshot snapshot) {
 
-  /** So many shards with a problem are listed as text. */
+  /** The most problem shards that the text output lists. */
   private static final int MAX_PROBLEMS = 20;
 
   int exitCode() {
@@ -170,7 +170,7 @@ record StatusReport(ElectionsConfig config, OperatorSession.Snapshot snapshot) {
     return line(ansi, state.leads() ? Style.bold : Style.fg_red, view.election(), "  " + found, 2);
   }
 
-  /** The nodes that tried to write after another one had followed them. */
+  /** Describes the nodes that tried to write after another node had taken over. */
   private List<String> refusedWrites(ElectionView view) {
     List<String> lines = new ArrayList<>();
     for (Candidate candidate : view.candidates()) {
@@ -222,8 +222,8 @@ record StatusReport(ElectionsConfig config, OperatorSession.Snapshot snapshot) {
     for (Candidate candidate : view.candidates()) {
       StringBuilder attributes = new StringBuilder();
       Map<String, String> others = new TreeMap<>(candidate.attributes());
-      others.remove(ElectionService.HEALTH_ATTRIBUTE); // Has its own line.
-      others.keySet().removeIf(key -> key.startsWith("primacy.")); // Meant for other nodes.
+      others.remove(ElectionService.HEALTH_ATTRIBUTE); // It is printed on its own line.
+      others.keySet().removeIf(key -> key.startsWith("primacy.")); // These are internal.
       others.forEach((key, value) -> attributes.append(key).append('=').append(value).append(' '));
       boolean leads =
           isLed

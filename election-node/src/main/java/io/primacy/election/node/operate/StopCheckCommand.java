@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 public final class StopCheckCommand implements Callable<Integer> {
 
-  /** So many shards are named. */
+  /** The most shards that are listed by name. */
   private static final int MAX_NAMED = 10;
 
   record Finding(String election, boolean harmless, String sentence) {}
@@ -65,7 +65,10 @@ public final class StopCheckCommand implements Callable<Integer> {
     }
   }
 
-  /** A node also stops in the elections that the file of the operator omits or mistypes. */
+  /**
+   * Adds the node's elections that the operator's file omits or misspells, because stopping the
+   * node affects them too.
+   */
   private static void addUnlisted(
       OperatorSession operator,
       String node,

@@ -39,7 +39,10 @@ final class StoreContents {
     return withRecords(ELECTIONS);
   }
 
-  /** The namespaces in which a node has run. A command alone can create an election, too. */
+  /**
+   * The namespaces in which a node has run. Elections alone do not show that, because a command can
+   * create one.
+   */
   List<String> namespacesWithNodes() {
     return withRecords(SESSIONS);
   }

@@ -29,9 +29,13 @@ final class StoreListing implements AutoCloseable {
         config.store().provider().open(config.store().backendContext(Environment.system()));
   }
 
-  /** One attempt. Empty if the store cannot list, or not everything: a part would mislead. */
+  /**
+   * Lists the store once. Empty if the store cannot list its records or the list is truncated,
+   * because a partial list would mislead.
+   */
   CompletableFuture<Optional<StoreContents>> ask() {
-    // A backend ends each call within the call timeout. This limit is for one that does not.
+    // A backend should finish each call within the call timeout. This limit covers one that does
+    // not.
     Duration limit = config.store().timing().callTimeout().multipliedBy(2);
     return backend
         .listRecords(MAX_RECORDS)
@@ -45,7 +49,10 @@ final class StoreListing implements AutoCloseable {
     return backend.recovery().filter(StoreRecovery::isNeeded).isPresent();
   }
 
-  /** The same, but empty if the store refuses because it must be recovered. */
+  /**
+   * Lists the store, retrying until the timeout. Empty if the store refuses because it needs a
+   * recovery.
+   */
   Optional<StoreContents> readUnlessSuspect(Duration wait) {
     long end = System.nanoTime() + wait.toNanos();
 

@@ -120,7 +120,7 @@ final class StoreOptions {
     }
   }
 
-  /** Since Java 22, a process without a terminal can have a console, too. */
+  /** Since Java 22, System.console() can be non-null without a terminal. */
   @SuppressWarnings("SystemConsoleNull") // Java 17 has no isTerminal, so it is found by reflection.
   private static @Nullable Console terminal() {
     Console console = System.console();

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The settings that the URL of a store stands for. No message quotes the URL, because it can
- * contain a password.
+ * The settings that a store URL stands for. No message quotes the URL, because it may contain a
+ * password.
  *
  * @param provider the name of the store
  * @param settings the values below {@code election.<provider>.}
@@ -106,8 +106,8 @@ record StoreUrl(String provider, Map<String, String> settings) {
   }
 
   /**
-   * Adds the user and the secrets that are missing. The variables belong to all stores of a
-   * machine, so each applies only where it has a meaning.
+   * Fills in a missing user and secrets from the environment. The variables are shared by all
+   * stores on a machine, so each is applied only where it makes sense.
    */
   StoreUrl withEnvironment(Map<String, String> environment) {
     StoreUrl url = this;
@@ -143,12 +143,12 @@ record StoreUrl(String provider, Map<String, String> settings) {
                 .findFirst());
   }
 
-  /** Only a database itself knows whether a user needs a password. */
+  /** Whether the store is a database, where only the server knows if a user needs a password. */
   boolean isDatabase() {
     return provider.equals(POSTGRES) || provider.equals(MYSQL);
   }
 
-  /** Whether somebody logs in, and no password is known. */
+  /** Whether a login is needed but no password is known. */
   boolean lacksPassword() {
     return (isDatabase() || settings.containsKey(USER)) && !settings.containsKey(PASSWORD);
   }
@@ -166,7 +166,7 @@ record StoreUrl(String provider, Map<String, String> settings) {
     return keys;
   }
 
-  /** Without the values, which can be secret. */
+  /** Omits the values, which may be secret. */
   @Override
   public String toString() {
     return provider + " with " + new TreeSet<>(settings.keySet());

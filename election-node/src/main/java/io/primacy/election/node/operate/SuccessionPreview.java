@@ -15,16 +15,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Explains which node leads an election, which one follows, and why the others do not. {@link
- * Succession} decides this.
+ * Explains which node leads an election, which one would take over, and why the others do not.
+ * {@link Succession} decides this.
  *
  * @param sessions the sessions of its candidates, by node
- * @param readAt when the sessions were read. They are judged at this moment: with a running clock,
- *     a slow command would find that a healthy leader has stopped renewing its session
+ * @param readAt when the sessions were read. They are evaluated at this time, because with a
+ *     running clock a slow command would conclude that a healthy leader has stopped renewing its
+ *     session
  */
 record SuccessionPreview(ElectionView view, Map<String, NodeView> sessions, Instant readAt) {
 
-  /** A clock that stands at {@link #readAt}. */
+  /** A clock fixed at {@link #readAt}. */
   Clock clock() {
     return Clock.fixed(readAt, ZoneOffset.UTC);
   }
@@ -58,12 +59,16 @@ record SuccessionPreview(ElectionView view, Map<String, NodeView> sessions, Inst
     return succession().isAlive(candidate);
   }
 
-  /** The candidate that follows if a node is stopped, unless that node is paused itself. */
+  /**
+   * The candidate that would take over if a node stopped. Does not consider a pause of that node.
+   */
   Optional<Candidate> successorOf(String node) {
     return succession().successorsOf(node).stream().findFirst();
   }
 
-  /** A pause that prevents this node from following another one, and others from following it. */
+  /**
+   * An active pause that prevents this node from taking over, and others from taking over from it.
+   */
   Optional<Directive> pause(String node) {
     return succession().pause(node);
   }

@@ -47,7 +47,7 @@ public final class Texts {
 
   /** A time in the time zone of this machine, to the second, with its offset from UTC. */
   public static String moment(long wallMillis) {
-    // Not a ZoneId: for the first one, Java searches all jars for more time zones.
+    // Avoid ZoneId, whose first use makes Java search all jars for time zone providers.
     long millis = StoredTime.millis(wallMillis);
     int offset = TimeZone.getDefault().getOffset(millis);
     return TIME.format(
@@ -56,7 +56,7 @@ public final class Texts {
         + (offset == 0 ? "UTC" : ZoneOffset.ofTotalSeconds(offset / 1_000).getId());
   }
 
-  /** A sentence, after a space, with the name that somebody probably meant, or with the choices. */
+  /** A sentence, with a leading space, that suggests the closest name or lists the choices. */
   static String closest(String name, Collection<String> known) {
     return Nearest.to(name, known)
         .map(found -> " Closest: " + found + ".")
@@ -147,7 +147,7 @@ public final class Texts {
           + " ms"
           + whileLearning(found, config);
     }
-    // The file of a command can have another lease than the nodes.
+    // A command's file may specify a different lease than the nodes use.
     Duration longest = present.values().stream().max(Duration::compareTo).orElse(timing.lease());
     return interrupted
         + "; timing.lease = auto would choose "

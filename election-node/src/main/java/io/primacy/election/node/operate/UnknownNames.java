@@ -8,11 +8,12 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * Finds names that no node has ever used. They are either mistyped, or a node will use them later.
- * An empty namespace answers every question with "nobody leads", which must not reassure anybody.
+ * Detects names that no node has ever used. They are either typos or will be used later. In an
+ * empty namespace, every command would report that nobody leads, which could falsely reassure an
+ * operator.
  *
  * @param views the elections that the command concerns
- * @param contents empty if the store cannot list its records. Asked only to explain a finding
+ * @param contents empty if the store cannot list its records; only called to explain a finding
  */
 record UnknownNames(
     String namespace, List<ElectionView> views, Supplier<Optional<StoreContents>> contents) {
@@ -22,7 +23,7 @@ record UnknownNames(
     return nodes().contains(node);
   }
 
-  /** Explains a node that has neither a session nor a place in these elections. */
+  /** Describes a node that has no session and appears in none of these elections. */
   String node(String node) {
     Optional<StoreContents> store = contents.get();
     Set<String> others = nodes();

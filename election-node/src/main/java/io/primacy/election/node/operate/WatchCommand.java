@@ -28,8 +28,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * Prints every change of the elections. Neither a dead node nor a store that has stopped changes a
- * record, so this also reads the sessions regularly.
+ * Prints every change of the elections. It also polls the sessions, because neither a dead node nor
+ * a store outage changes a record.
  */
 @Command(
     name = "watch",
@@ -43,7 +43,10 @@ public final class WatchCommand implements Callable<Integer> {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration LIST_EVERY = Duration.ofSeconds(5);
 
-  /** The pause after reading, in relation to its duration: many elections take long to read. */
+  /**
+   * The pause between reads, as a multiple of their duration, because reading many elections is
+   * slow.
+   */
   private static final int PAUSE_FACTOR = 3;
 
   @Mixin private final CommandOptions options = new CommandOptions();
@@ -97,7 +100,7 @@ public final class WatchCommand implements Callable<Integer> {
       }
       if (elections.isEmpty() && now - nextListing >= 0) {
         nextListing = now + LIST_EVERY.toNanos();
-        // If this fails, so does the next look, which reports it.
+        // If this fails, the next check fails too and reports it.
         operator.listAgain().thenAccept(names -> names.forEach(name -> observe(operator, name)));
       }
       ElectionView change = changes.poll(Math.min(end - now, nextLook - now), TimeUnit.NANOSECONDS);
@@ -113,7 +116,10 @@ public final class WatchCommand implements Callable<Integer> {
     }
   }
 
-  /* The elections are read only to find problems. Their observers deliver the views in order. */
+  /*
+   * Reads the elections only to detect problems. The views come from the observers, which deliver
+   * them in order.
+   */
   private void checkAll(OperatorSession operator) {
     List<ElectionView> views = shown.values().stream().map(WatchedElection::view).toList();
     Map<String, String> problems = new HashMap<>();

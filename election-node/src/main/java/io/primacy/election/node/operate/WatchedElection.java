@@ -36,7 +36,7 @@ record WatchedElection(
     return new WatchedElection(view, LeaderState.NONE, List.of(), Optional.of(problem));
   }
 
-  /** The text of a problem does not count, because it changes while an outage lasts. */
+  /** Ignores the text of a problem, because it changes during an outage. */
   boolean hasStateOf(WatchedElection other) {
     return state == other.state
         && gone.equals(other.gone)

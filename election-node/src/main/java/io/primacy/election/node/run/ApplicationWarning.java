@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Warns when a node of {@code run} competes with an application, usually because somebody started
- * it with the file for commands. Used by one thread.
+ * Warns when a node started by {@code run} competes with an application, usually because someone
+ * started it with a file meant for operator commands. Used by one thread.
  */
 final class ApplicationWarning {
 
@@ -27,7 +27,10 @@ final class ApplicationWarning {
     this.events = events;
   }
 
-  /** Warns once while this node stands by, and again when it leads, which stops all work. */
+  /**
+   * Warns once while this node stands by, and again when it becomes leader, because then nobody
+   * does the work.
+   */
   void check() {
     for (String election : node.names()) {
       node.elections()

@@ -49,7 +49,10 @@ final class EventReporter implements NodeExtension {
       contender.granted(leadership);
     }
 
-    /* A node that hands over still leads while its work stops, at most for the drain limit. */
+    /*
+     * During a handover, the node still leads until its work has stopped or the drain limit
+     * expires.
+     */
     @Override
     public void revoked(Leadership leadership, EndReason reason) throws Exception {
       AtomicBoolean reported = new AtomicBoolean();
@@ -68,7 +71,7 @@ final class EventReporter implements NodeExtension {
         }
       } finally {
         try {
-          contender.revoked(leadership, reason); // Also if the sink throws: work must stop.
+          contender.revoked(leadership, reason); // The work must stop even if the sink throws.
         } finally {
           report.run();
         }

@@ -44,8 +44,8 @@ public final class LeaseStatistics implements NodeExtension {
    * @param number of the hour since 1970
    * @param observed how long the node observed
    * @param renewal the slowest confirmed renewal
-   * @param gap the longest time since the last confirmed renewal was sent. It contains every change
-   *     of leader inside the store during which a renewal was due
+   * @param gap the longest time since the last confirmed renewal was sent. It includes every
+   *     failover inside the store during which a renewal was due
    * @param pause the longest time in which the process did not run
    */
   record Hour(long number, Duration observed, Duration renewal, Duration gap, Duration pause) {
@@ -131,7 +131,7 @@ public final class LeaseStatistics implements NodeExtension {
   private long lastRenewal;
   private boolean renewed; // Whether lastRenewal is known.
 
-  /** Opens nothing yet. */
+  /** Creates the extension without opening the file. */
   public LeaseStatistics(Path file) {
     this(file, Environment.system());
   }
@@ -168,7 +168,7 @@ public final class LeaseStatistics implements NodeExtension {
           renewed = true;
         }
       }
-      case OPENING -> {} // After a loss, the gap continues until the next session.
+      case OPENING -> {} // After a session is lost, the gap continues until the next one opens.
       case NONE, REFUSED, CLOSED -> renewed = false;
     }
     if (renewed) {
@@ -180,7 +180,7 @@ public final class LeaseStatistics implements NodeExtension {
       write();
       lastWrite = now;
     }
-    lastSample = environment.time().nanoTime(); // A slow disk is no pause.
+    lastSample = environment.time().nanoTime(); // Do not count a slow disk as a process pause.
     loop.schedule(SAMPLE_EVERY, () -> sample(node));
   }
 

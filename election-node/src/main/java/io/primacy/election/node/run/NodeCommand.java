@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The command that started a node. Its candidacies publish it, because nothing else distinguishes a
- * node that does no work from one that does.
+ * The command that started a node. The node publishes it as a candidate attribute, because nothing
+ * else distinguishes a node that does no work from one that does.
  */
 public enum NodeCommand {
   RUN,
@@ -33,7 +33,7 @@ public enum NodeCommand {
     return attributes.size() > MAX_ATTRIBUTES ? candidacy : candidacy.withAttributes(attributes);
   }
 
-  /** Whether this command started a candidate. Nodes of earlier releases do not say. */
+  /** Whether this command started a candidate. Always false for nodes of earlier releases. */
   public boolean started(Candidate candidate) {
     return word().equals(candidate.attributes().get(ATTRIBUTE));
   }
@@ -43,7 +43,7 @@ public enum NodeCommand {
   }
 
   /**
-   * Describes a live candidate that is known to work when it leads: an application, or a program
+   * Describes a live candidate that is known to do work when it leads: an application, or a program
    * under {@code exec}. Empty if there is none.
    */
   public static Optional<String> worker(Succession election) {

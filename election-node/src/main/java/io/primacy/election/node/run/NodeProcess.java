@@ -88,7 +88,8 @@ public final class NodeProcess {
       start(service, events);
       return new StartupMonitor(service.status(), config, events).awaitFailure();
     } finally {
-      // The hook would report success, which is right only after a signal.
+      // Remove the shutdown hook, because it exits with success, which is right only after a
+      // signal.
       if (removed(stop)) {
         close(service, events);
         events.flush();
@@ -128,7 +129,10 @@ public final class NodeProcess {
     events.accept(NodeEvents.closed());
   }
 
-  /* The JVM would report the signal as its exit code. An orderly end is no failure. */
+  /*
+   * Halts with an explicit code, because the JVM would report the signal, and a graceful shutdown
+   * is not a failure.
+   */
   private static void stop(
       ElectionService service,
       EventSink events,

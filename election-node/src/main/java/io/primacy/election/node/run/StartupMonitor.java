@@ -37,7 +37,8 @@ final class StartupMonitor {
   private boolean failing;
   private long waitsSince = System.nanoTime();
   private SessionView.State reportedState = SessionView.State.NONE;
-  private final Set<String> reasons = new HashSet<>(); // Without their numbers, which change.
+  // The reasons already reported, with their changing numbers masked.
+  private final Set<String> reasons = new HashSet<>();
 
   StartupMonitor(NodeStatus node, NodeConfig config, EventSink events) {
     this.node = node;
@@ -76,7 +77,7 @@ final class StartupMonitor {
     }
   }
 
-  /* Names of several nodes can be the same number, for example 1.1 and 1.10. */
+  /* A hint for when two node names are the same number in HOCON, such as 1.1 and 1.10. */
   private String sameNumber() {
     return config
         .snapshot()

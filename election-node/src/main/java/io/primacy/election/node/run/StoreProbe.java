@@ -40,8 +40,8 @@ public final class StoreProbe {
   }
 
   /**
-   * Opens the store of a configuration, and asks it for what its node does: to replace its session.
-   * Changes no record, because none has this version.
+   * Opens the store and attempts the write that the node needs: replacing its session. It changes
+   * nothing, because no record has the expected version.
    *
    * @return why the node cannot have a session; empty if it can
    */
@@ -61,9 +61,9 @@ public final class StoreProbe {
   }
 
   /**
-   * Finds out whether a configuration may create and change records, and changes nothing: asks the
-   * store to create each record that exists, and to replace a version that it never had. The store
-   * checks the permission before it refuses that.
+   * Checks whether a configuration may create and change records, without changing anything. It
+   * asks the store to create each record that already exists, and to replace a version that never
+   * existed. The store checks permissions before it reports the conflict.
    *
    * @return {@link WriteOutcome.Conflict} if it may write all records; {@link WriteOutcome.Unknown}
    *     with the reason if not; empty if none of the records exists
@@ -84,7 +84,8 @@ public final class StoreProbe {
         Optional<StoredRecord> found = await(backend.read(key), limit);
         if (found.isPresent()) {
           for (long expected : new long[] {0, Long.MAX_VALUE}) {
-            // With its own content: if an operator deletes the record meanwhile, this restores it.
+            // Write the record's own content, so that it is restored if an operator has just
+            // deleted it.
             WriteOutcome now = await(backend.write(key, expected, found.get().value()), limit);
             outcome = Optional.of(now);
             if (now instanceof WriteOutcome.Unknown) {
@@ -123,7 +124,9 @@ public final class StoreProbe {
     }
   }
 
-  /* A backend ends each call within the call timeout. This limit is for one that does not. */
+  /*
+   * A backend should finish each call within the call timeout. This limit covers one that does not.
+   */
   private static Duration limit(ElectionsConfig config) {
     return config.timing().callTimeout().multipliedBy(2);
   }

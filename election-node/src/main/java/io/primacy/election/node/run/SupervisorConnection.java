@@ -51,7 +51,7 @@ public final class SupervisorConnection {
 
   /**
    * The prefix of a message before {@link #LEASE} with the end of the lease on the uptime of the
-   * machine, if it is known. Then the wall clock does not count.
+   * machine, if it is known. The wall clock is then ignored.
    */
   public static final String LEASE_BY_UPTIME = "lease-by-uptime ";
 
@@ -59,8 +59,8 @@ public final class SupervisorConnection {
   public static final String PROGRAM = "program ";
 
   /**
-   * The prefix of the only answer of a supervisor: it kills this program when the lease is almost
-   * over.
+   * The prefix of the supervisor's only reply, which confirms that it will kill this program before
+   * the lease expires.
    */
   public static final String GUARDED = "guarded ";
 
@@ -116,7 +116,7 @@ public final class SupervisorConnection {
   public boolean guard(long pid, Duration limit) throws InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
     runsPrograms = true;
-    // The supervisor may be suspended, and this call would wait for it without a limit.
+    // Use another thread, because the write would block forever if the supervisor is frozen.
     NodeThreads.start("lifeline-program", () -> request(pid));
     while (true) {
       String answer = answers.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
@@ -130,14 +130,17 @@ public final class SupervisorConnection {
     try {
       send(lease() + "\n" + PROGRAM + pid);
     } catch (IOException e) {
-      // The thread that reads detects the end of the connection.
+      // The reader thread will detect the broken connection.
     }
   }
 
-  /** Reports that the exit code is no reason to restart this process. Call this at its end. */
+  /**
+   * Tells the supervisor not to restart this process, whatever its exit code. Call this just before
+   * exiting.
+   */
   void askedToEnd() {
     try {
-      // A suspended supervisor does not read, and must not keep this process.
+      // A frozen supervisor does not read, and must not keep this process from exiting.
       NodeThreads.start("lifeline-last", () -> sendLast(ASKED_TO_END))
           .join(LAST_MESSAGE.toMillis());
     } catch (InterruptedException e) {
@@ -167,7 +170,7 @@ public final class SupervisorConnection {
     } catch (ExecutionException closed) {
       sendLast(CLOSED);
     } catch (IOException e) {
-      // The thread that reads detects the end of the connection.
+      // The reader thread will detect the broken connection.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -189,14 +192,14 @@ public final class SupervisorConnection {
       while (channel.read(next.clear()) >= 0) {
         char letter = (char) next.get(0);
         if (letter == '\n') {
-          answers.offer(line.toString()); // Nobody waits for an answer that does not fit.
+          answers.offer(line.toString()); // If the queue is full, nobody is waiting for a reply.
           line.setLength(0);
         } else if (line.length() < ShortLines.LONGEST) {
           line.append(letter);
         }
       }
     } catch (IOException e) {
-      // The connection is broken, which means the same.
+      // A broken connection also means that the supervisor is dead.
     }
     disconnected.countDown();
     orphaned.run();

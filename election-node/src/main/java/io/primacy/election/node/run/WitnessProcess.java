@@ -82,7 +82,8 @@ public final class WitnessProcess {
     }
     witness.logStoreWarnings();
     NodeThreads.onShutdown(witness::stop);
-    // Otherwise the signal, with which a node reads its configuration again, would end the process.
+    // SIGHUP makes a node reload its configuration. Without a handler, it would terminate the
+    // witness.
     HangupSignal.onSignal(
         () ->
             LOG.log(
@@ -99,7 +100,7 @@ public final class WitnessProcess {
     }
   }
 
-  /* As a node does: at the start and once a day. */
+  /* Like a node, a witness logs these at startup and once a day. */
   private void logStoreWarnings() {
     warningsAskedAt = System.nanoTime();
     backend
@@ -132,7 +133,10 @@ public final class WitnessProcess {
     } while (!stopped.await(CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
   }
 
-  /* The JVM would report a signal as its exit code, but an orderly end is no failure. */
+  /*
+   * Halts with an explicit code, because the JVM would report the signal, and a graceful shutdown
+   * is not a failure.
+   */
   private void stop() {
     try {
       stopped.countDown();

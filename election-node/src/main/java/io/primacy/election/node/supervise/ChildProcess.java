@@ -66,7 +66,10 @@ final class ChildProcess implements AutoCloseable {
     process.toHandle().destroy();
   }
 
-  /** Sends SIGHUP, for which Java has no method. Small images have a shell, but no program kill. */
+  /**
+   * Sends SIGHUP, for which Java has no API. It uses the shell's built-in kill, because minimal
+   * images have no kill program.
+   */
   void reload() throws IOException {
     new ProcessBuilder("/bin/sh", "-c", "kill -HUP \"$0\"", Long.toString(pid()))
         .inheritIO()
@@ -104,7 +107,7 @@ final class ChildProcess implements AutoCloseable {
   }
 
   /**
-   * Waits for the end of the process. The end is certain: the operating system returns the exit
+   * Waits for the process to exit. This is proof of death: the operating system reports the exit
    * status only when no thread of the process is left.
    *
    * @return whether the process ended within the limit

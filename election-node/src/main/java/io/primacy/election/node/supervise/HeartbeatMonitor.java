@@ -4,15 +4,14 @@ import io.primacy.election.node.config.WatchdogConfig;
 import java.time.Duration;
 
 /**
- * Decides by the time of the last heartbeat whether a process hangs. All times are of the same
- * monotonic clock. Thread-safe.
+ * Decides from the last heartbeat whether a process hangs. All times come from the same monotonic
+ * clock. Thread-safe.
  *
- * <p>Ignores time during which the supervisor itself was suspended: the process then gets the whole
- * limit again.
+ * <p>If the supervisor itself was paused, the process gets the full limit again.
  */
 final class HeartbeatMonitor {
 
-  /** The limit for a process that has closed its elections and only has to end. */
+  /** The time that a process has to exit after it has closed its elections. */
   static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
 
   private final long stallNanos;
@@ -20,7 +19,7 @@ final class HeartbeatMonitor {
   private final long longestGap;
 
   // All guarded by this.
-  private long since; // The last heartbeat, or what counts as one.
+  private long since; // The last heartbeat, or the last reset of the timer.
   private long lookedAt;
   private long limit;
 

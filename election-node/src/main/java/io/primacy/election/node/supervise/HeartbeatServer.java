@@ -88,7 +88,8 @@ final class HeartbeatServer implements AutoCloseable {
    * messages are read. Empty if the process opened no elections, and so no session.
    */
   Optional<String> awaitRunId() throws InterruptedException {
-    // Ends the wait for a process that never connected. A process that did connect is served first.
+    // Unblock the listener in case the process never connected. A real connection is accepted
+    // first.
     try (SocketChannel wakeUp = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
       wakeUp.shutdownOutput();
     } catch (IOException e) {

@@ -20,7 +20,7 @@ final class NodeProgram implements ChildProcess.Program {
   private final List<String> arguments;
 
   /**
-   * Starts nothing yet.
+   * Creates the launcher without starting a process.
    *
    * @param arguments the main class and its command line
    */

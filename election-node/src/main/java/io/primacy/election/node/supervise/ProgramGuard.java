@@ -40,13 +40,14 @@ final class ProgramGuard implements AutoCloseable {
   private final TimeSource time = Environment.system().time();
 
   // All guarded by this.
-  private boolean guards; // From the start of a program until the end of its node.
+  private boolean guards; // True from the start of a program until its node exits.
   private boolean closed;
-  private boolean reported; // For the present program.
+  private boolean reported; // Whether the kill of the current program was reported.
   private long leaseEnd; // On the monotonic clock.
   private long leaseEndWall;
   private OptionalLong leaseEndByUptime = OptionalLong.empty();
-  private OptionalLong nextLeaseEndByUptime = OptionalLong.empty(); // Before the rest arrives.
+  // Held until the LEASE message arrives.
+  private OptionalLong nextLeaseEndByUptime = OptionalLong.empty();
   private long inTime; // When the program was last known not to be overdue.
 
   private ProgramGuard(NodeConfig node, ProcessGroup group, EventSink events) {
@@ -78,7 +79,7 @@ final class ProgramGuard implements AutoCloseable {
       leaseEndWall = Long.parseLong(report.group(2));
     }
     Matcher program = PROGRAM.matcher(message);
-    // More than a lease would show that the two processes do not share a clock.
+    // More than one lease remaining would mean that the two processes do not share a clock.
     if (!program.matches() || left() <= 0 || leaseEnd - System.nanoTime() > lease) {
       return Optional.empty();
     }

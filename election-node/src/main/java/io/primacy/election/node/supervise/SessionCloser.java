@@ -28,7 +28,7 @@ final class SessionCloser implements AutoCloseable {
   private final Duration keepWarm;
   private final Function<ElectionsConfig, Elections> connect;
   private Elections elections;
-  private boolean readable = true; // Until the first failure.
+  private boolean readable = true; // Assumed until the first failure.
   private CompletableFuture<Boolean> lastProbe = CompletableFuture.completedFuture(true);
   private CompletableFuture<Void> lastClose = CompletableFuture.completedFuture(null);
   private long nextProbe = System.nanoTime();
@@ -81,7 +81,7 @@ final class SessionCloser implements AutoCloseable {
     try {
       next = connect.apply(clientConfig);
     } catch (RuntimeException e) {
-      // For example, a file with a key cannot be read now. That must not end the node.
+      // For example, a key file is temporarily unreadable. That must not stop the node.
       LOG.log(Level.WARNING, "No new connection to the store; keeping the old one for a lease", e);
       return;
     }

@@ -49,7 +49,7 @@ public final class Supervisor {
   private final Optional<ProgramGuard> guard;
   private final Optional<KernelWatchdog> kernel;
 
-  /** Counted down when somebody asks this process or the node to end. */
+  /** Counted down when this process or the node is asked to stop. */
   private final CountDownLatch stopping = new CountDownLatch(1);
 
   private final CompletableFuture<Integer> ended = new CompletableFuture<>();
@@ -58,7 +58,8 @@ public final class Supervisor {
   private boolean restarts = true;
 
   /**
-   * Starts no process yet. Arms the watchdog device, if one is configured.
+   * Creates the supervisor without starting a process. Arms the watchdog device, if one is
+   * configured.
    *
    * @param leaders the processes that the node runs while it leads, if it runs a program
    */
@@ -74,7 +75,8 @@ public final class Supervisor {
     this.plan = new RestartPlan(config.restarts());
     this.sessionCloser = new SessionCloser(node.asVisitor(), events, Elections::open);
     this.guard = leaders.map(group -> ProgramGuard.start(node, group, events));
-    // This comes last: from now on the kernel resets the machine if this process fails.
+    // Arm the device last, because from then on the kernel resets the machine if this process
+    // fails.
     this.kernel = config.device().map(KernelWatchdog::arm);
   }
 
@@ -126,7 +128,10 @@ public final class Supervisor {
     return code;
   }
 
-  /* The JVM would report the signal as its exit code. The exit code of the node is more useful. */
+  /*
+   * Halts with the node's exit code, which is more useful than the signal that the JVM would
+   * report.
+   */
   private void stop() {
     stopping.countDown();
     ChildProcess running = currentChild;
@@ -206,7 +211,7 @@ public final class Supervisor {
     while (!child.awaitEnd(tick)) {
       Duration silent = child.silentTooLong();
       if (!silent.isZero()) {
-        child.kill(); // Before anything that could take time.
+        child.kill(); // Kill first, because reporting could take time.
         events.accept(SupervisorEvents.stalled(child.pid(), silent.toMillis()));
         awaitGone(child);
         return;
@@ -217,8 +222,10 @@ public final class Supervisor {
     }
   }
 
-  /* Does not reset the timer of the watchdog device: if the kernel cannot
-   * end the process, it may reset the machine. */
+  /*
+   * Deliberately does not reset the watchdog timer: if the kernel cannot kill the process, it
+   * should reset the machine.
+   */
   private void awaitGone(ChildProcess child) throws InterruptedException {
     if (!child.awaitEnd(config.stallLimit())) {
       events.accept(SupervisorEvents.stillExists(child.pid()));
@@ -231,7 +238,7 @@ public final class Supervisor {
     guard.ifPresent(ProgramGuard::kill);
     int code = child.exitCode();
     if (!FINAL.contains(code)) {
-      endOrphans(child); // Before another node can lead.
+      endOrphans(child); // This must happen before another node can lead.
     }
     Optional<String> run = child.awaitRunId(); // Also reads the last messages for the guard.
     if (child.wasAskedToEnd()) {
@@ -243,7 +250,10 @@ public final class Supervisor {
     return code;
   }
 
-  /* A node that ends in order has decided which processes continue. A node that dies has not. */
+  /*
+   * A node that shuts down cleanly has decided which child processes survive it. A crashed node has
+   * not.
+   */
   private void endOrphans(ChildProcess child) {
     List<Long> ended = child.killOrphans().stream().map(ProcessHandle::pid).toList();
     if (!ended.isEmpty()) {
@@ -251,7 +261,7 @@ public final class Supervisor {
     }
   }
 
-  /* No node is running, so the timer of the watchdog device is reset. */
+  /* Waits out the restart delay. No node is running, so this keeps resetting the watchdog timer. */
   private boolean awaitStop(Duration pause) throws InterruptedException {
     long end = System.nanoTime() + pause.toNanos();
     while (true) {
@@ -267,7 +277,10 @@ public final class Supervisor {
     }
   }
 
-  /* A temporary lack of memory, threads or files must not end the supervision, and so the node. */
+  /*
+   * A temporary lack of memory, threads or file handles must not stop the supervisor, because the
+   * node would stop with it.
+   */
   private void attempt(Runnable task) {
     try {
       task.run();

@@ -4,12 +4,12 @@ import java.net.InetSocketAddress;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Addresses as people write them: {@code host:port}, {@code [::1]:port}. */
+/** Parses addresses of the form {@code host:port} or {@code [::1]:port}. */
 final class Addresses {
 
   private static final int HIGHEST_PORT = 65_535;
 
-  /* Not a URI, because a URI has no host if the name contains '_' or ends with ".1a". */
+  /* URI cannot parse this, because it rejects host names that contain '_' or end with ".1a". */
   private static final Pattern HOST_AND_PORT =
       Pattern.compile("([\\w.-]+|\\[[0-9a-fA-F:.]+(?:%[\\w.-]+)?]):([0-9]{1,5})");
 

@@ -8,11 +8,11 @@ import java.util.ArrayDeque;
 import java.util.List;
 
 /**
- * Whether the wall clock ran as the monotonic clock did, over a window that ends now.
+ * Checks that the wall clock has kept pace with the monotonic clock during a sliding window.
  *
- * <p>A wall clock that was set, and a virtual machine that was suspended, show as a difference
- * until they are a window ago. Says nothing about the time of day: a clock that is wrong and steady
- * is well.
+ * <p>A wall clock that was set, or a virtual machine that was suspended, fails the check until the
+ * jump has left the window. The check does not verify the time of day: a wrong but steady clock is
+ * healthy.
  */
 final class ClockCheck implements HealthCheck {
 
@@ -31,7 +31,7 @@ final class ClockCheck implements HealthCheck {
               new ClockCheck(
                   Environment.system().time(), settings.get(DRIFT), settings.get(WINDOW)));
 
-  /* Limits the memory: readings that are closer together than this part of a window are merged. */
+  /* Bounds memory use: readings closer together than this fraction of the window are merged. */
   private static final int MAX_READINGS = 1000;
 
   /** The extremes of one or more readings. */

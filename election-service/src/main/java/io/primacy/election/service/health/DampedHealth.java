@@ -6,7 +6,7 @@ package io.primacy.election.service.health;
  * it.
  *
  * @param state unknown until the first result; unknown counts as unhealthy
- * @param against the number of last results in a row that contradict the state
+ * @param against the number of consecutive recent results that contradict the state
  */
 public record DampedHealth(State state, int against) {
 

@@ -30,7 +30,7 @@ public final class DatabaseAffinity implements AutoCloseable {
 
   private volatile HealthCheck.Status view; // Written by the loop, read by anyone.
 
-  /** Does not ask any server yet. */
+  /** Creates the monitor without contacting any server. */
   public DatabaseAffinity(DatabaseConfig config, Environment environment, Listener listener) {
     this.config = config;
     this.environment = environment;
@@ -55,7 +55,7 @@ public final class DatabaseAffinity implements AutoCloseable {
     return view;
   }
 
-  /** Stops asking, without a report and without waiting for a running query. */
+  /** Stops polling, without notifying the listener or waiting for a running query. */
   @Override
   public void close() {
     loop.execute(
@@ -197,9 +197,9 @@ public final class DatabaseAffinity implements AutoCloseable {
     }
 
     /**
-     * The next decision. During a switch, the damped result of the old primary changes later than
-     * that of the new one. So two servers count as writable only if both say so at the same time,
-     * and then until one of them no longer does.
+     * The next decision. During a switchover, the old primary's damped result changes later than
+     * the new one's. So two servers count as writable only if both report it at the same time, and
+     * then until one of them stops.
      */
     Decision next(List<ServerStatus> statuses) {
       long writable = statuses.stream().filter(status -> status.writable().isHealthy()).count();

@@ -12,8 +12,9 @@ import java.util.Set;
  * RoleQuery} for other databases.
  *
  * @param servers at least one
- * @param schedule when each server is asked, and how its role is damped: {@code rise} answers as
- *     primary in a row make it writable, {@code fall} other answers in a row end that
+ * @param schedule how often each server is polled, and how its role is damped: it becomes writable
+ *     after {@code rise} consecutive answers as primary, and stops being writable after {@code
+ *     fall} other answers
  * @param boost what is added to the priority while a server near this node is writable; 0 for
  *     nothing
  * @param elections the elections that depend on the database; empty for all
@@ -56,9 +57,9 @@ public record DatabaseConfig(
 
   /** The role of a database server, as seen from this node. */
   public enum Role {
-    /** The server accepts transactions that write. Its disk may still be full. */
+    /** The server accepts write transactions. Its disk may still be full. */
     PRIMARY,
-    /** The server accepts no writes: it follows another one, or is read-only. */
+    /** The server accepts no writes: it is a replica, or read-only. */
     STANDBY,
     /** The server did not answer in time, or refused this user. */
     UNREACHABLE
@@ -89,8 +90,8 @@ public record DatabaseConfig(
   public record Mysql(JdbcAccess access) implements DatabaseConfig.RoleQuery {
 
     /*
-     * Replicas, and a primary before a planned switch, are read-only for all users but
-     * administrators. The variables are on for replicas of Amazon Aurora and for others.
+     * Replicas, and a primary before a planned switchover, are read-only for everyone but
+     * administrators. Amazon Aurora replicas set innodb_read_only; the others set read_only.
      */
     private static final String QUERY =
         "show global variables where variable_name in ('innodb_read_only', 'read_only')"

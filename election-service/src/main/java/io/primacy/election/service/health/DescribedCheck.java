@@ -1,8 +1,8 @@
 package io.primacy.election.service.health;
 
 /**
- * A check that can say what it tries. An exception or a timeout does not know that, so {@link
- * HealthMonitor} adds it to their reason.
+ * A check that can describe what it attempts. Exceptions and timeouts lack that context, so {@link
+ * HealthMonitor} adds it to the reason.
  */
 interface DescribedCheck extends HealthCheck {
 

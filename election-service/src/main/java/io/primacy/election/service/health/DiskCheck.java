@@ -13,7 +13,9 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Whether a directory has room, and takes a file whose content reaches the disk. */
+/**
+ * Checks that a directory has enough free space, and that a file can be written and synced there.
+ */
 final class DiskCheck implements DescribedCheck {
 
   private static final Setting<Path> DIRECTORY =

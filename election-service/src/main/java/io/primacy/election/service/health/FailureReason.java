@@ -10,10 +10,10 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
-/** Says in words why a check failed. Many exceptions have no message, or only a name as theirs. */
+/** Describes why a check failed. Many exceptions have no message, or just a host or file name. */
 final class FailureReason {
 
-  /** A chain of causes can be a cycle. */
+  /** A chain of causes can be circular. */
   private static final int MAX_CAUSES = 10;
 
   private FailureReason() {}

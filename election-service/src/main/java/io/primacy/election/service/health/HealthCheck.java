@@ -6,8 +6,8 @@ import java.time.Instant;
 /**
  * Checks whether this node is able to lead. Register it as a {@link NamedCheck}.
  *
- * <p>Called by one thread at a time. It may wait, but must end when it is interrupted: until it
- * ends, it is not called again and counts as failed.
+ * <p>Called by one thread at a time. It may block, but must return when it is interrupted: until it
+ * returns, it is not called again and counts as failed.
  */
 @FunctionalInterface
 public interface HealthCheck extends AutoCloseable {
@@ -25,15 +25,16 @@ public interface HealthCheck extends AutoCloseable {
   default void close() {}
 
   /**
-   * What a check found.
+   * The result of a check.
    *
    * @param healthy whether this node is fit to lead, as far as this check can tell
-   * @param detail one phrase for people, "1.2 GiB free, needs 5 GiB"; cut at {@value #LONGEST}
-   *     characters. Shown to everybody who reads the election's record: no secrets
+   * @param detail a short phrase such as "1.2 GiB free, needs 5 GiB", truncated to {@value
+   *     #LONGEST} characters. Everyone who can read the election record sees it, so it must not
+   *     contain secrets
    */
   public record Result(boolean healthy, String detail) {
 
-    /** What is kept of a detail. */
+    /** The maximum length of a detail. */
     public static final int LONGEST = 500;
 
     public Result {
@@ -52,12 +53,12 @@ public interface HealthCheck extends AutoCloseable {
   }
 
   /**
-   * A check as it stands now.
+   * The current status of a check.
    *
-   * @param name what operators call it
-   * @param healthy whether it lets this node lead: damped, and false before the first answer
-   * @param detail what it found last, for people
-   * @param since when {@code healthy} became so, by the wall clock, for people
+   * @param name the name that operators see
+   * @param healthy whether it lets this node lead; damped, and false until the first result
+   * @param detail the latest result, for display
+   * @param since the wall-clock time at which {@code healthy} last changed, for display
    */
   public record Status(String name, boolean healthy, String detail, Instant since) {}
 }

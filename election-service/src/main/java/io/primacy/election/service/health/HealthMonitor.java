@@ -23,9 +23,9 @@ public final class HealthMonitor implements AutoCloseable {
   private final List<Watched> watched;
 
   /**
-   * Starts no check yet.
+   * Creates the monitor without starting any check.
    *
-   * @throws ConfigurationException if two checks have one name
+   * @throws ConfigurationException if two checks have the same name
    */
   public HealthMonitor(List<NamedCheck> checks, Environment environment, Listener listener) {
     requireUniqueNames(checks);
@@ -48,7 +48,7 @@ public final class HealthMonitor implements AutoCloseable {
     return watched.stream().map(each -> each.view).toList();
   }
 
-  /** Stops the checks, without a report and without waiting for a running check. */
+  /** Stops the checks, without notifying the listener or waiting for a running check. */
   @Override
   public void close() {
     loop.execute(
@@ -141,10 +141,10 @@ public final class HealthMonitor implements AutoCloseable {
   /** Receives each change of a damped result. Called on one thread, in order; must be quick. */
   public interface Listener {
 
-    /** This node may not lead what the check decides about. */
+    /** This node may not lead the elections that depend on the check. */
     void unhealthy(NamedCheck check, String why);
 
-    /** As far as this check can tell, it may. */
+    /** This node may lead, as far as this check can tell. */
     void healthy(NamedCheck check);
   }
 }

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Whether a URL answers GET with a status that was expected. Redirects are not followed. */
+/** Checks that a GET request returns an expected status. Does not follow redirects. */
 final class HttpCheck implements DescribedCheck {
 
   private static final Setting<URI> URL =

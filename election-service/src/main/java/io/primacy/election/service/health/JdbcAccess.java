@@ -64,8 +64,8 @@ public record JdbcAccess(
    * Opens a connection, uses it and closes it.
    *
    * @param limit for connecting and for the statement, in whole seconds rounded up; the drivers of
-   *     PostgreSQL, MySQL and MariaDB keep it for every read, others as far as they implement the
-   *     standard
+   *     PostgreSQL, MySQL and MariaDB apply it to every read, others as far as they implement the
+   *     JDBC timeouts
    * @throws SQLException without the password in its message
    */
   public <T> T with(Duration limit, Work<T> work) throws SQLException {
@@ -81,10 +81,12 @@ public record JdbcAccess(
   }
 
   /**
-   * Turns off the log of PostgreSQL's driver. It contains invalid URLs, which can contain a
-   * password. Its exceptions contain the same information.
+   * Turns off the PostgreSQL driver's log, which prints invalid URLs that may contain a password.
+   * Its exceptions give the same information.
    */
-  /* Created when a driver is first used: Java's logging would delay the start of each command. */
+  /*
+   * A nested class, because initializing java.util.logging eagerly would slow down every command.
+   */
   private static final class DriverLog {
 
     private static final Logger LOG = Logger.getLogger("org.postgresql");
@@ -128,7 +130,7 @@ public record JdbcAccess(
     return text;
   }
 
-  /** Without secrets. */
+  /** Omits the URL and the password, which may be secret. */
   @Override
   public String toString() {
     return "JdbcAccess[user=" + user.orElse("") + "]";

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Whether a database takes a new connection and runs a statement on it. */
+/** Checks that a database accepts a new connection and runs a statement on it. */
 final class JdbcCheck implements DescribedCheck {
 
   private static final Setting<String> QUERY =

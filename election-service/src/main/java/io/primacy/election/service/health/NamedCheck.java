@@ -11,7 +11,7 @@ import java.util.Set;
  * @param name the name that operators see
  * @param elections the elections in which this node must not lead while the check fails; empty for
  *     all
- * @param schedule when it is asked
+ * @param schedule when it runs
  * @param check the check itself
  */
 public record NamedCheck(String name, Set<String> elections, Schedule schedule, HealthCheck check) {
@@ -23,7 +23,7 @@ public record NamedCheck(String name, Set<String> elections, Schedule schedule, 
     requireNonNull(check, "check");
   }
 
-  /** Whether it decides about that election. */
+  /** Whether the election depends on this check. */
   public boolean concerns(String election) {
     return elections.isEmpty() || elections.contains(election);
   }

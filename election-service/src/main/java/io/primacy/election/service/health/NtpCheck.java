@@ -14,13 +14,12 @@ import org.apache.commons.net.ntp.TimeInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the wall clock shows the time of a time server, by one question in SNTP (RFC 4330). Sets
- * no clock, and nothing of an election is decided by what it reads.
+ * Compares the wall clock with a time server, using one SNTP request (RFC 4330). It never sets the
+ * clock, and the election algorithm does not use the result.
  *
- * <p>A clock is ill when it is off by more than the limit for certain: half of the time that the
- * answer took is uncertain. A server that is silent, or does not know the time itself, says nothing
- * about the clock: what was known last holds for a while, since otherwise the loss of a server
- * would look like illness of every node at once.
+ * <p>The check fails only if the offset certainly exceeds the limit, allowing for half the
+ * round-trip time. If the server is unreachable or unsynchronized, the last result stays valid for
+ * a while. Otherwise, losing the time server would make all nodes unhealthy at once.
  */
 final class NtpCheck implements DescribedCheck {
 
@@ -36,7 +35,7 @@ final class NtpCheck implements DescribedCheck {
               "how long a clock that was right counts as right while the server gives no time")
           .withDefault(Duration.ofHours(1));
 
-  /* Public servers ask not to be asked more often than about once a minute. */
+  /* Public time servers ask clients to poll at most about once a minute. */
   static final CheckType TYPE =
       new CheckType(
           "ntp",
@@ -49,10 +48,11 @@ final class NtpCheck implements DescribedCheck {
                   settings.get(OFFSET),
                   settings.get(SILENCE)));
 
-  private static final int STRATUM_UNKNOWN = 16; // And above; 0 is a refusal.
+  // 16 and above mean unsynchronized; 0 is a refusal.
+  private static final int STRATUM_UNKNOWN = 16;
 
   private final TimeSource time;
-  private final InetSocketAddress server; // Resolved anew each time.
+  private final InetSocketAddress server; // Resolved again for each check.
   private final long mostMillis;
   private final Duration silence;
 
@@ -87,7 +87,7 @@ final class NtpCheck implements DescribedCheck {
     return "ask " + Addresses.text(server) + " for the time";
   }
 
-  /* Of answers that count in milliseconds. */
+  /* Offsets are measured in milliseconds. */
   private static void requirePositive(Duration offset) {
     if (offset.isZero()) {
       throw new IllegalArgumentException("write at least 1ms");
@@ -98,7 +98,7 @@ final class NtpCheck implements DescribedCheck {
     long begun = time.nanoTime();
     InetAddress address = InetAddress.getByName(server.getHostString());
     try (NTPUDPClient client = new NTPUDPClient()) {
-      // Less than the limit, at which nobody would hear that it is the server which is silent.
+      // Time out before the check does, so that the result can say that the server did not answer.
       long left = limit.toNanos() * 3 / 4 - (time.nanoTime() - begun);
       client.setDefaultTimeout(Duration.ofMillis(Math.max(1, left / 1_000_000)));
       TimeInfo info = client.getTime(address, server.getPort());

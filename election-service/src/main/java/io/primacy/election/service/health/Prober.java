@@ -33,11 +33,11 @@ public final class Prober<T> {
   private final Executor thread;
   private final Consumer<Answer<T>> listener;
 
-  private @Nullable Run run; // The one under way.
+  private @Nullable Run run; // The call in progress.
   private boolean closed;
 
   /**
-   * Asks nothing yet.
+   * Creates the prober without calling anything.
    *
    * @param thread runs the calls; used by this prober only
    * @param listener receives every result, on the loop

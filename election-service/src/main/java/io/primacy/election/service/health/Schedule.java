@@ -20,7 +20,10 @@ public record Schedule(Duration every, Duration timeout, int fall, int rise) {
   private static final Duration LONGEST = Duration.ofHours(1);
   private static final int MOST = 100;
 
-  /** Every 5 s, 2 s at most; three failures to fall, two successes to rise. */
+  /**
+   * Runs every 5 s with a 2 s timeout. Three failures make it unhealthy, and two successes healthy
+   * again.
+   */
   public static final Schedule DEFAULT =
       new Schedule(Duration.ofSeconds(5), Duration.ofSeconds(2), 3, 2);
 

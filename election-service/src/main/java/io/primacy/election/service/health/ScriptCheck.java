@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
  * Runs a program. Exit code 0 means healthy. The first line it prints is the detail; more than
  * {@value #MAX_OUTPUT} bytes are read and dropped.
  *
- * <p>At the timeout the program and all it started are killed, those excepted that have left its
- * tree of processes. What it started and left behind when it ended by itself goes on.
+ * <p>On timeout, the program and its descendants are killed, except those that have left its
+ * process tree. If the program exits by itself, any processes it leaves behind keep running.
  */
 final class ScriptCheck implements DescribedCheck {
 
@@ -30,8 +30,8 @@ final class ScriptCheck implements DescribedCheck {
   private static final int MAX_OUTPUT = 4096;
 
   /*
-   * Between two looks at the output. A program waits while the pipe is full (64 KB), so the next look
-   * comes soon after output, and later and later while there is none.
+   * The pause between two polls of the output. A program blocks while the pipe is full (64 KB), so
+   * the pause is short after output, and doubles while there is none.
    */
   private static final long SHORTEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
   private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -48,7 +48,8 @@ final class ScriptCheck implements DescribedCheck {
     try {
       process.getOutputStream().close();
       Output output = new Output(process.getInputStream());
-      // A pipe that a left-behind child holds open never ends: look, do not wait for its end.
+      // Poll instead of reading to the end, because an orphaned child process can keep the pipe
+      // open forever.
       long pause = SHORTEST_PAUSE_NANOS;
       while (process.isAlive()) {
         if (output.drain()) {
@@ -61,7 +62,7 @@ final class ScriptCheck implements DescribedCheck {
           throw new InterruptedException();
         }
       }
-      output.drain(); // What a program said last, in case it said nothing else.
+      output.drain(); // Read what the program printed just before it exited.
       int code = process.exitValue();
       String detail = command.get(0) + " exited with code " + code + output.firstLine();
       return code == 0 ? HealthCheck.Result.healthy(detail) : HealthCheck.Result.unhealthy(detail);
@@ -79,7 +80,7 @@ final class ScriptCheck implements DescribedCheck {
     return "run " + command.get(0);
   }
 
-  /** What a program prints, up to a limit. Never waits. */
+  /** Collects a program's output up to a limit, without blocking. */
   private static final class Output {
 
     private final InputStream from;
@@ -91,7 +92,7 @@ final class ScriptCheck implements DescribedCheck {
       this.from = from;
     }
 
-    /* Whether there was something. */
+    /* Reads what is available, and returns whether there was anything. */
     boolean drain() throws IOException {
       int ready = from.available();
       int room = Math.min(ready, MAX_OUTPUT - length);

@@ -11,16 +11,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Whether this process got to run when it wanted to: a thread wakes up at short intervals and
- * measures how late it was. The collector, a starved or frozen machine and a stopped process show
- * in that; one loop of the application that hangs does not.
+ * Detects process pauses: a thread wakes up at short intervals and measures how late it is. This
+ * reveals garbage collection pauses, an overloaded or frozen machine and a stopped process, but not
+ * a single hung application thread.
  */
 final class StallCheck implements HealthCheck {
 
   private static final Setting<Duration> LIMIT =
       Setting.duration("limit", "how late the process may be").withDefault(Duration.ofSeconds(1));
 
-  /* One stall is seen by one answer only: it counts at once. */
+  /* A stall shows up in only one result, so a single failure must count. */
   static final CheckType TYPE =
       new CheckType(
           "stall",

@@ -7,7 +7,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 
-/** Whether somebody accepts connections at an address. Nothing is sent. */
+/** Checks that a TCP connection can be opened. Sends nothing. */
 final class TcpCheck implements DescribedCheck {
 
   private static final Setting<InetSocketAddress> ADDRESS =
@@ -20,7 +20,7 @@ final class TcpCheck implements DescribedCheck {
           Schedule.DEFAULT,
           settings -> new TcpCheck(settings.get(ADDRESS)));
 
-  private final InetSocketAddress address; // Resolved anew each time.
+  private final InetSocketAddress address; // Resolved again for each check.
 
   TcpCheck(InetSocketAddress address) {
     this.address = address;

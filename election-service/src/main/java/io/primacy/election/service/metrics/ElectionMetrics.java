@@ -40,10 +40,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Registers the meters of a node and its elections in the registry of the application.
  * docs/reference/metrics.md lists their names. Each has the labels {@code namespace} and {@code
- * node}: without them, the alerts would take the leaders of two applications for two leaders.
+ * node}: without them, the alerts would mistake the leaders of two applications for a split brain.
  *
- * <p>A node without a configured name can take another one; then all meters begin again with the
- * new name.
+ * <p>A node without a configured name can be renamed; all meters then restart under the new name.
  *
  * <p>All counters exist from the start with the value 0, so that the first event is an increase.
  */
@@ -62,7 +61,7 @@ public final class ElectionMetrics implements NodeExtension {
   private Optional<NodeStatus> opened = Optional.empty();
   private String name = "";
 
-  /** Registers nothing yet. */
+  /** Creates the extension. The meters are registered when the service opens it. */
   public ElectionMetrics(MeterRegistry registry) {
     this.registry = registry;
     this.timers = new WorkTimers(registry, this::tags, System::nanoTime);
@@ -90,8 +89,8 @@ public final class ElectionMetrics implements NodeExtension {
   }
 
   /**
-   * How long the recorded leader has given no sign, in milliseconds; empty while it leads, or if
-   * this node does not watch it.
+   * How long ago the recorded leader last renewed its session, in milliseconds; empty while it is
+   * alive, or if this node does not watch it.
    */
   private static OptionalLong silence(NodeStatus node, ElectionView view) {
     Optional<NodeView> session =
@@ -107,7 +106,10 @@ public final class ElectionMetrics implements NodeExtension {
     return labels.and("election", election).and(more);
   }
 
-  /* A node takes a free name with its first session, which is before its first leadership. */
+  /*
+   * Registers the meters again after a rename. A node picks a free name with its first session,
+   * before it first leads.
+   */
   private synchronized void followName() {
     opened
         .filter(node -> !node.elections().node().equals(name))
@@ -125,8 +127,8 @@ public final class ElectionMetrics implements NodeExtension {
   }
 
   /**
-   * Removes the meters. A registry keeps the first gauge of a name, so it would show the closed
-   * elections also after the application has opened new ones.
+   * Removes the meters. A registry keeps the first gauge with a given name, so it would keep
+   * showing the closed elections after the application has opened new ones.
    */
   @Override
   public synchronized void close() {
@@ -149,7 +151,7 @@ public final class ElectionMetrics implements NodeExtension {
         : id.getName().startsWith("primacy.") && elections.contains(election);
   }
 
-  /* A filter of the application can have removed the label. */
+  /* One of the application's meter filters may have removed the label. */
   private static boolean isOther(String own, @Nullable String found) {
     return found != null && !found.equals(own);
   }
@@ -329,7 +331,7 @@ public final class ElectionMetrics implements NodeExtension {
           ended(election, reason).increment();
           known = counted(leadership);
         } finally {
-          contender.revoked(known, reason); // Also if the registry throws: work must stop.
+          contender.revoked(known, reason); // The work must stop even if the registry throws.
         }
       }
     };

@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * The storage and the certificate of this process in the store. A value that is not known is not a
- * number, so that alerts ignore it.
+ * The meters for the store's disk usage and this process's certificate. Unknown values are NaN, so
+ * that alerts ignore them.
  */
 record StoreMeters(Elections elections, Tags labels) implements MeterBinder {
 

@@ -81,7 +81,8 @@ final class TransitionMeters implements ElectionObserver {
     } else if (leaderlessSince.isEmpty()) {
       leaderlessSince = OptionalLong.of(nanos.getAsLong());
     }
-    // The record keeps the last few transitions: one that is missing now was counted before.
+    // The record keeps only the last few transitions. Any that have dropped out were counted
+    // earlier.
     List<Transition> listed = view.transitions();
     if (begun) {
       listed.stream().filter(transition -> !known.contains(transition)).forEach(this::count);
