@@ -25,7 +25,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Nodes that share one group of shards, in virtual time. After each event, it checks that no shard
@@ -103,10 +103,10 @@ final class ShardCluster {
       return !machine.isKilled();
     }
 
-    boolean owns(String shard) {
-      OwnedShard owned = held.get(shard);
-      return machine.isRunning() && owned != null && owned.isHeld();
-    }
+    /** The shards that this node believes it owns. A paused process believes nothing. */
+Stream<String> owned() {
+return machine.isRunning() ? held.values().stream().filter(OwnedShard::isHeld).map(OwnedShard::shard) : Stream.empty();
+}
 
     boolean isClosing() {
       return closes && isAlive();
@@ -163,21 +163,18 @@ final class ShardCluster {
   }
 
   private void check() {
-    for (int shard = 0; shard < shards; shard++) {
-      String name = String.valueOf(shard);
-      Member owner = null;
-      for (Member member : members.values()) {
-        if (member.owns(name)) {
-          if (owner != null) {
-            fail("shard " + name + " has two owners: " + owner.name + " and " + member.name);
-          }
-          owner = member;
-        }
-      }
-    }
-  }
+Map<String, Member> owners = new HashMap<>();
+for (Member member : members.values()) {
+member.owned().forEach(shard -> {
+Member other = owners.put(shard, member);
+if (other != null) {
+fail("shard " + shard + " has two owners: " + other.name + " and " + member.name);
+}
+});
+}
+}
 
-  void fail(String why) {
+void fail(String why) {
     violation = violation == null ? why : violation;
   }
 
@@ -188,10 +185,7 @@ final class ShardCluster {
   // ---- What the nodes own
 
   Set<String> ownedBy(String node) {
-    Member member = members.get(node);
-    return IntStream.range(0, shards)
-        .mapToObj(String::valueOf)
-        .filter(member::owns)
+    return members.get(node).owned()
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
@@ -201,7 +195,7 @@ final class ShardCluster {
 
   /** The number of shards that have an owner. */
   int owned() {
-    return members.keySet().stream().mapToInt(node -> ownedBy(node).size()).sum();
+    return (int) members.values().stream().mapToLong(member -> member.owned().count()).sum();
   }
 
   boolean allOwned() {
@@ -210,10 +204,10 @@ final class ShardCluster {
 
   /** Whether all shards have an owner, and no node owns two more than another one. */
   boolean isBalanced() {
-    List<Integer> sizes =
+    List<Long> sizes =
         members.values().stream()
             .filter(Member::isAlive)
-            .map(member -> ownedBy(member.name).size())
+            .map(member -> member.owned().count())
             .sorted()
             .toList();
     return allOwned() && sizes.get(sizes.size() - 1) - sizes.get(0) <= 1;
