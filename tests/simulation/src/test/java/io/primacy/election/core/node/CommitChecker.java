@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Judges every change of an election as the store commits it: what operators laid down holds for
- * whoever writes after it.
+ * Checks each change of leader when the store commits it: it must respect the pauses, drains and
+ * failback limits that were in force.
  */
 final class CommitChecker implements FaultyStore.CommitListener {
 
@@ -99,7 +99,7 @@ final class CommitChecker implements FaultyStore.CommitListener {
     return Optional.empty();
   }
 
-  /* The hold-off on the slowest clock; and who leads now has led for that long. */
+  /* The factor allows for the fastest clock. */
   private void checkFailback(String election) {
     Long earlier = lastFailback.put(election, scheduler.now());
     long least = (long) (0.9 * RandomFaults.FAILBACK.holdOff().toNanos());
@@ -114,7 +114,7 @@ final class CommitChecker implements FaultyStore.CommitListener {
         || pause.node().equals(Optional.of(next));
   }
 
-  /* By true time, a little less: clocks that run fast see the end of its length earlier. */
+  /* Ends a little early, because the pause ends earlier on a fast clock. */
   private boolean isInForce(Directive pause) {
     long wall = scheduler.wallMillis();
     long length = pause.until().orElseThrow() - pause.setAt();

@@ -22,16 +22,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
-/** One node that goes on only when a test says so, and its store. */
+/** A node and its store, for tests that advance the time themselves with {@link #pass}. */
 abstract class ManualNodeFixture {
 
   final ManualLoop loop = new ManualLoop();
   final ManualLoop threads = new ManualLoop();
-  /* Closing the node does not close these. */
+  /* Runs the callbacks. Closing the node does not close it. */
   final Executor threadsThatStay = task -> runOrQueue(task);
   final ManualStore store = new ManualStore();
-  boolean atOnce;
-  int rejections; // So many of the next tasks for user code are rejected.
+  boolean atOnce; // Callbacks run on the calling thread instead of being queued.
+  int rejections; // How many of the next callbacks the executor rejects.
   final Node node = open("n1");
 
   final Contender nobody = Contender.withoutWork();

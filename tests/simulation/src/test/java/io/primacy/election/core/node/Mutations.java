@@ -13,52 +13,50 @@ import io.primacy.election.tck.sim.SeededScheduler;
 import java.util.Optional;
 
 /**
- * What is wrong with a simulated world on purpose. The simulation must notice each of these.
+ * The deliberate defects of one simulated run. The simulations must detect each of them.
  *
- * @param safety the safety checks of the core
- * @param wallStandsStill the wall clock stands still while a machine is suspended
- * @param versionsIgnored now and then the store writes whatever version was expected
- * @param hintsLost now and then the store forgets a hint
- * @param supervisors how they work
+ * @param safety the safety checks of the core; the nested classes are wrong variants
+ * @param defect a broken assumption about the surroundings of the core
  */
-public record Mutations(
-    Safety safety,
-    boolean wallStandsStill,
-    boolean versionsIgnored,
-    boolean hintsLost,
-    SimulatedSupervisor.Manner supervisors) {
+public record Mutations(Safety safety, Defect defect) {
+
+  enum Defect {
+    NONE,
+    /** All clocks stop while a machine is suspended. */
+    CLOCKS_HIDE_SUSPENSIONS,
+    STORE_IGNORES_VERSIONS,
+    STORE_LOSES_HINTS,
+    /** A supervisor closes the session of a process that is still running. */
+    SUPERVISOR_CLOSES_TOO_EARLY,
+    SUPERVISOR_NEVER_CLOSES
+  }
 
   static final Mutations NONE = of(Safety.CHECKS);
 
   static Mutations of(Safety safety) {
-    return new Mutations(safety, false, false, false);
+    return new Mutations(safety, Defect.NONE);
   }
 
-  static Mutations of(SimulatedSupervisor.Manner supervisors) {
-    return new Mutations(Safety.CHECKS, false, false, false, supervisors);
-  }
-
-  /** With supervisors as they should be. */
-  Mutations(Safety safety, boolean wallStandsStill, boolean versionsIgnored, boolean hintsLost) {
-    this(safety, wallStandsStill, versionsIgnored, hintsLost, SimulatedSupervisor.Manner.SOUND);
+  static Mutations of(Defect defect) {
+    return new Mutations(Safety.CHECKS, defect);
   }
 
   FaultyStore newStore(SeededScheduler scheduler) {
     FaultyStore store = new FaultyStore(scheduler);
-    store.faults.ignoresVersions = versionsIgnored;
-    store.faults.losesHints = hintsLost;
+    store.faults.ignoresVersions = defect == Defect.STORE_IGNORES_VERSIONS;
+    store.faults.losesHints = defect == Defect.STORE_LOSES_HINTS;
     return store;
   }
 
   FaultyMachine newMachine(SeededScheduler scheduler, double rate) {
     FaultyMachine machine = new FaultyMachine(scheduler, rate);
-    if (wallStandsStill) {
+    if (defect == Defect.CLOCKS_HIDE_SUSPENSIONS) {
       machine.hideSuspensions();
     }
     return machine;
   }
 
-  /** A stale read, or the last write of the dead, is taken for life. */
+  /** A stale read, or the last write of a dead process, counts as a sign of life. */
   static final class DeadIsAlive extends Safety {
     @Override
     public boolean isAliveAfter(int changes) {
@@ -74,7 +72,7 @@ public record Mutations(
     }
   }
 
-  /** A slot that is not there is taken for one whose node is gone. */
+  /** A missing session record counts as proof that the node is gone. */
   public static final class AbsentIsGone extends Safety {
     @Override
     public boolean isGone(Optional<SessionRecord> slot, long incarnation) {
@@ -82,7 +80,9 @@ public record Mutations(
     }
   }
 
-  /** An earlier incarnation, which may be a stale read, is taken for proof. */
+  /**
+   * An earlier incarnation counts as proof that the node is gone, although the read may be stale.
+   */
   public static final class EarlierIsGone extends Safety {
     @Override
     public boolean isGone(Optional<SessionRecord> slot, long incarnation) {
@@ -91,7 +91,7 @@ public record Mutations(
     }
   }
 
-  /** A session that is open is taken for closed. */
+  /** An open session counts as closed. */
   public static final class OpenIsGone extends Safety {
     @Override
     public boolean isGone(Optional<SessionRecord> slot, long incarnation) {
@@ -123,7 +123,7 @@ public record Mutations(
     }
   }
 
-  /** A challenger waits for the lease, and trusts the clocks. */
+  /** A challenger does not allow for clock drift. */
   static final class TrustsClocks extends Safety {
     @Override
     public long expiresAt(long since, long leaseMillis, Timing timing) {
@@ -139,7 +139,7 @@ public record Mutations(
     }
   }
 
-  /** A challenger waits for ever. */
+  /** A challenger waits forever. */
   static final class NeverFences extends Safety {
     @Override
     public long expiresAt(long since, long leaseMillis, Timing timing) {
@@ -147,7 +147,7 @@ public record Mutations(
     }
   }
 
-  /** The next leader gets the token of the last. */
+  /** The next leader gets the token of the previous one. */
   public static final class TokenReused extends Safety {
     @Override
     public long nextEpoch(ElectionRecord election, long version, long floor) {
@@ -155,7 +155,7 @@ public record Mutations(
     }
   }
 
-  /** Tokens of a record that was made anew start at 1. */
+  /** Tokens start at 1 again in a recreated record. */
   static final class TokenRestarts extends Safety {
     @Override
     public long nextEpoch(ElectionRecord election, long version, long floor) {
@@ -180,7 +180,7 @@ public record Mutations(
     }
   }
 
-  /** An epoch that was led here already, or given up, is led again. */
+  /** A node leads again with an epoch that it has already used or given up. */
   public static final class SpentIsForgotten extends Safety {
     @Override
     public boolean isUnused(long epoch, long spent) {
@@ -188,7 +188,7 @@ public record Mutations(
     }
   }
 
-  /** What a resource has seen is taken no notice of. */
+  /** The highest token that a resource has seen is ignored. */
   static final class NoFloor extends Safety {
     @Override
     public boolean isAboveFloor(long epoch, long floor) {
@@ -201,7 +201,7 @@ public record Mutations(
     }
   }
 
-  /** Tokens up to the floor are led, though none are given out. */
+  /** A node leads with a token at or below the floor, although it issues none. */
   public static final class LeadsBelowFloor extends Safety {
     @Override
     public boolean isAboveFloor(long epoch, long floor) {
@@ -209,7 +209,7 @@ public record Mutations(
     }
   }
 
-  /** Tokens up to the floor are given out, though none are led. */
+  /** A node issues tokens at or below the floor, although it leads with none. */
   public static final class NamesBelowFloor extends Safety {
     @Override
     public long nextEpoch(ElectionRecord election, long version, long floor) {
@@ -217,7 +217,7 @@ public record Mutations(
     }
   }
 
-  /** A pause is taken no notice of. */
+  /** A pause is ignored. */
   static final class NoPause extends Safety {
     @Override
     public boolean isInForce(long left) {
@@ -233,7 +233,7 @@ public record Mutations(
     }
   }
 
-  /** A node that is drained leads all the same. */
+  /** A drained node still leads. */
   static final class NoDrain extends Safety {
     @Override
     public boolean isDrained(Directives directives, String node) {
@@ -241,7 +241,7 @@ public record Mutations(
     }
   }
 
-  /** A leader gives way to whoever is better at once. */
+  /** A leader fails back without waiting for the hold-off. */
   static final class NoHoldOff extends Safety {
     @Override
     public long failbackAllowedAt(long since, Failback failback) {
@@ -249,7 +249,7 @@ public record Mutations(
     }
   }
 
-  /** A leader never gives way. */
+  /** A leader never fails back. */
   static final class NoGivingWay extends Safety {
     @Override
     public long failbackAllowedAt(long since, Failback failback) {

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.primacy.election.Candidacy;
 import io.primacy.election.SessionView.State;
 import io.primacy.election.Timing;
-import io.primacy.election.core.rules.Safety;
 import io.primacy.election.tck.sim.FaultyStore;
 import io.primacy.election.tck.sim.SeededScheduler;
 import java.time.Duration;
@@ -31,13 +30,13 @@ class NodeNamesSimulationTest {
   @Test
   void noTwoProcessesUseOneName() {
     for (long seed = 1; seed <= RUNS; seed++) {
-      new Life(seed, Mutations.NONE).run();
+      new RandomRun(seed, Mutations.NONE).run();
     }
   }
 
   @Test
   void aStoreThatIgnoresVersionsIsDetected() {
-    assertDetected(new Mutations(Safety.CHECKS, false, true, false));
+    assertDetected(Mutations.of(Mutations.Defect.STORE_IGNORES_VERSIONS));
   }
 
   @Test
@@ -50,12 +49,12 @@ class NodeNamesSimulationTest {
         AssertionError.class,
         () -> {
           for (long seed = 1; seed <= RUNS; seed++) {
-            new Life(seed, mutations).run();
+            new RandomRun(seed, mutations).run();
           }
         });
   }
 
-  private static final class Life {
+  private static final class RandomRun {
 
     private final long seed;
     private final SeededScheduler scheduler;
@@ -66,7 +65,7 @@ class NodeNamesSimulationTest {
     private final List<SimulatedNode> processes = new ArrayList<>();
     private final List<SimulatedNode> replaced = new ArrayList<>(); // Some are still closing.
 
-    Life(long seed, Mutations mutations) {
+    RandomRun(long seed, Mutations mutations) {
       this.seed = seed;
       cluster = new SimulatedCluster(seed, mutations, false);
       scheduler = cluster.scheduler;

@@ -12,8 +12,9 @@ import io.primacy.election.tck.sim.SeededScheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
-/** What goes wrong in a simulated life, and what people do in it. */
+/** Injects the random faults and operator actions of a {@link Simulation}. */
 final class RandomFaults {
 
   static final Failback FAILBACK =
@@ -60,7 +61,7 @@ final class RandomFaults {
     }
   }
 
-  /** The node stands everywhere. */
+  /** Makes the node a candidate in all elections. */
   void campaign(SimulatedNode node) {
     elections.forEach(election -> campaign(node, election));
   }
@@ -68,12 +69,12 @@ final class RandomFaults {
   private void campaign(SimulatedNode node, String election) {
     Candidacy candidacy = Candidacy.plain().withPriority(scheduler.random.nextInt(3));
     if (scheduler.chance(0.5)) {
-      node.stand(election, candidacy).raise(); // The others are told when it refuses them.
+      node.stand(election, candidacy).raise(); // Otherwise only after the ledger refuses it.
     }
     node.campaign(election, failsBack ? candidacy.withFailback(FAILBACK) : candidacy);
   }
 
-  void brew(long until) {
+  void scheduleUntil(long until) {
     store.faults.loss = scheduler.chance(0.5) ? 0 : intensity * 0.4;
     store.faults.staleness = scheduler.chance(0.5) ? 0 : intensity * 0.8;
     if (wipes) {
@@ -82,7 +83,7 @@ final class RandomFaults {
     for (long at = Simulation.LEASE;
         at < until;
         at += scheduler.delay((long) (Simulation.LEASE / (0.2 + 2 * intensity)))) {
-      scheduler.schedule(at, this::oneTrouble);
+      scheduler.schedule(at, this::injectOne);
     }
     for (int i = 0; writesBack && i < 3; i++) {
       scheduler.schedule((long) (until * scheduler.random.nextDouble()), this::writeBack);
@@ -107,7 +108,7 @@ final class RandomFaults {
     }
   }
 
-  /* As when a store is installed anew: everything that used it is started again. */
+  /* As after a new installation of the store, all processes that used it are restarted. */
   private void wipe() {
     checker.note(() -> "the store is wiped");
     nodes.forEach(SimulatedNode::kill);
@@ -118,7 +119,7 @@ final class RandomFaults {
         node -> scheduler.schedule(scheduler.delay(Simulation.LEASE / 2), () -> restart(node)));
   }
 
-  private void oneTrouble() {
+  private void injectOne() {
     SimulatedNode node = nodes.get(scheduler.random.nextInt(nodes.size()));
     switch (scheduler.random.nextInt(18)) {
       case 0, 1 -> pause(node);
@@ -128,7 +129,7 @@ final class RandomFaults {
       case 7 -> stall();
       case 8 -> stepClock(node);
       case 9 -> withdrawForAWhile(node);
-      case 10 -> barForAWhile(node);
+      case 10 -> ineligibleForAWhile(node);
       case 11 -> handOver(node);
       case 12 -> failForAWhile(node);
       case 13, 14, 15, 16 -> operator.operate(node);
@@ -136,20 +137,22 @@ final class RandomFaults {
         if (deletions || sessionDeletions) {
           delete(node);
         } else {
-          restartPolitely(node);
+          restartCleanly(node);
         }
       }
     }
   }
 
-  /** A time around a lease: the interesting ones are just below and just above. */
-  private long someTime() {
+  /**
+   * A random duration. Those just below and just above a lease are the most likely to find bugs.
+   */
+  private long aroundALease() {
     double[] leases = {0.1, 0.5, 0.9, 0.95, 0.99, 1.01, 1.05, 1.1, 1.5, 3};
     return (long) (leases[scheduler.random.nextInt(leases.length)] * Simulation.LEASE);
   }
 
   private void pause(SimulatedNode node) {
-    long time = someTime();
+    long time = aroundALease();
     checker.note(() -> node.name + " is paused for " + time / 1e6 + " ms");
     node.machine.pause(time);
   }
@@ -159,7 +162,7 @@ final class RandomFaults {
       pause(node);
       return;
     }
-    long time = someTime();
+    long time = aroundALease();
     checker.note(() -> node.name + "'s machine is suspended for " + time / 1e6 + " ms");
     node.machine.suspend(time);
   }
@@ -172,17 +175,17 @@ final class RandomFaults {
     }
     SimulatedSupervisor supervisor = supervisors.get(nodes.indexOf(node));
     if (scheduler.chance(0.3)) {
-      supervisor.pause(someTime()); // What it does then, it does to a node that runs again.
+      supervisor.pause(aroundALease()); // It then acts after the node has restarted.
     }
     supervisor.crash();
     scheduler.schedule(scheduler.delay(Simulation.LEASE / 10), () -> restart(node));
   }
 
-  boolean leadersGiveWay() {
+  boolean failsBack() {
     return failsBack;
   }
 
-  /** Nothing that operators laid down is left. */
+  /** Removes all directives of operators. */
   void clear() {
     operator.clear();
   }
@@ -195,7 +198,7 @@ final class RandomFaults {
   }
 
   private void cutOff(SimulatedNode node) {
-    long time = someTime();
+    long time = aroundALease();
     checker.note(() -> node.name + " is cut off for " + time / 1e6 + " ms");
     node.link.cutOff = true;
     scheduler.schedule(time, () -> node.link.cutOff = false);
@@ -204,36 +207,35 @@ final class RandomFaults {
   private void stall() {
     checker.note(() -> "the store stalls");
     store.faults.stalled = true;
-    scheduler.schedule(someTime(), store::resume);
+    scheduler.schedule(aroundALease(), store::resume);
   }
 
-  /* A machine that is suspended looks as if nothing was, when its wall clock is set back by as much
-   * within the same lease. That is outside what the lease promises, and so outside of this. */
+  /* A node cannot notice a suspension if its wall clock is also set back by the same amount within one lease. The lease does not promise safety then, so no run has both faults. */
   private void stepClock(SimulatedNode node) {
     if (operator.pauses()) {
-      return; // The judge reads the ends of pauses from a clock that is right.
+      return; // CommitChecker compares the end of a pause with the true time.
     }
     boolean back = !suspensions && scheduler.chance(0.5);
-    long step = back ? -someTime() : someTime();
+    long step = back ? -aroundALease() : aroundALease();
     checker.note(() -> node.name + "'s wall clock is set by " + step / 1e6 + " ms");
     node.machine.stepWallClock(step);
   }
 
   private void withdrawForAWhile(SimulatedNode node) {
-    forOne(
+    temporarily(
         node,
         contender -> {
           checker.note(() -> contender + " withdraws");
           node.withdraw(contender);
         },
         contender -> {
-          checker.note(() -> contender + " stands again");
+          checker.note(() -> contender + " campaigns again");
           campaign(node, contender.election);
         });
   }
 
-  private void barForAWhile(SimulatedNode node) {
-    forOne(
+  private void ineligibleForAWhile(SimulatedNode node) {
+    temporarily(
         node,
         contender -> {
           checker.note(() -> contender + " is not eligible");
@@ -246,12 +248,13 @@ final class RandomFaults {
   }
 
   private void failForAWhile(SimulatedNode node) {
-    forOne(node, contender -> contender.failing = true, contender -> contender.failing = false);
+    temporarily(
+        node, contender -> contender.failing = true, contender -> contender.failing = false);
   }
 
   private void handOver(SimulatedNode node) {
     SimulatedNode target = nodes.get(scheduler.random.nextInt(nodes.size()));
-    forOne(
+    temporarily(
         node,
         contender -> {
           checker.note(() -> contender + " is asked to hand over to " + target.name);
@@ -260,7 +263,7 @@ final class RandomFaults {
         contender -> {});
   }
 
-  private void restartPolitely(SimulatedNode node) {
+  private void restartCleanly(SimulatedNode node) {
     if (node.isUp()) {
       node.close();
       scheduler.schedule(3 * Simulation.LEASE, () -> restart(node));
@@ -292,22 +295,19 @@ final class RandomFaults {
     }
   }
 
-  private interface Act {
-    void on(SimulatedContender contender);
-  }
-
-  private void forOne(SimulatedNode node, Act first, Act later) {
+  private void temporarily(
+      SimulatedNode node, Consumer<SimulatedContender> change, Consumer<SimulatedContender> undo) {
     if (!node.isUp()) {
       return;
     }
     List<SimulatedContender> contenders = List.copyOf(node.contenders.values());
     SimulatedContender contender = contenders.get(scheduler.random.nextInt(contenders.size()));
-    first.on(contender);
+    change.accept(contender);
     scheduler.schedule(
-        someTime(),
+        aroundALease(),
         () -> {
           if (node.contenders.containsValue(contender) && node.isUp()) {
-            later.on(contender);
+            undo.accept(contender);
           }
         });
   }

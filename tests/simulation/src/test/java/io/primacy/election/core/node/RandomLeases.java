@@ -11,7 +11,7 @@ final class RandomLeases implements Function<LeaseRules.State, Choice> {
 
   private static final int PARTS = 4;
 
-  private final SplittableRandom random; // Its own, so that the rest of the world stays the same.
+  private final SplittableRandom random; // Separate, so that the rest of the run stays the same.
   private final Timing timing;
   private int parts = PARTS;
 

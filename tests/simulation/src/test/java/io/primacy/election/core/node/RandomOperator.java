@@ -9,10 +9,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** What operators do in a simulated life, each through a node that happens to be up. */
+/** Runs random operator commands in a {@link Simulation}, each through a node that is up. */
 final class RandomOperator {
 
-  private static final Actor SOMEBODY = new Actor("somebody", "a reason");
+  private static final Actor OPERATOR = new Actor("somebody", "a reason");
 
   private final SeededScheduler scheduler;
   private final SafetyChecker checker;
@@ -32,38 +32,39 @@ final class RandomOperator {
     this.pauses = scheduler.chance(0.5);
   }
 
-  /** Whether changes of leader are paused now and then. */
+  /** Whether this run includes pauses of elections. */
   boolean pauses() {
     return pauses;
   }
 
-  void operate(SimulatedNode about) {
+  void operate(SimulatedNode target) {
     Optional<SimulatedNode> through = nodes.stream().filter(SimulatedNode::isUp).findAny();
     if (through.isEmpty()) {
       return;
     }
-    SimulatedNode desk = through.get();
+    SimulatedNode client = through.get();
     String election = elections.get(scheduler.random.nextInt(elections.size()));
-    Operations operations = desk.process.operations();
-    long now = desk.machine.time().wallMillis();
+    Operations operations = client.process.operations();
+    long now = client.machine.time().wallMillis();
     switch (scheduler.random.nextInt(7)) {
-      case 0 -> pause(operations, election, about.name, now);
-      case 1 -> set(operations, election, Directive.prefer(about.name, SOMEBODY, now));
+      case 0 -> pause(operations, election, target.name, now);
+      case 1 -> set(operations, election, Directive.prefer(target.name, OPERATOR, now));
       case 2 ->
           set(
               operations,
               election,
-              Directive.priority(about.name, scheduler.random.nextInt(5) - 2, SOMEBODY, now));
-      case 3 -> set(operations, election, Directive.drain(about.name, SOMEBODY, now));
-      case 4 -> liftOne(operations, election, about.name);
+              Directive.priority(target.name, scheduler.random.nextInt(5) - 2, OPERATOR, now));
+      case 3 -> set(operations, election, Directive.drain(target.name, OPERATOR, now));
+      case 4 -> clearOne(operations, election, target.name);
       case 5 -> {
-        checker.note(() -> "somebody asks for a handover of " + election + " to " + about.name);
-        checker.handover(election, about.name, operations.handOver(election, about.name, SOMEBODY));
+        checker.note(() -> "an operator asks for a handover of " + election + " to " + target.name);
+        checker.handover(
+            election, target.name, operations.handOver(election, target.name, OPERATOR));
       }
       default -> {
-        checker.note(() -> "somebody asks the leader of " + election + " to step down");
+        checker.note(() -> "an operator asks the leader of " + election + " to step down");
         checker.handover(
-            election, "", operations.stepDown(election, true, Duration.ofMillis(100), SOMEBODY));
+            election, "", operations.stepDown(election, true, Duration.ofMillis(100), OPERATOR));
       }
     }
   }
@@ -72,38 +73,38 @@ final class RandomOperator {
     if (pauses) {
       Optional<String> named = scheduler.chance(0.5) ? Optional.of(node) : Optional.empty();
       Duration length = Duration.ofNanos((1 + scheduler.random.nextInt(4)) * Simulation.LEASE);
-      set(operations, election, Directive.pause(named, length, SOMEBODY, now));
+      set(operations, election, Directive.pause(named, length, OPERATOR, now));
     }
   }
 
   private void set(Operations operations, String election, Directive directive) {
-    checker.note(() -> "somebody lays down in " + election + ": " + directive);
+    checker.note(() -> "an operator sets in " + election + ": " + directive);
     operations.set(election, directive).exceptionally(checker::tolerate);
   }
 
-  private void liftOne(Operations operations, String election, String node) {
+  private void clearOne(Operations operations, String election, String node) {
     Kind kind = List.of(Kind.values()).get(scheduler.random.nextInt(Kind.values().length));
-    checker.note(() -> "somebody lifts " + kind + " of " + node + " in " + election);
-    operations.clear(election, kind, Optional.of(node), SOMEBODY).exceptionally(checker::tolerate);
+    checker.note(() -> "an operator clears " + kind + " of " + node + " in " + election);
+    operations.clear(election, kind, Optional.of(node), OPERATOR).exceptionally(checker::tolerate);
   }
 
-  /** Whoever leads the quiet that follows does so because of the candidacies alone. */
+  /** Removes all directives, so that only the candidacies decide who leads after the faults. */
   void clear() {
     nodes.stream()
         .filter(SimulatedNode::isUp)
         .findFirst()
-        .ifPresent(desk -> elections.forEach(election -> liftAll(desk, election)));
+        .ifPresent(client -> elections.forEach(election -> clearAll(client, election)));
   }
 
-  private void liftAll(SimulatedNode desk, String election) {
-    Operations operations = desk.process.operations();
+  private void clearAll(SimulatedNode client, String election) {
+    Operations operations = client.process.operations();
     for (Kind kind : Kind.values()) {
-      operations.clear(election, kind, Optional.empty(), SOMEBODY).exceptionally(checker::mustNot);
+      operations.clear(election, kind, Optional.empty(), OPERATOR).exceptionally(checker::failOn);
       nodes.forEach(
           node ->
               operations
-                  .clear(election, kind, Optional.of(node.name), SOMEBODY)
-                  .exceptionally(checker::mustNot));
+                  .clear(election, kind, Optional.of(node.name), OPERATOR)
+                  .exceptionally(checker::failOn));
     }
   }
 }

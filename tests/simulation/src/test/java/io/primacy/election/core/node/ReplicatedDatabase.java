@@ -22,8 +22,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Simulated database servers that replicate asynchronously: any past state of one can become
- * another server, or replace its own. Their clients keep the contract of {@link StoreRecovery}.
+ * Database servers that replicate asynchronously: any past state of one can become another server,
+ * or replace its own state. Unlike the other simulated stores, it can lose committed writes, and
+ * its clients implement {@link StoreRecovery}.
  */
 final class ReplicatedDatabase {
 

@@ -30,14 +30,14 @@ final class SafetyChecker {
   private final Map<String, Long> highestToken = new HashMap<>();
   private final Map<String, Set<Long>> granted = new HashMap<>();
   private final Map<String, Set<Long>> believed = new HashMap<>();
-  private final Map<String, SimulatedContender> believers = new HashMap<>();
+  private final Map<String, SimulatedContender> currentLeaders = new HashMap<>();
   private final Map<String, Long> leaders = new HashMap<>();
   private final Map<String, Long> highestIssued = new HashMap<>();
   private final Map<String, Long> overwrittenAt = new HashMap<>();
   private String violation;
   private boolean operatorDeletes;
   private boolean wiped;
-  private final Set<String> begunAnew = new HashSet<>();
+  private final Set<String> tokensRestarted = new HashSet<>();
   long grants;
 
   SafetyChecker(SeededScheduler scheduler, boolean keepNotes) {
@@ -66,19 +66,19 @@ final class SafetyChecker {
     }
   }
 
-  /** From now on two may believe for a while; tokens rise all the same. */
+  /** From now on, two nodes may briefly lead at once. Tokens must still increase. */
   void operatorDeletes() {
     operatorDeletes = true;
   }
 
-  /** Another store: its tokens are compared with one another; the floors go on. */
+  /** The store was replaced. Its tokens are compared only with each other and with the ledger. */
   void storeWiped() {
     wiped = true;
     granted.clear();
     believed.clear();
     highestToken.clear();
     leaders.clear();
-    begunAnew.clear();
+    tokensRestarted.clear();
   }
 
   /**
@@ -89,7 +89,7 @@ final class SafetyChecker {
   void electionDeleted(String election, long epoch, long versions) {
     if (wiped && Math.max(epoch, highestToken.getOrDefault(election, 0L)) > versions) {
       note(() -> "tokens of " + election + " begin anew: " + epoch + " was above " + versions);
-      begunAnew.add(election);
+      tokensRestarted.add(election);
     }
   }
 
@@ -117,19 +117,19 @@ final class SafetyChecker {
     highestIssued.put(election, token);
   }
 
-  /** What an operator asks may come to nothing while the store is away. */
+  /** An operator command may fail while there are faults. */
   ElectionView tolerate(Throwable failure) {
     note(() -> "an operation failed: " + failure.getMessage());
     return null;
   }
 
-  /** It may not once everything is healed. */
-  ElectionView mustNot(Throwable failure) {
+  /** An operator command must succeed after the faults have ended. */
+  ElectionView failOn(Throwable failure) {
     fail("L11: an operation failed: " + failure.getMessage());
     return null;
   }
 
-  /** S14: a handover that is said to be done was taken up by the one that was meant. */
+  /** S14: if a handover is reported as done, its target has become the leader. */
   void handover(String election, String target, CompletionStage<HandoverOutcome> outcome) {
     long before = highestToken.getOrDefault(election, 0L);
     outcome.whenComplete(
@@ -140,7 +140,7 @@ final class SafetyChecker {
                   .filter(entry -> target.isEmpty() || entry.getKey().equals(election + target))
                   .filter(entry -> entry.getKey().startsWith(election))
                   .anyMatch(entry -> entry.getValue() > before);
-          if (how != null && how.isDone() && !led && !begunAnew.contains(election)) {
+          if (how != null && how.isDone() && !led && !tokensRestarted.contains(election)) {
             fail("S14: " + target + " did not begin to lead " + election + " though: " + how);
           }
         });
@@ -150,11 +150,11 @@ final class SafetyChecker {
     long token = leadership.token().value();
     note(() -> contender + " leads with " + token);
     grants++;
-    expect(contender.told == null, "S7", contender, "granted twice without revoked");
+    expect(contender.current == null, "S7", contender, "granted twice without revoked");
     expect(token > contender.lastToken, "S4", contender, "token " + token + " is not fresh");
     expect(
         granted.computeIfAbsent(contender.election, e -> new HashSet<>()).add(token)
-            || begunAnew.contains(contender.election),
+            || tokensRestarted.contains(contender.election),
         "S1",
         contender,
         "token " + token + " was granted before");
@@ -164,41 +164,41 @@ final class SafetyChecker {
         contender,
         "token " + token + " though it was told of " + contender.floor);
     expect(leadership.election().equals(contender.election), "S11", contender, "not its election");
-    contender.told = leadership;
+    contender.current = leadership;
     contender.lastToken = token;
     check();
   }
 
   void revoked(SimulatedContender contender, Leadership leadership, EndReason reason) {
     note(() -> contender + " is told that " + leadership.token() + " ends: " + reason);
-    expect(leadership.equals(contender.told), "S7", contender, "revoked what was not granted");
+    expect(leadership.equals(contender.current), "S7", contender, "revoked what was not granted");
     expect(
         reason.isOrderly() || !leadership.isHeld(),
         "S5",
         contender,
         "told too early that it ended");
-    contender.told = null;
+    contender.current = null;
     check();
   }
 
   /** At most one running process believes that it leads each election, with the highest token. */
   void check() {
-    believers.clear();
+    currentLeaders.clear();
     for (SimulatedNode node : nodes) {
       if (!node.machine.isRunning()) {
         continue;
       }
       for (SimulatedContender contender : node.contenders.values()) {
-        looksBack(contender);
+        checkView(contender);
         Optional<Leadership> held = contender.leadership();
-        held.ifPresent(leadership -> believes(contender, leadership.token().value()));
+        held.ifPresent(leadership -> checkLeader(contender, leadership.token().value()));
       }
     }
   }
 
-  /* What a process is shown never shows an earlier leadership than it was shown before. */
+  /* S9: the views of one process never go back to an earlier leadership. */
   @SuppressWarnings("ReferenceEquality") // The same view again is the usual case, and cheap to see.
-  private void looksBack(SimulatedContender contender) {
+  private void checkView(SimulatedContender contender) {
     ElectionView view = contender.handle.view().orElse(null);
     if (view == null || view == contender.lastView) {
       return;
@@ -213,21 +213,23 @@ final class SafetyChecker {
     contender.lastShown = token;
   }
 
-  private void believes(SimulatedContender contender, long token) {
-    SimulatedContender other = believers.put(contender.election, contender);
-    expect(
-        other == null || operatorDeletes,
-        "S2",
-        contender,
-        "believes that it leads, as does " + other);
+  private void checkLeader(SimulatedContender contender, long token) {
+    SimulatedContender other = currentLeaders.put(contender.election, contender);
+    if (other != null && !operatorDeletes) {
+      fail("S2: " + contender + ": believes that it leads, as does " + other);
+    }
     leaders.merge(contender.election + contender.node(), token, Math::max);
-    expect(!contender.out, "S8", contender, "leads after it was out");
-    expect(!contender.barred, "S10", contender, "leads though it is recorded as not eligible");
+    expect(!contender.withdrawn, "S8", contender, "leads after it was out");
+    expect(
+        !contender.confirmedIneligible,
+        "S10",
+        contender,
+        "leads though it is recorded as not eligible");
     if (believed.computeIfAbsent(contender.election, e -> new HashSet<>()).add(token)) {
       long highest = highestToken.getOrDefault(contender.election, 0L);
       expect(
           token > highest
-              || begunAnew.contains(contender.election)
+              || tokensRestarted.contains(contender.election)
               || wasJustOverwritten(contender.election, token),
           "S3",
           contender,

@@ -47,7 +47,7 @@ class ShardsSimulationTest {
    * Nodes join, leave, crash, freeze and lose their connection, while a second planner writes
    * arbitrary plans. After that, each shard has one owner, the load is balanced, and nothing moves.
    */
-  private static Optional<String> life(long seed, ShardRules rules, Mutations mutations) {
+  private static Optional<String> randomRun(long seed, ShardRules rules, Mutations mutations) {
     ShardCluster cluster = new ShardCluster(seed, SHARDS, LEASE, rules, mutations);
     SeededScheduler scheduler = cluster.scheduler;
     int size = 2 + scheduler.random.nextInt(3);
@@ -56,7 +56,7 @@ class ShardsSimulationTest {
     cluster.store.faults.staleness = scheduler.chance(0.5) ? 0.3 : 0;
     for (int event = 0; event < 12; event++) {
       cluster.runFor((long) (scheduler.random.nextDouble() * 2 * cluster.lease));
-      trouble(cluster, "n" + (1 + scheduler.random.nextInt(size)));
+      injectFault(cluster, "n" + (1 + scheduler.random.nextInt(size)));
     }
     cluster.store.faults.loss = 0;
     cluster.store.faults.staleness = 0;
@@ -82,7 +82,7 @@ class ShardsSimulationTest {
     return cluster.violation().map(why -> "seed " + seed + ": " + why + "\n" + cluster.describe());
   }
 
-  private static void trouble(ShardCluster cluster, String node) {
+  private static void injectFault(ShardCluster cluster, String node) {
     Member member = cluster.members.get(node);
     SeededScheduler scheduler = cluster.scheduler;
     if (!member.isAlive()) {
@@ -116,7 +116,7 @@ class ShardsSimulationTest {
     Optional<String> broken =
         LongStream.range(first, first + seeds)
             .parallel()
-            .mapToObj(seed -> life(seed, ShardRules.RULES, Mutations.NONE))
+            .mapToObj(seed -> randomRun(seed, ShardRules.RULES, Mutations.NONE))
             .flatMap(Optional::stream)
             .findFirst();
     assertEquals("", broken.orElse(""));
@@ -153,7 +153,7 @@ class ShardsSimulationTest {
    * Six nodes start, one joins, one closes, and one cannot start one of its shards. Returns the
    * first promise that is not kept.
    */
-  private static Optional<String> promises(ShardRules rules) {
+  private static Optional<String> firstBrokenPromise(ShardRules rules) {
     ShardCluster cluster = new ShardCluster(1, 60, LEASE, rules, Mutations.NONE);
     long patience = 10 * cluster.lease;
     long latency = cluster.store.faults.latency;
@@ -191,7 +191,7 @@ class ShardsSimulationTest {
 
   @Test
   void shardsMoveOnlyWhenTheyMust() {
-    assertEquals(Optional.empty(), promises(ShardRules.RULES));
+    assertEquals(Optional.empty(), firstBrokenPromise(ShardRules.RULES));
   }
 
   /**
@@ -206,11 +206,11 @@ class ShardsSimulationTest {
   }
 
   /** Five nodes own the shards, and nothing moves any more. */
-  private static ShardCluster settledWorld(int shards) {
-    return settledWorld(1, shards);
+  private static ShardCluster settledCluster(int shards) {
+    return settledCluster(1, shards);
   }
 
-  private static ShardCluster settledWorld(long seed, int shards) {
+  private static ShardCluster settledCluster(long seed, int shards) {
     Duration lease = Duration.ofSeconds(4);
     ShardCluster cluster = new ShardCluster(seed, shards, lease, ShardRules.RULES, Mutations.NONE);
     IntStream.rangeClosed(1, 5).forEach(i -> cluster.join("n" + i));
@@ -222,7 +222,7 @@ class ShardsSimulationTest {
   }
 
   private static int movesInARollingRestart(Duration latency) {
-    ShardCluster cluster = settledWorld(30);
+    ShardCluster cluster = settledCluster(30);
     long patience = 20 * cluster.lease;
     cluster.store.faults.latency = latency.toNanos();
     int before = cluster.grants;
@@ -249,7 +249,7 @@ class ShardsSimulationTest {
   void aNodeTakesOverFewShardsAtTheSameTime() {
     int shards = 120;
     // The limit below depends on the seed: with many others, three or four shards overlap.
-    ShardCluster cluster = settledWorld(3, shards);
+    ShardCluster cluster = settledCluster(3, shards);
     long patience = 20 * cluster.lease;
     cluster.store.faults.latency = Duration.ofMillis(5).toNanos();
     cluster.join("n6");
@@ -272,7 +272,7 @@ class ShardsSimulationTest {
 
   @Test
   void theNextOwnerIsACandidateBeforeAShardMoves() {
-    ShardCluster cluster = settledWorld(60);
+    ShardCluster cluster = settledCluster(60);
     int grants = cluster.grants;
     cluster.join("n6");
     cluster.runFor(cluster.quiet.toNanos() - cluster.lease / 2);
@@ -286,7 +286,7 @@ class ShardsSimulationTest {
   /** Otherwise the owner would stop, and nobody could take over until the pause ends. */
   @Test
   void aPausedShardStaysWithItsOwner() {
-    ShardCluster cluster = settledWorld(60);
+    ShardCluster cluster = settledCluster(60);
     Member member = cluster.members.get("n1");
     Set<String> paused = cluster.ownedBy("n1");
     Actor alice = new Actor("alice", "a test");
@@ -305,7 +305,7 @@ class ShardsSimulationTest {
   /** Dead standbys are removed later, so that they do not delay the shards without an owner. */
   @Test
   void afterAFailureTheShardsWithoutAnOwnerComeFirst() {
-    ShardCluster cluster = settledWorld(60);
+    ShardCluster cluster = settledCluster(60);
     long patience = 20 * cluster.lease;
     Set<String> orphaned = cluster.ownedBy("n3");
     List<Long> before = versions(cluster);
@@ -354,7 +354,7 @@ class ShardsSimulationTest {
                 dynamicTest(
                     mutant.getKey(),
                     () -> {
-                      String broken = promises(mutant.getValue()).orElse("nothing");
+                      String broken = firstBrokenPromise(mutant.getValue()).orElse("nothing");
                       String expected = mutant.getKey().split(":", 2)[0];
                       assertThat(broken.split(":", 2)[0])
                           .as(mutant.getKey() + " breaks " + broken)
@@ -367,7 +367,7 @@ class ShardsSimulationTest {
     Mutations impatient = Mutations.of(new Mutations.Impatient());
     assertTrue(
         LongStream.rangeClosed(1, 100)
-            .mapToObj(seed -> life(seed, ShardRules.RULES, impatient))
+            .mapToObj(seed -> randomRun(seed, ShardRules.RULES, impatient))
             .flatMap(Optional::stream)
             .anyMatch(why -> why.contains("two owners")));
   }

@@ -4,14 +4,14 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A resource that leaders enter with their tokens, and that outlives the store: each token above
- * all before it, or not at all.
+ * A fenced resource that outlives the store. It accepts a token only if it is higher than all
+ * earlier ones.
  */
 final class SimulatedLedger {
 
   private final Map<String, Long> highest = new HashMap<>();
 
-  /** Whether the token was taken: the leader may begin. */
+  /** Returns whether the token is accepted, so that the leader may start its work. */
   boolean enter(String election, long token) {
     if (token <= floor(election)) {
       return false;
@@ -20,7 +20,7 @@ final class SimulatedLedger {
     return true;
   }
 
-  /** The highest token that was taken, 0 before the first. */
+  /** The highest accepted token; 0 before the first. */
   long floor(String election) {
     return highest.getOrDefault(election, 0L);
   }

@@ -15,11 +15,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** A node of the simulated cluster: its machine, its process of the moment, its contenders. */
+/** A node of a {@link SimulatedCluster}, with its current process and that process's contenders. */
 final class SimulatedNode {
 
   final String name;
-  final String application; // Gives the node its names; null if it has a configured one.
+  final String application; // If not null, the node takes a free name of this application.
   final Timing timing;
   final Map<String, SimulatedContender> contenders = new TreeMap<>();
   final FaultyStore.Link link = new FaultyStore.Link();
@@ -92,44 +92,44 @@ final class SimulatedNode {
     contender.handle.campaign(candidacy, contender);
   }
 
-  /** The contender, from now on expected to stand like this. */
+  /** Records what the checks expect of a candidate, and returns its contender. */
   SimulatedContender stand(String election, Candidacy candidacy) {
     SimulatedContender contender =
         contenders.computeIfAbsent(election, e -> new SimulatedContender(e, election(e)));
-    contender.standing = true;
-    contender.out = false;
-    contender.barred = false;
+    contender.campaigning = true;
+    contender.withdrawn = false;
+    contender.confirmedIneligible = false;
     contender.eligible = candidacy.eligible();
     contender.priority = candidacy.priority();
-    contender.wishes++;
+    contender.changes++;
     return contender;
   }
 
   void withdraw(SimulatedContender contender) {
-    contender.standing = false;
+    contender.campaigning = false;
     contender
         .handle
         .withdraw()
         .thenRun(
             () -> {
-              if (!contender.standing) {
+              if (!contender.campaigning) {
                 checker.note(() -> contender + " is out");
-                contender.out = true;
+                contender.withdrawn = true;
               }
             });
   }
 
   void eligible(SimulatedContender contender, boolean eligible) {
     contender.eligible = eligible;
-    contender.barred = false;
-    long wish = ++contender.wishes;
+    contender.confirmedIneligible = false;
+    long change = ++contender.changes;
     contender
         .handle
         .eligible(eligible)
-        .thenRun(() -> contender.barred = !eligible && contender.wishes == wish);
+        .thenRun(() -> contender.confirmedIneligible = !eligible && contender.changes == change);
   }
 
-  /** Closes the process politely; it is gone when that is done. */
+  /** Closes the node cleanly, and ends the process afterwards. */
   void close() {
     checker.note(() -> name + " closes");
     closing = true;
@@ -149,26 +149,28 @@ final class SimulatedNode {
 
   boolean mayLead(String election) {
     SimulatedContender contender = contenders.get(election);
-    return isUp() && contender != null && contender.standing && contender.eligible;
+    return isUp() && contender != null && contender.campaigning && contender.eligible;
   }
 
-  /** What leads in the simulation; everything it is told goes to the judge. */
+  /**
+   * The application's code in one election. It reports each callback to the {@link SafetyChecker}.
+   */
   final class SimulatedContender implements Contender {
     final String election;
     final LeaderElection handle;
-    boolean standing;
+    boolean campaigning; // The test wants it to be a candidate.
     boolean eligible = true;
     int priority;
-    boolean out;
-    boolean barred;
-    boolean failing;
-    long wishes;
-    Leadership told;
+    boolean withdrawn; // Its withdrawal has been confirmed.
+    boolean confirmedIneligible; // Its ineligibility has been confirmed.
+    boolean failing; // Its callback throws.
+    long changes; // Counts changes of the candidacy, to recognize outdated confirmations.
+    Leadership current; // Granted and not revoked yet.
     long lastToken;
     ElectionView lastView;
     long lastShown;
-    long floor;
-    boolean active;
+    long floor; // Its tokens must be above this.
+    boolean active; // The ledger has accepted its token.
 
     SimulatedContender(String election, LeaderElection handle) {
       this.election = election;
@@ -201,7 +203,7 @@ final class SimulatedNode {
       checker.revoked(this, leadership, reason);
     }
 
-    /** Asks the ledger what it has seen. */
+    /** Raises future tokens above the highest one that the ledger has seen. */
     void raise() {
       long seen = ledger.floor(election);
       if (seen > 0) {

@@ -2,24 +2,16 @@ package io.primacy.election.core.node;
 
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.ReapOutcome;
+import io.primacy.election.core.node.Mutations.Defect;
 import io.primacy.election.tck.sim.FaultyMachine;
 import io.primacy.election.tck.sim.FaultyStore;
 import io.primacy.election.tck.sim.SeededScheduler;
 
 /**
- * Sees the process of one node die and closes its session: a process of its own on the same
- * machine, with its own way to the store. It dies never, but may be late.
+ * Closes the session of a node whose process has died. It is a separate process on the same host,
+ * with its own connection to the store. It never dies, but can be late.
  */
 final class SimulatedSupervisor {
-
-  /** What it may do wrong. */
-  enum Manner {
-    SOUND,
-    /** It closes the session of a process that is yet to die. */
-    HASTY,
-    /** It never closes a session. */
-    IDLE
-  }
 
   private final SimulatedNode node;
   private final SeededScheduler scheduler;
@@ -38,7 +30,7 @@ final class SimulatedSupervisor {
     start();
   }
 
-  /** From now on with a way to the store there is now. */
+  /** Starts a new process, which connects to the store that replaced a wiped one. */
   void restart() {
     machine.kill();
     start();
@@ -55,21 +47,21 @@ final class SimulatedSupervisor {
     process = Node.open(config, machine, mutations.safety());
   }
 
-  /** The node's process dies, whatever it was doing. */
+  /** Kills the process of the node, and lets the supervisor react. */
   void crash() {
-    if (mutations.supervisors() == Manner.HASTY) {
+    if (mutations.defect() == Defect.SUPERVISOR_CLOSES_TOO_EARLY) {
       FaultyMachine dying = node.machine;
       scheduler.schedule(scheduler.delay(Simulation.LEASE / 2), dying::kill);
       reap();
       return;
     }
     node.kill();
-    if (mutations.supervisors() == Manner.SOUND) {
+    if (mutations.defect() != Defect.SUPERVISOR_NEVER_CLOSES) {
       reap();
     }
   }
 
-  /** From now on it takes its time. */
+  /** Freezes the supervisor for so many nanoseconds. */
   void pause(long time) {
     machine.pause(time);
   }
@@ -84,7 +76,7 @@ final class SimulatedSupervisor {
 
   private void checkOutcome(String run, ReapOutcome outcome, Throwable failure) {
     checker.note(() -> node.name + "'s supervisor: " + run + ": " + outcome + " " + failure);
-    // Whatever was under way when it died: nobody who is dead is taken for alive.
+    // A write that was in progress when the process died must not count as a sign of life.
     if (failure != null
         && String.valueOf(failure.getMessage()).contains("so its process is running")) {
       checker.fail("S19: " + node.name + " is dead, and taken for alive: " + failure.getMessage());

@@ -12,33 +12,31 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One life of a small cluster, decided by a seed: a few nodes, elections, and everything that can
- * go wrong, then quiet, then one node after the other leaves.
+ * One random run of a small cluster, determined by a seed. It has three phases: random faults, a
+ * period without faults, and the shutdown of one node after the other.
  *
- * <p>Safety is judged after every event. In the quiet the cluster must have healed: each election
- * has one leader and keeps it, every observer knows it, and every candidate wins when its turn
- * comes.
+ * <p>Safety is checked after every event. After the faults, each election must have one stable
+ * leader that every node knows. During the shutdown, every remaining candidate must get its turn.
  */
 final class Simulation {
 
-  /** What happens in addition to the usual trouble. */
-  enum World {
+  /** What happens in addition to the usual faults. */
+  enum Scenario {
     PLAIN,
     /** Nodes change their lease with each renewal. */
     CHANGING_LEASES,
     /** Somebody writes back old records. */
     OLD_RECORDS,
-    /** Writes take up to half a lease during the trouble, and a third of the lease after it. */
+    /** Writes take up to half a lease during the faults, and a third of a lease afterwards. */
     SLOW_WRITES
   }
 
   static final long LEASE = 200_000_000; // 200 ms, in true nanoseconds.
   private static final double DRIFT = 0.05;
 
-  /* Long enough for the slowest way out: a fence, the back-off of a contender that failed, a call
-   * that was under way when everything was healed. */
+  /* Long enough for the slowest recovery: the expiry of a lease, the backoff of a failed contender, and a call that was in progress when the faults ended. */
   private static final long HEALING = 10 * LEASE;
-  private static final long LIFTING = 4 * LEASE;
+  private static final long CLEARING = 4 * LEASE;
 
   private final SeededScheduler scheduler;
   private final FaultyStore store;
@@ -48,21 +46,21 @@ final class Simulation {
   private final List<SimulatedNode> nodes = new ArrayList<>();
   private final List<SimulatedSupervisor> supervisors = new ArrayList<>();
   private final List<String> elections;
-  private final RandomFaults trouble;
+  private final RandomFaults faults;
   private final boolean slowWrites;
 
   Simulation(long seed, Mutations mutations, boolean keepNotes) {
-    this(seed, World.PLAIN, mutations, keepNotes);
+    this(seed, Scenario.PLAIN, mutations, keepNotes);
   }
 
-  Simulation(long seed, World world, Mutations mutations, boolean keepNotes) {
+  Simulation(long seed, Scenario scenario, Mutations mutations, boolean keepNotes) {
     this.cluster = new SimulatedCluster(seed, mutations, keepNotes);
     this.scheduler = cluster.scheduler;
     this.store = cluster.store;
     this.checker = cluster.checker;
-    cluster.changesLeases = world == World.CHANGING_LEASES;
+    cluster.changesLeases = scenario == Scenario.CHANGING_LEASES;
     store.onCommit(new CommitChecker(cluster));
-    this.slowWrites = world == World.SLOW_WRITES;
+    this.slowWrites = scenario == Scenario.SLOW_WRITES;
     this.elections = scheduler.chance(0.3) ? List.of("ledger", "orders") : List.of("ledger");
     int size = 2 + scheduler.random.nextInt(2);
     for (int i = 1; i <= size; i++) {
@@ -71,15 +69,15 @@ final class Simulation {
     if (scheduler.chance(0.5)) {
       nodes.forEach(node -> supervisors.add(new SimulatedSupervisor(cluster, node)));
     }
-    this.trouble =
-        new RandomFaults(cluster, nodes, supervisors, elections, world == World.OLD_RECORDS);
+    this.faults =
+        new RandomFaults(cluster, nodes, supervisors, elections, scenario == Scenario.OLD_RECORDS);
   }
 
   SafetyChecker checker() {
     return checker;
   }
 
-  /** What the store and the sessions look like, for people. */
+  /** The records and the sessions as text, for the message of a failed test. */
   String describe() {
     StringBuilder text = new StringBuilder(store.describe());
     nodes.forEach(
@@ -87,20 +85,20 @@ final class Simulation {
     return text.toString();
   }
 
-  /** Runs it to its end, or to the first violation, which is returned. */
+  /** Runs all phases, and returns the first violation if there is one. */
   Optional<String> run() {
-    nodes.forEach(trouble::campaign);
-    long chaosEnds = (4 + scheduler.random.nextInt(8)) * LEASE;
-    trouble.brew(chaosEnds);
-    for (long at = 0; slowWrites && at < chaosEnds; at += LEASE / 2) {
+    nodes.forEach(faults::campaign);
+    long faultsEnd = (4 + scheduler.random.nextInt(8)) * LEASE;
+    faults.scheduleUntil(faultsEnd);
+    for (long at = 0; slowWrites && at < faultsEnd; at += LEASE / 2) {
       scheduler.schedule(at, () -> store.faults.writeTime = scheduler.random.nextLong(LEASE / 2));
     }
-    runUntil(chaosEnds);
+    runUntil(faultsEnd);
     heal();
-    runFor(LIFTING + HEALING);
+    runFor(CLEARING + HEALING);
     requireLeaders();
-    requireNothingIsLeftOpen();
-    requireTheBestWhereLeadersGiveWay();
+    requireNoOpenRequest();
+    requireFailback();
     requireStability();
     if (slowWrites) {
       requireLeadersWhileWritesAreSlow();
@@ -115,7 +113,7 @@ final class Simulation {
   }
 
   private SimulatedNode node(String name) {
-    // Nodes may be configured differently; each believes what the others' records say.
+    // Nodes can have different leases, so each must use the lease in the record of the other.
     Duration lease = Duration.ofNanos(scheduler.chance(0.2) ? LEASE / 2 : LEASE);
     Timing usual = Timing.ofLease(lease);
     Timing timing =
@@ -132,28 +130,28 @@ final class Simulation {
   }
 
   private void heal() {
-    checker.note(() -> "everything is healed");
+    checker.note(() -> "all faults end");
     store.faults.loss = 0;
     store.faults.staleness = 0;
     store.faults.writeTime = 0;
     store.resume();
     for (SimulatedNode node : nodes) {
       node.link.cutOff = false;
-      trouble.restart(node);
+      faults.restart(node);
       node.contenders.values().forEach(contender -> contender.failing = false);
     }
-    // By then what was asked during the trouble has been done or given up.
-    scheduler.schedule(LIFTING, trouble::clear);
+    // By then, every operator command from the time of the faults has completed or failed.
+    scheduler.schedule(CLEARING, faults::clear);
   }
 
   private void requireLeaders() {
     for (String election : elections) {
       Optional<Leadership> leader = leader(election);
       if (leader.isEmpty() && nodes.stream().anyMatch(node -> node.mayLead(election))) {
-        checker.fail("L1: nobody leads " + election + ", long after everything was healed");
+        checker.fail("L1: nobody leads " + election + ", long after the faults ended");
       }
       leader.ifPresent(leadership -> requireKnown(election, leadership));
-      leader.ifPresent(leadership -> requireEntered(election, leadership));
+      leader.ifPresent(leadership -> requireAcceptedByLedger(election, leadership));
     }
     for (SimulatedNode node : nodes) {
       if (node.isUp() && node.process.session().state() == SessionView.State.REFUSED) {
@@ -162,8 +160,8 @@ final class Simulation {
     }
   }
 
-  /** Tokens of a store that counts from 1 again are no use to a resource that has seen others. */
-  private void requireEntered(String election, Leadership leadership) {
+  /** After a wipe, the tokens must rise above those that the ledger has already seen. */
+  private void requireAcceptedByLedger(String election, Leadership leadership) {
     if (ledger.floor(election) != leadership.token().value()) {
       checker.fail("L14: the ledger refuses " + leadership + " after " + ledger.floor(election));
     }
@@ -180,8 +178,8 @@ final class Simulation {
     }
   }
 
-  private void requireTheBestWhereLeadersGiveWay() {
-    if (!trouble.leadersGiveWay()) {
+  private void requireFailback() {
+    if (!faults.failsBack()) {
       return;
     }
     for (String election : elections) {
@@ -196,12 +194,12 @@ final class Simulation {
           .filter(node -> node.contenders.get(election).priority < best)
           .findFirst()
           .ifPresent(
-              node -> checker.fail("L12: " + node.name + " does not give way in " + election));
+              node -> checker.fail("L12: " + node.name + " does not fail back in " + election));
     }
   }
 
-  /** A request is answered, by whoever leads then. */
-  private void requireNothingIsLeftOpen() {
+  /** Every request for a handover gets an answer, even if the leader has changed. */
+  private void requireNoOpenRequest() {
     for (String election : elections) {
       nodes.stream()
           .filter(SimulatedNode::isUp)
@@ -243,7 +241,7 @@ final class Simulation {
     }
     long before = checker.grants;
     SimulatedNode second = new SimulatedNode(cluster, first.name, first.timing, 1, ledger);
-    trouble.campaign(second);
+    faults.campaign(second);
     runFor(4 * LEASE);
     if (checker.grants != before || first.process.session().state() != SessionView.State.OPEN) {
       checker.fail("L15: " + first.name + " is disturbed by a second process");
@@ -260,7 +258,7 @@ final class Simulation {
     }
   }
 
-  /** Every remaining candidate must win some time: the rule that finds silent drop-outs. */
+  /** Every remaining candidate must lead eventually. This finds nodes that silently dropped out. */
   private void closeTheLeader() {
     String election = elections.get(0);
     SimulatedNode leading =
@@ -283,7 +281,7 @@ final class Simulation {
     }
   }
 
-  /* What must hold of the next leader after as long as is waited here. */
+  /* Ends the leader, waits as long as the failover may take, and returns the property for that limit. */
   private String leave(SimulatedNode leading) {
     if (scheduler.chance(0.7)) {
       leading.close();

@@ -3,7 +3,8 @@ package io.primacy.election.core.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.primacy.election.core.node.Simulation.World;
+import io.primacy.election.core.node.Mutations.Defect;
+import io.primacy.election.core.node.Simulation.Scenario;
 import io.primacy.election.core.rules.Safety;
 import java.util.List;
 import java.util.Optional;
@@ -24,32 +25,31 @@ class SimulationMutantsTest {
   private static final long SEARCHED_SEEDS = 4_000;
 
   private record Mutant(
-      String name, long seed, World world, Mutations mutations, Set<String> breaks) {}
+      String name, long seed, Scenario scenario, Mutations mutations, Set<String> breaks) {}
 
   private static Mutant mutant(String name, long seed, Safety proof, String... breaks) {
     return mutant(name, seed, Mutations.of(proof), breaks);
   }
 
   private static Mutant mutant(String name, long seed, Mutations mutations, String... breaks) {
-    return new Mutant(name, seed, World.PLAIN, mutations, Set.of(breaks));
+    return new Mutant(name, seed, Scenario.PLAIN, mutations, Set.of(breaks));
   }
 
-  /** Only a world in which leases change detects it. */
+  /** A mutant that shows only if leases change. */
   private static Mutant ofChangingLeases(String name, long seed, Safety proof) {
-    return new Mutant(name, seed, World.CHANGING_LEASES, Mutations.of(proof), Set.of("S2"));
+    return new Mutant(name, seed, Scenario.CHANGING_LEASES, Mutations.of(proof), Set.of("S2"));
   }
 
-  /** Only a world in which old records are written back detects it. */
+  /** A mutant that shows only if old records are written back. */
   private static Mutant ofOldRecords(String name, long seed, Safety proof, String... breaks) {
-    return new Mutant(name, seed, World.OLD_RECORDS, Mutations.of(proof), Set.of(breaks));
+    return new Mutant(name, seed, Scenario.OLD_RECORDS, Mutations.of(proof), Set.of(breaks));
   }
 
   private static final List<Mutant> MUTANTS =
       List.of(
-          mutant("an absent slot is taken for gone", 9, new Mutations.AbsentIsGone(), "S2"),
-          mutant(
-              "an earlier incarnation is taken for gone", 10, new Mutations.EarlierIsGone(), "S2"),
-          mutant("an open session is taken for gone", 1, new Mutations.OpenIsGone(), "S2"),
+          mutant("a missing session counts as gone", 9, new Mutations.AbsentIsGone(), "S2"),
+          mutant("an earlier incarnation counts as gone", 10, new Mutations.EarlierIsGone(), "S2"),
+          mutant("an open session counts as gone", 1, new Mutations.OpenIsGone(), "S2"),
           mutant(
               "the lease counts from the answer", 1243, new Mutations.LeaseFromTheAnswer(), "S2"),
           mutant("the challenger waits 0.85 leases", 15, new Mutations.Impatient(), "S2"),
@@ -82,47 +82,42 @@ class SimulationMutantsTest {
               new Mutations.IncarnationTrustsTheContent(),
               "S1",
               "S3"),
-          mutant("a spent epoch is led again", 180, new Mutations.SpentIsForgotten(), "S1", "S4"),
+          mutant("an epoch is used again", 180, new Mutations.SpentIsForgotten(), "S1", "S4"),
+          mutant("the floor of a resource is ignored", 1, new Mutations.NoFloor(), "S20", "L14"),
           mutant(
-              "what a resource has seen is taken no notice of",
-              1,
-              new Mutations.NoFloor(),
-              "S20",
-              "L14"),
-          mutant(
-              "tokens that a resource refuses are led",
+              "a node leads with a token below the floor",
               317,
               new Mutations.LeadsBelowFloor(),
               "S20",
               "L14"),
-          mutant("a pause is taken no notice of", 152, new Mutations.NoPause(), "S16"),
+          mutant("a pause is ignored", 152, new Mutations.NoPause(), "S16"),
           mutant(
               "a restarted leader ignores a pause", 301, new Mutations.AnyProcessResumes(), "S16"),
           mutant("a drained node leads", 15, new Mutations.NoDrain(), "S17"),
-          mutant("a leader never gives way", 16, new Mutations.NoGivingWay(), "L12"),
-          mutant("a leader gives way at once", 67, new Mutations.NoHoldOff(), "S18"),
-          mutant("the dead are taken for alive", 44, new Mutations.DeadIsAlive(), "S19"),
+          mutant("a leader never fails back", 16, new Mutations.NoGivingWay(), "L12"),
+          mutant("a leader fails back at once", 67, new Mutations.NoHoldOff(), "S18"),
+          mutant("a dead process counts as alive", 44, new Mutations.DeadIsAlive(), "S19"),
           mutant(
               "a supervisor closes another run's session", 292, new Mutations.AnyRunIsDead(), "S2"),
           mutant(
               "a supervisor closes a session before the death is certain",
               1,
-              Mutations.of(SimulatedSupervisor.Manner.HASTY),
+              Mutations.of(Defect.SUPERVISOR_CLOSES_TOO_EARLY),
               "S2"),
           mutant(
               "a supervisor never closes a session",
               1,
-              Mutations.of(SimulatedSupervisor.Manner.IDLE),
+              Mutations.of(Defect.SUPERVISOR_NEVER_CLOSES),
               "L13"),
           mutant(
-              "the wall clock does not tell of a suspend",
+              "the clocks hide a suspension",
               2,
-              new Mutations(Safety.CHECKS, true, false, false),
+              Mutations.of(Defect.CLOCKS_HIDE_SUSPENSIONS),
               "S2"),
           mutant(
               "the store ignores the expected version",
               6,
-              new Mutations(Safety.CHECKS, false, true, false),
+              Mutations.of(Defect.STORE_IGNORES_VERSIONS),
               "S1",
               "S2",
               "S3",
@@ -135,7 +130,7 @@ class SimulationMutantsTest {
           mutant(
               "the store forgets a hint",
               2,
-              new Mutations(Safety.CHECKS, false, false, true),
+              Mutations.of(Defect.STORE_LOSES_HINTS),
               "L1",
               "L2",
               "L5",
@@ -174,6 +169,6 @@ class SimulationMutantsTest {
   }
 
   private static Optional<String> run(Mutant mutant, long seed) {
-    return new Simulation(seed, mutant.world(), mutant.mutations(), false).run();
+    return new Simulation(seed, mutant.scenario(), mutant.mutations(), false).run();
   }
 }

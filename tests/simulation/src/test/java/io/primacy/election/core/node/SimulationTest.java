@@ -3,7 +3,7 @@ package io.primacy.election.core.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.primacy.election.core.node.Simulation.World;
+import io.primacy.election.core.node.Simulation.Scenario;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,10 +12,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs the core in many simulated lives of a cluster.
+ * Runs a {@link Simulation} of the core for many seeds.
  *
- * <p>{@code -Dsimulation.seeds=5000000} runs more of them, {@code -Dsimulation.first=N
- * -Dsimulation.seeds=1} replays one and prints its history.
+ * <p>{@code -Dsimulation.seeds=5000000} runs more of them. {@code -Dsimulation.first=N
+ * -Dsimulation.seeds=1} replays one, and prints its history if it fails.
  */
 class SimulationTest {
 
@@ -27,13 +27,13 @@ class SimulationTest {
   @Test
   void noSeedBreaksAPropertyOfTheElection() {
     requireSound(
-        World.PLAIN, Long.getLong("simulation.first", 1), Long.getLong("simulation.seeds", FEW));
+        Scenario.PLAIN, Long.getLong("simulation.first", 1), Long.getLong("simulation.seeds", FEW));
   }
 
   @Test
   void noSeedBreaksAPropertyIfLeasesChange() {
     requireSound(
-        World.CHANGING_LEASES,
+        Scenario.CHANGING_LEASES,
         Long.getLong("simulation.first", 1),
         Long.getLong("simulation.seeds", FEW));
   }
@@ -41,7 +41,7 @@ class SimulationTest {
   @Test
   void noSeedBreaksAPropertyIfOldRecordsAreWrittenBack() {
     requireSound(
-        World.OLD_RECORDS,
+        Scenario.OLD_RECORDS,
         Long.getLong("simulation.first", 1),
         Long.getLong("simulation.seeds", FEW));
   }
@@ -49,7 +49,7 @@ class SimulationTest {
   @Test
   void noSeedBreaksAPropertyIfWritesAreSlow() {
     requireSound(
-        World.SLOW_WRITES,
+        Scenario.SLOW_WRITES,
         Long.getLong("simulation.first", 1),
         Long.getLong("simulation.seeds", FEW / 4));
   }
@@ -58,13 +58,13 @@ class SimulationTest {
   @Tag("soak")
   void noneOfManySeedsBreaksAPropertyOfTheElection() {
     assumeTrue(Long.getLong("simulation.seeds") == null, "the seeds are given");
-    requireSound(World.PLAIN, FEW + 1, MANY - FEW);
-    requireSound(World.CHANGING_LEASES, FEW + 1, MANY - FEW);
-    requireSound(World.OLD_RECORDS, FEW + 1, MANY - FEW);
-    requireSound(World.SLOW_WRITES, FEW / 4 + 1, MANY - FEW);
+    requireSound(Scenario.PLAIN, FEW + 1, MANY - FEW);
+    requireSound(Scenario.CHANGING_LEASES, FEW + 1, MANY - FEW);
+    requireSound(Scenario.OLD_RECORDS, FEW + 1, MANY - FEW);
+    requireSound(Scenario.SLOW_WRITES, FEW / 4 + 1, MANY - FEW);
   }
 
-  private static void requireSound(World world, long first, long seeds) {
+  private static void requireSound(Scenario scenario, long first, long seeds) {
     long begun = System.nanoTime();
     List<Long> grants = new ArrayList<>();
     Optional<Long> broken =
@@ -72,7 +72,7 @@ class SimulationTest {
             .parallel()
             .filter(
                 seed -> {
-                  Simulation simulation = new Simulation(seed, world, Mutations.NONE, false);
+                  Simulation simulation = new Simulation(seed, scenario, Mutations.NONE, false);
                   boolean violated = simulation.run().isPresent();
                   synchronized (grants) {
                     grants.add(simulation.checker().grants);
@@ -85,12 +85,12 @@ class SimulationTest {
     long total = grants.stream().mapToLong(Long::longValue).sum();
     System.out.printf(
         "simulation: %d seeds of %s, %d leaderships, %.0f seeds a minute%n",
-        grants.size(), world, total, grants.size() / minutes);
-    assertEquals("", broken.map(seed -> replay(seed, world)).orElse(""));
+        grants.size(), scenario, total, grants.size() / minutes);
+    assertEquals("", broken.map(seed -> replay(seed, scenario)).orElse(""));
   }
 
-  private static String replay(long seed, World world) {
-    Simulation simulation = new Simulation(seed, world, Mutations.NONE, true);
+  private static String replay(long seed, Scenario scenario) {
+    Simulation simulation = new Simulation(seed, scenario, Mutations.NONE, true);
     Optional<String> violation = simulation.run();
     StringBuilder text =
         new StringBuilder("seed " + seed + ": " + violation.orElse("no violation"));
