@@ -25,6 +25,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -104,9 +105,11 @@ final class ShardCluster {
     }
 
     /** The shards that this node believes it owns. A paused process believes nothing. */
-Stream<String> owned() {
-return machine.isRunning() ? held.values().stream().filter(OwnedShard::isHeld).map(OwnedShard::shard) : Stream.empty();
-}
+    Stream<String> owned() {
+      return machine.isRunning()
+          ? held.values().stream().filter(OwnedShard::isHeld).map(OwnedShard::shard)
+          : Stream.empty();
+    }
 
     boolean isClosing() {
       return closes && isAlive();
@@ -163,18 +166,21 @@ return machine.isRunning() ? held.values().stream().filter(OwnedShard::isHeld).m
   }
 
   private void check() {
-Map<String, Member> owners = new HashMap<>();
-for (Member member : members.values()) {
-member.owned().forEach(shard -> {
-Member other = owners.put(shard, member);
-if (other != null) {
-fail("shard " + shard + " has two owners: " + other.name + " and " + member.name);
-}
-});
-}
-}
+    Map<String, Member> owners = new HashMap<>();
+    for (Member member : members.values()) {
+      member
+          .owned()
+          .forEach(
+              shard -> {
+                Member other = owners.put(shard, member);
+                if (other != null) {
+                  fail("shard " + shard + " has two owners: " + other.name + " and " + member.name);
+                }
+              });
+    }
+  }
 
-void fail(String why) {
+  void fail(String why) {
     violation = violation == null ? why : violation;
   }
 
@@ -185,8 +191,7 @@ void fail(String why) {
   // ---- What the nodes own
 
   Set<String> ownedBy(String node) {
-    return members.get(node).owned()
-        .collect(Collectors.toCollection(TreeSet::new));
+    return members.get(node).owned().collect(Collectors.toCollection(TreeSet::new));
   }
 
   boolean isAnyClosing() {
@@ -196,6 +201,13 @@ void fail(String why) {
   /** The number of shards that have an owner. */
   int owned() {
     return (int) members.values().stream().mapToLong(member -> member.owned().count()).sum();
+  }
+
+  /** The numbers of the shards that have no owner. */
+  IntStream withoutOwner() {
+    Set<String> owned =
+        members.values().stream().flatMap(Member::owned).collect(Collectors.toSet());
+    return IntStream.range(0, shards).filter(shard -> !owned.contains(String.valueOf(shard)));
   }
 
   boolean allOwned() {

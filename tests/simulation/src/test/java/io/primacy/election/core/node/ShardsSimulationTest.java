@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
-import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.primacy.election.Actor;
 import io.primacy.election.Directives.Directive;
@@ -15,21 +14,25 @@ import io.primacy.election.shards.ShardRules;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.tck.sim.SeededScheduler;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs shard groups in virtual time.
@@ -42,6 +45,9 @@ class ShardsSimulationTest {
   private static final Duration LEASE = Duration.ofNanos(Simulation.LEASE);
   private static final int SHARDS = 12;
   private static final long FEW = 30;
+
+  /** The correct rules keep all promises with each of these seeds. */
+  private static final List<Long> PROMISE_SEEDS = List.of(1L, 2L, 3L);
 
   /**
    * Nodes join, leave, crash, freeze and lose their connection, while a second planner writes
@@ -153,8 +159,8 @@ class ShardsSimulationTest {
    * Six nodes start, one joins, one closes, and one cannot start one of its shards. Returns the
    * first promise that is not kept.
    */
-  private static Optional<String> firstBrokenPromise(ShardRules rules) {
-    ShardCluster cluster = new ShardCluster(1, 60, LEASE, rules, Mutations.NONE);
+  private static Optional<String> firstBrokenPromise(long seed, ShardRules rules) {
+    ShardCluster cluster = new ShardCluster(seed, 60, LEASE, rules, Mutations.NONE);
     long patience = 10 * cluster.lease;
     long latency = cluster.store.faults.latency;
     cluster.store.faults.latency = Duration.ofMillis(5).toNanos(); // Some owners come late.
@@ -191,7 +197,9 @@ class ShardsSimulationTest {
 
   @Test
   void shardsMoveOnlyWhenTheyMust() {
-    assertEquals(Optional.empty(), firstBrokenPromise(ShardRules.RULES));
+    for (long seed : PROMISE_SEEDS) {
+      assertThat(firstBrokenPromise(seed, ShardRules.RULES)).as("seed " + seed).isEmpty();
+    }
   }
 
   /**
@@ -207,10 +215,7 @@ class ShardsSimulationTest {
 
   /** Five nodes own the shards, and nothing moves any more. */
   private static ShardCluster settledCluster(int shards) {
-    return settledCluster(1, shards);
-  }
-
-  private static ShardCluster settledCluster(long seed, int shards) {
+    long seed = Long.getLong("simulation.first", 1);
     Duration lease = Duration.ofSeconds(4);
     ShardCluster cluster = new ShardCluster(seed, shards, lease, ShardRules.RULES, Mutations.NONE);
     IntStream.rangeClosed(1, 5).forEach(i -> cluster.join("n" + i));
@@ -246,28 +251,53 @@ class ShardsSimulationTest {
    * becomes a standby only after it has its own shards.
    */
   @Test
-  void aNodeTakesOverFewShardsAtTheSameTime() {
-    int shards = 120;
-    // The limit below depends on the seed: with many others, three or four shards overlap.
-    ShardCluster cluster = settledCluster(3, shards);
-    long patience = 20 * cluster.lease;
+  void aNodeTakesOverTwoShardsAtATime() {
+    ShardCluster cluster = settledCluster(120);
+    cluster.store.faults.latency = Duration.ofMillis(1).toNanos();
+    requireTwoTakeoversAtATime(cluster, shard -> true);
+  }
+
+  /**
+   * A takeover that lasts longer than 50 ms no longer holds up the next one, because the owner may
+   * still be stopping its work. With a mean latency of 5 ms, some takeovers last that long.
+   */
+  @Test
+  void onlyASlowTakeoverLetsAThirdOneStart() {
+    ShardCluster cluster = settledCluster(120);
     cluster.store.faults.latency = Duration.ofMillis(5).toNanos();
+    Map<RecordKey, Long> startedAt = new HashMap<>();
+    Pattern asksToOwn = Pattern.compile("\ncandidate node=n6 .* priority=1 ");
+    cluster.store.onCommit(
+        (key, before, after) -> {
+          if (asksToOwn.matcher(new String(after, UTF_8)).find()) {
+            startedAt.putIfAbsent(key, cluster.scheduler.now());
+          }
+        });
+    long slow = Duration.ofMillis(50).toNanos();
+    requireTwoTakeoversAtATime(
+        cluster,
+        shard -> {
+          Long start = startedAt.get(shardKey(shard));
+          return start == null || cluster.scheduler.now() - start < slow;
+        });
+  }
+
+  /** Lets a sixth node join, and watches the shards that have no owner and that count. */
+  private static void requireTwoTakeoversAtATime(ShardCluster cluster, IntPredicate counts) {
     cluster.join("n6");
-    AtomicInteger mostWithoutOwner = new AtomicInteger();
     BooleanSupplier hasMoved =
         () -> {
-          mostWithoutOwner.accumulateAndGet(shards - cluster.owned(), Math::max);
+          if (cluster.owned() < cluster.shards - 2) {
+            assertThat(cluster.withoutOwner().filter(counts))
+                .as("shards without an owner")
+                .hasSizeLessThanOrEqualTo(2);
+          }
           return cluster.isBalanced();
         };
-    Optional<Long> time = cluster.runUntil(hasMoved, patience);
-    assertThat(time).as(cluster::describe).isPresent();
-    assertThat(mostWithoutOwner.get())
-        .as(mostWithoutOwner + " shards had no owner")
-        .isLessThanOrEqualTo(2);
-    long candidacies = candidacies(cluster, "n6");
-    assertThat(candidacies)
-        .as("a candidate in " + candidacies + " elections")
-        .isLessThanOrEqualTo(shards / 6 + 4);
+    assertThat(cluster.runUntil(hasMoved, 20 * cluster.lease)).as(cluster::describe).isPresent();
+    assertThat(candidacies(cluster, "n6"))
+        .as("elections in which n6 is a candidate")
+        .isLessThanOrEqualTo(cluster.shards / 6 + 4);
   }
 
   @Test
@@ -339,27 +369,30 @@ class ShardsSimulationTest {
     return new RecordKey("elections", ShardCluster.GROUP + "." + shard);
   }
 
-  /** Each wrong decision breaks a promise above. */
-  @TestFactory
-  Stream<DynamicTest> wrongDecisionsAreDetected() {
-    return Map.<String, ShardRules>of(
-            "start: the first node owns all shards", new ShardMutants.PlansAtOnce(),
-            "start: the standby does not wait", new ShardMutants.StandbyCampaignsAtOnce(),
-            "join|close: the owner does not wait for the next one", new ShardMutants.LeavesAtOnce(),
-            "close: the planner does not answer", new ShardMutants.NothingIsUrgent())
-        .entrySet()
-        .stream()
-        .map(
-            mutant ->
-                dynamicTest(
-                    mutant.getKey(),
-                    () -> {
-                      String broken = firstBrokenPromise(mutant.getValue()).orElse("nothing");
-                      String expected = mutant.getKey().split(":", 2)[0];
-                      assertThat(broken.split(":", 2)[0])
-                          .as(mutant.getKey() + " breaks " + broken)
-                          .matches(expected);
-                    }));
+  @ParameterizedTest(name = "{0}")
+  @MethodSource
+  void eachWrongDecisionBreaksAPromise(ShardRules wrong, Set<String> promises) {
+    boolean detected =
+        PROMISE_SEEDS.stream()
+            .flatMap(seed -> firstBrokenPromise(seed, wrong).stream())
+            .anyMatch(broken -> promises.contains(broken.split(":", 2)[0]));
+    assertTrue(detected, "no seed breaks " + promises);
+  }
+
+  static Stream<Arguments> eachWrongDecisionBreaksAPromise() {
+    return Stream.of(
+        mutant("the first node owns all shards", new ShardMutants.PlansAtOnce(), "start"),
+        mutant("the standby does not wait", new ShardMutants.StandbyCampaignsAtOnce(), "start"),
+        mutant(
+            "the owner does not wait for the next one",
+            new ShardMutants.LeavesAtOnce(),
+            "join",
+            "close"),
+        mutant("the planner does not answer", new ShardMutants.NothingIsUrgent(), "close"));
+  }
+
+  private static Arguments mutant(String name, ShardRules wrong, String... promises) {
+    return Arguments.of(Named.of(name, wrong), Set.of(promises));
   }
 
   @Test

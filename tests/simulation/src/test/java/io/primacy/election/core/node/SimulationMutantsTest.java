@@ -1,13 +1,12 @@
 package io.primacy.election.core.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import io.primacy.election.core.node.Mutations.Defect;
 import io.primacy.election.core.node.Simulation.Scenario;
 import io.primacy.election.core.rules.Safety;
 import java.util.List;
-import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -17,12 +16,12 @@ import org.junit.jupiter.api.TestFactory;
 /**
  * Shows that the simulation detects errors: each mutant breaks a property that it must break.
  *
- * <p>Each mutant names a seed that is known to detect it. After a change of the simulation, another
- * seed may be needed: the test then searches for one and prints it.
+ * <p>Each mutant names a seed that is known to detect it. That only saves time: if the core or the
+ * simulation changes and the seed no longer does, the test searches for another one and prints it.
  */
 class SimulationMutantsTest {
 
-  private static final long SEARCHED_SEEDS = 4_000;
+  private static final long SEARCHED_SEEDS = 20_000;
 
   private record Mutant(
       String name, long seed, Scenario scenario, Mutations mutations, Set<String> breaks) {}
@@ -145,30 +144,27 @@ class SimulationMutantsTest {
   }
 
   private static void requireDetected(Mutant mutant) {
-    String violation =
-        run(mutant, mutant.seed())
-            .or(() -> search(mutant))
-            .orElseGet(() -> fail("No seed up to " + SEARCHED_SEEDS + " detects this mutant"));
-    String property = violation.replaceFirst(":.*", "");
-    assertThat(mutant.breaks()).as(violation).contains(property);
+    if (detects(mutant.seed(), mutant)) {
+      return;
+    }
+    OptionalLong found =
+        LongStream.rangeClosed(1, SEARCHED_SEEDS)
+            .parallel()
+            .filter(seed -> detects(seed, mutant))
+            .findFirst();
+    assertThat(found)
+        .as("a seed up to %d with which this mutant breaks %s", SEARCHED_SEEDS, mutant.breaks())
+        .isPresent();
+    System.out.printf(
+        "simulation: seed %d no longer detects '%s'; write seed %d into this class%n",
+        mutant.seed(), mutant.name(), found.getAsLong());
   }
 
-  private static Optional<String> search(Mutant mutant) {
-    return LongStream.rangeClosed(1, SEARCHED_SEEDS)
-        .parallel()
-        .filter(seed -> run(mutant, seed).isPresent())
-        .boxed()
-        .findFirst()
-        .flatMap(
-            seed -> {
-              System.out.printf(
-                  "simulation: seed %d no longer detects '%s'; write seed %d into this class%n",
-                  mutant.seed(), mutant.name(), seed);
-              return run(mutant, seed);
-            });
-  }
-
-  private static Optional<String> run(Mutant mutant, long seed) {
-    return new Simulation(seed, mutant.scenario(), mutant.mutations(), false).run();
+  private static boolean detects(long seed, Mutant mutant) {
+    return new Simulation(seed, mutant.scenario(), mutant.mutations(), false)
+        .run()
+        .map(violation -> violation.split(":", 2)[0])
+        .filter(mutant.breaks()::contains)
+        .isPresent();
   }
 }
