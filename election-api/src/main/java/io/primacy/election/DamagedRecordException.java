@@ -39,7 +39,12 @@ public final class DamagedRecordException extends ElectionException {
 
   /** What to do about such a record, as a sentence. */
   public static String remedy(RecordKey key) {
-    boolean session = key.kind().equals("sessions");
-    return "Replace it with 'primacy repair " + (session ? "--session " : "") + key.name() + "'.";
+    String option =
+        switch (key.kind()) {
+          case "sessions" -> "--session ";
+          case "locks" -> "--locks ";
+          default -> "";
+        };
+    return "Replace it with 'primacy repair " + option + key.name() + "'.";
   }
 }

@@ -102,6 +102,18 @@ public interface Elections extends AutoCloseable {
    */
   Shards shards(ShardGroup group, Function<String, ShardWorker> worker);
 
+  /**
+   * The set of locks with a name. Returns the same object for the same name. Each set keeps up to
+   * 65 records in the store, so use a few fixed names, and put what varies into the keys.
+   *
+   * @throws IllegalArgumentException if the name is not valid, see {@link Names}, or has more than
+   *     115 characters
+   * @throws IllegalStateException if this node already uses 100 other sets
+   */
+  default Locks locks(String name) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no locks.");
+  }
+
   /** Administrative operations, such as pause, drain and handover. */
   Operations operations();
 

@@ -84,6 +84,11 @@ public interface Operations {
    */
   CompletionStage<ShardGroupView> shards(String group);
 
+  /** Reads who holds the keys of a set of locks, and who waits for them. */
+  default CompletionStage<LockSetView> locks(String name) {
+    return CompletableFuture.failedStage(new ElectionException("These elections have no locks."));
+  }
+
   /** Reads the session of a node. */
   CompletionStage<NodeView> node(String node);
 

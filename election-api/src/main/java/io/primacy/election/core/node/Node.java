@@ -8,6 +8,7 @@ import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.Interruptions;
 import io.primacy.election.LeaderElection;
+import io.primacy.election.Locks;
 import io.primacy.election.NodeView;
 import io.primacy.election.Operations;
 import io.primacy.election.SessionView;
@@ -16,6 +17,7 @@ import io.primacy.election.ShardWorker;
 import io.primacy.election.Shards;
 import io.primacy.election.StoreStatus;
 import io.primacy.election.Timing;
+import io.primacy.election.core.locks.NodeLocks;
 import io.primacy.election.core.loop.CallbackExecutor;
 import io.primacy.election.core.loop.NodeLoop;
 import io.primacy.election.core.loop.Timer;
@@ -66,6 +68,7 @@ public final class Node implements Elections, NodeScope {
   private final ElectionList list;
   private final LocalElections elections;
   private final ShardGroups shardGroups;
+  private final NodeLocks locks;
   private final StoreWarnings storeWarnings;
   private final NodeShutdown shutdown;
   private final NodeFailure failure;
@@ -107,9 +110,12 @@ public final class Node implements Elections, NodeScope {
     recovery.ifPresent(Recovery::watch);
     this.operator = new Operator(this, context, environment::nonce, recovery);
     this.list = new ElectionList(context);
+    NodeLockHost lockHost = new NodeLockHost(config.namespace(), this, context);
+    this.locks = lockHost.locks();
     NodeShutdown.Resources resources =
         new NodeShutdown.Resources(list, recovery, backend, callbacks);
-    this.shutdown = new NodeShutdown(lifecycle, calls, elections, session, resources, context);
+    this.shutdown =
+        new NodeShutdown(lifecycle, calls, elections, lockHost, session, resources, context);
     this.failure = new NodeFailure(lifecycle, calls, elections, session, shutdown, callbacks);
     Timer decisions = context.timer(this::decideAgain);
     loop.afterException(() -> decisions.atLatest(context.now() + context.renewNanos()));
@@ -228,6 +234,11 @@ public final class Node implements Elections, NodeScope {
       throw ended.get();
     }
     return shardGroups.join(group, worker, rules);
+  }
+
+  @Override
+  public Locks locks(String name) {
+    return locks.named(name);
   }
 
   @Override
@@ -394,6 +405,7 @@ public final class Node implements Elections, NodeScope {
   /** Makes the decisions that an exception has prevented. */
   private void decideAgain() {
     session.decide();
+    locks.decideSoon();
     Decider.decideAll(elections.participations());
   }
 
@@ -403,11 +415,13 @@ public final class Node implements Elections, NodeScope {
     public void opened() {
       // Each election gets its own task, so that the session can be renewed in between.
       elections.participations().forEach(participation -> loop.execute(participation::decide));
+      locks.decideSoon();
       storeWarnings.startOnce();
     }
 
     @Override
     public void lost() {
+      locks.sessionLost();
       Decider.decideAll(elections.participations());
     }
 

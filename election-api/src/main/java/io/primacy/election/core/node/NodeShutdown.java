@@ -21,9 +21,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Closes a node in order, with a time limit for each step: it leaves the elections, and then closes
- * the session, the backend and the event loop. Confined to the event loop, unless a method says
- * otherwise.
+ * Closes a node in order, with a time limit for each step: it leaves the elections, waits for held
+ * locks, and then closes the session, the backend and the event loop. Confined to the event loop,
+ * unless a method says otherwise.
  */
 final class NodeShutdown {
 
@@ -39,6 +39,7 @@ final class NodeShutdown {
   private final NodeLifecycle lifecycle;
   private final NodeCalls calls;
   private final LocalElections elections;
+  private final NodeLockHost lockHost;
   private final Session session;
   private final Resources resources;
   private final CoreContext context;
@@ -55,12 +56,14 @@ final class NodeShutdown {
       NodeLifecycle lifecycle,
       NodeCalls calls,
       LocalElections elections,
+      NodeLockHost lockHost,
       Session session,
       Resources resources,
       CoreContext context) {
     this.lifecycle = lifecycle;
     this.calls = calls;
     this.elections = elections;
+    this.lockHost = lockHost;
     this.session = session;
     this.resources = resources;
     this.context = context;
@@ -113,6 +116,10 @@ final class NodeShutdown {
     resources.list().close();
     participations = elections.participations();
     notYetLeft.addAll(participations);
+    lockHost.locks().beginClosing(lifecycle.closedException());
+    if (!lockHost.isIdle()) {
+      notYetLeft.add(lockHost);
+    }
     long stopping = context.timing().drainLimit().plus(context.timing().callTimeout()).toNanos();
     stepTimeout.set(context.now() + context.renewalWaitNanos() + stopping);
     Decider.decideAll(participations);
@@ -131,6 +138,7 @@ final class NodeShutdown {
     if (notYetLeft.isEmpty() && !sessionClosing) {
       sessionClosing = true;
       stepTimeout.set(context.now() + context.timing().callTimeout().multipliedBy(2).toNanos());
+      lockHost.locks().close();
       session.close();
       awaitsStoreAnswer = true;
     }
@@ -151,7 +159,10 @@ final class NodeShutdown {
       closeResources();
       return;
     }
-    LOG.log(Level.WARNING, notYetLeft.size() + " elections did not end within the time limit");
+    notYetLeft.remove(lockHost); // The locks report themselves.
+    if (!notYetLeft.isEmpty()) {
+      LOG.log(Level.WARNING, notYetLeft.size() + " elections did not end within the time limit");
+    }
     participations.forEach(Participation::cutShort);
     notYetLeft.clear();
     closeSessionIfAllLeft();

@@ -9,16 +9,19 @@ import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionView.Cleared;
 import io.primacy.election.HandoverOutcome;
 import io.primacy.election.LastRecovery;
+import io.primacy.election.LockSetView;
 import io.primacy.election.Names;
 import io.primacy.election.NodeView;
 import io.primacy.election.Operations;
 import io.primacy.election.ReapOutcome;
 import io.primacy.election.ShardGroupView;
 import io.primacy.election.Timing;
+import io.primacy.election.core.locks.LockInspection;
 import io.primacy.election.core.record.ElectionRecord;
 import io.primacy.election.core.record.ElectionText;
 import io.primacy.election.core.record.HandoverRequest;
 import io.primacy.election.core.record.Line;
+import io.primacy.election.core.record.LockRecord;
 import io.primacy.election.core.record.RecordFormat;
 import io.primacy.election.core.record.RecoveryRecord;
 import io.primacy.election.core.record.SessionRecord;
@@ -187,6 +190,14 @@ final class Operator implements Operations {
         .thenCompose(plan -> GroupInspection.inspect(this, group, plan));
   }
 
+  // ---- Locks
+
+  @Override
+  public CompletionStage<LockSetView> locks(String name) {
+    return LockInspection.inspect(
+        name, bucket -> read(bucket, LockRecord.FORMAT, Found::content), this::node);
+  }
+
   // ---- Sessions
 
   @Override
@@ -276,7 +287,7 @@ final class Operator implements Operations {
   public CompletionStage<Void> repair(
       RecordKey key, long version, Duration longestLease, Actor by) {
     requireNonNull(by, "by");
-    if (!key.kind().equals(ELECTIONS) && !key.kind().equals(SESSIONS)) {
+    if (!Set.of(ELECTIONS, SESSIONS, LockRecord.KIND).contains(key.kind())) {
       throw new IllegalArgumentException("No node reads " + key + ".");
     }
     if (longestLease.isNegative() || longestLease.compareTo(Timing.LONGEST_LEASE) > 0) {

@@ -7,6 +7,7 @@ import io.primacy.election.core.record.ElectionRecord;
 import io.primacy.election.core.record.ElectionRecord.Cause;
 import io.primacy.election.core.record.ElectionRecord.Transition;
 import io.primacy.election.core.record.Line;
+import io.primacy.election.core.record.LockRecord;
 import io.primacy.election.core.record.RecordFormat;
 import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.store.CoreContext;
@@ -131,6 +132,10 @@ final class RecordRepair {
   }
 
   private byte[] replacement(String text, long leaseMillis) {
+    if (key.kind().equals(LockRecord.KIND)) {
+      // Each holder has found the damage or lost its lease by then. Tokens follow the version.
+      return LockRecord.EMPTY.encode();
+    }
     long most = Line.LARGEST_COUNT / 2;
     long wallMillis = context.time().wallMillis();
     if (key.kind().equals(SessionRecord.KIND)) {
@@ -250,8 +255,12 @@ final class RecordRepair {
   }
 
   private boolean isUsable(byte[] value) {
-    boolean isSession = key.kind().equals(SessionRecord.KIND);
-    RecordFormat<?> format = isSession ? SessionRecord.FORMAT : ElectionRecord.FORMAT;
+    RecordFormat<?> format =
+        switch (key.kind()) {
+          case SessionRecord.KIND -> SessionRecord.FORMAT;
+          case LockRecord.KIND -> LockRecord.FORMAT;
+          default -> ElectionRecord.FORMAT;
+        };
     return format.refusingBlocked().decoder().tryDecode(value).isPresent();
   }
 }

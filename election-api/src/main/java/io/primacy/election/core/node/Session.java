@@ -170,6 +170,11 @@ final class Session implements RecordClient.Listener<SessionRecord> {
     return requireNonNull(current.lease(), "no session is open");
   }
 
+  /** The version of the session record that was seen last. */
+  long recordVersion() {
+    return seen.version();
+  }
+
   /** Why the last session was lost. */
   EndReason whyLost() {
     return whyLost;

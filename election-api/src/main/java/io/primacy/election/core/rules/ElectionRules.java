@@ -842,8 +842,8 @@ public record ElectionRules(
         new Holder(candidate.node(), candidate.incarnation(), candidate.leaseMillis()), me);
   }
 
-  /** Whether a node may still lead as the holder of an election. */
-  private Peer.Status status(Holder holder, Self me) {
+  /** Whether a node may still act as the holder of an election or a lock. */
+  public Peer.Status status(Holder holder, Self me) {
     if (!holder.node().equals(me.node())) {
       return peer(holder.node()).status(holder, safety, timing, now);
     }

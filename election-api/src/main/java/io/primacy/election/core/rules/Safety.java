@@ -28,6 +28,11 @@ public class Safety {
     return RecoverySafety.CHECKS;
   }
 
+  /** The checks for locks. */
+  public LockSafety locks() {
+    return LockSafety.CHECKS;
+  }
+
   /**
    * Whether a session record proves that an incarnation of its node is gone. A record that is
    * absent, or shows an earlier incarnation, may be a stale read. A record that was deleted and

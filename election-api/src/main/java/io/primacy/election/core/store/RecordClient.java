@@ -2,6 +2,7 @@ package io.primacy.election.core.store;
 
 import io.primacy.election.DamagedRecordException;
 import io.primacy.election.core.loop.Timer;
+import io.primacy.election.core.record.LockRecord;
 import io.primacy.election.core.record.RecordFormat;
 import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.record.UnreadableRecordException;
@@ -256,9 +257,12 @@ public final class RecordClient<T> extends RecordReader {
       unreadable = true;
       pause();
       String effect =
-          key.kind().equals(SessionRecord.KIND)
-              ? ". " + key.name() + " cannot renew its session, and no node takes over from it. "
-              : ". No node can lead with it. ";
+          switch (key.kind()) {
+            case SessionRecord.KIND ->
+                ". " + key.name() + " cannot renew its session, and no node takes over from it. ";
+            case LockRecord.KIND -> ". Its keys cannot be locked. ";
+            default -> ". No node can lead with it. ";
+          };
       context
           .store()
           .failures()

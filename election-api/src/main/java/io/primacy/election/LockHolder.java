@@ -1,0 +1,26 @@
+package io.primacy.election;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.Map;
+
+/**
+ * What a fence must know about a lock. Every former holder of its keys has either released them
+ * after its last transaction, or has a generation that is covered by {@code lost} or {@code floor}.
+ * So a fence needs one row for each node, however many keys there are.
+ *
+ * @param generation rises with each session of the node, and after each {@linkplain
+ *     HeldLock.Pin#abandon abandoned pin}
+ * @param lost for other nodes, or this one: the generation up to which they must be shut out
+ * @param floor the generation up to which every node must be shut out, because the store was
+ *     recovered and may have lost its claims; 0 if it never was
+ */
+public record LockHolder(
+    String namespace, String node, long generation, Map<String, Long> lost, long floor) {
+
+  public LockHolder {
+    requireNonNull(namespace, "namespace");
+    requireNonNull(node, "node");
+    lost = Map.copyOf(lost);
+  }
+}

@@ -1,0 +1,227 @@
+package io.primacy.election.core.locks;
+
+import io.primacy.election.ElectionException;
+import io.primacy.election.FencingToken;
+import io.primacy.election.HeldLock;
+import io.primacy.election.LockHolder;
+import io.primacy.election.core.loop.Timer;
+import io.primacy.election.core.rules.Lease;
+import io.primacy.election.core.store.CoreContext;
+import io.primacy.election.spi.Excerpt;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A lock as the application sees it. Any thread can end it. The event loop removes its claims
+ * afterwards, so no other request gets the keys while {@link #isHeld} is true.
+ */
+final class GrantedLock implements HeldLock {
+
+  private final LockRequest request;
+  private final LockScope scope;
+  private final CoreContext context;
+  private final Map<String, Long> tokens;
+  private final LockHolder holder;
+  private final Lease lease;
+  private final CompletableFuture<End> endOnLoop = new CompletableFuture<>();
+  private volatile @Nullable End end; // Written under the lock on this.
+  private int pins; // Guarded by this, as the next two.
+  private boolean isAbandoned;
+  private @Nullable CompletionStage<End> ended;
+
+  GrantedLock(
+      LockRequest request,
+      LockScope scope,
+      Map<String, Long> tokens,
+      LockHolder holder,
+      Lease lease) {
+    this.request = request;
+    this.scope = scope;
+    this.context = scope.context();
+    this.tokens = tokens;
+    this.holder = holder;
+    this.lease = lease;
+  }
+
+  @Override
+  public Set<String> keys() {
+    return Collections.unmodifiableSet(tokens.keySet());
+  }
+
+  @Override
+  public boolean isHeld() {
+    return end == null && scope.safety().isHeld(lease);
+  }
+
+  @Override
+  public FencingToken token(String key) {
+    Long token = tokens.get(key);
+    if (token == null) {
+      throw new IllegalArgumentException(
+          "The key '%s' is not part of this lock, which has %s."
+              .formatted(Excerpt.of(String.valueOf(key)), Excerpt.of(keys().toString())));
+    }
+    return new FencingToken(token);
+  }
+
+  @Override
+  public LockHolder holder() {
+    return holder;
+  }
+
+  @Override
+  public CompletionStage<End> ended() {
+    CompletableFuture<End> result = new CompletableFuture<>();
+    CompletionStage<End> stage = result.minimalCompletionStage();
+    synchronized (this) {
+      if (ended != null) {
+        return ended;
+      }
+      ended = stage;
+    }
+    // The call fails if the event loop stops, and the lock has ended then, too.
+    scope
+        .host()
+        .<End>callUntilClosed(
+            call -> endOnLoop.thenAcceptAsync(call::complete, context.callbacks()))
+        .whenComplete((how, failure) -> result.complete(endAs(End.LOST)));
+    return stage;
+  }
+
+  /** Ends the lock unless it has ended already, and returns how it did. */
+  private synchronized End endAs(End how) {
+    End first = end;
+    if (first == null) {
+      first = lease.holds() ? how : End.LOST;
+      end = first;
+    }
+    return first;
+  }
+
+  @Override
+  public CompletionStage<Void> release() {
+    return release(context.callbacks());
+  }
+
+  /**
+   * Releases the lock.
+   *
+   * @param delivery completes the result
+   */
+  CompletionStage<Void> release(Executor delivery) {
+    endAs(End.RELEASED);
+    return scope
+        .host()
+        .<Optional<ElectionException>>callUntilClosed(result -> confirmRelease(result, delivery))
+        .exceptionally(closed -> Optional.empty())
+        .thenAccept(
+            failure -> {
+              if (failure.isPresent()) {
+                throw failure.get();
+              }
+            });
+  }
+
+  private void confirmRelease(
+      CompletableFuture<Optional<ElectionException>> result, Executor delivery) {
+    Timer limit =
+        context.timer(
+            () -> {
+              ElectionException why = LockMessages.notConfirmed("the release of a lock", scope);
+              delivery.execute(() -> result.complete(Optional.of(why)));
+            });
+    limit.set(context.now() + scope.storeLimitNanos());
+    settle(
+        () -> {
+          limit.set(Timer.NEVER);
+          delivery.execute(() -> result.complete(Optional.empty()));
+        });
+  }
+
+  @Override
+  public void close() {
+    endAs(End.RELEASED);
+    settleSoon();
+  }
+
+  @Override
+  public synchronized Optional<Pin> pin() {
+    if (!isHeld()) {
+      return Optional.empty();
+    }
+    pins++;
+    return Optional.of(new OpenPin());
+  }
+
+  private final class OpenPin implements Pin {
+
+    private final AtomicBoolean isOpen = new AtomicBoolean(true);
+
+    @Override
+    public void abandon() {
+      remove(true);
+    }
+
+    @Override
+    public void close() {
+      remove(false);
+    }
+
+    private void remove(boolean abandons) {
+      if (isOpen.getAndSet(false) && unpin(abandons)) {
+        settleSoon();
+      }
+    }
+  }
+
+  /** Returns whether the lock has ended, so that the event loop has something to do. */
+  private synchronized boolean unpin(boolean abandons) {
+    pins--;
+    if (abandons) {
+      isAbandoned = true;
+      endAs(End.LOST);
+    }
+    return end != null;
+  }
+
+  private void settleSoon() {
+    context.loop().execute(() -> settle(() -> {}));
+  }
+
+  // ---- For the event loop
+
+  void markLost() {
+    endOnLoop.complete(endAs(End.LOST));
+  }
+
+  /** After the end: removes the claims, unless a transaction is still under way. */
+  private void settle(Runnable done) {
+    boolean givesUp;
+    boolean withdraws;
+    synchronized (this) {
+      givesUp = isAbandoned;
+      withdraws = scope.safety().mayWithdraw(pins);
+    }
+    endOnLoop.complete(endAs(End.RELEASED));
+    if (givesUp && request.holdsKeys()) {
+      scope.session().giveUp(holder.generation());
+    }
+    if (withdraws) {
+      request.withdraw(done);
+    } else {
+      done.run();
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "lock on " + Excerpt.of(keys().toString()) + (isHeld() ? "" : " (ended)");
+  }
+}

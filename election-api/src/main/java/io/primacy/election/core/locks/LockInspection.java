@@ -1,0 +1,82 @@
+package io.primacy.election.core.locks;
+
+import io.primacy.election.FencingToken;
+import io.primacy.election.LockSetView;
+import io.primacy.election.NodeView;
+import io.primacy.election.core.record.LockRecord;
+import io.primacy.election.core.record.LockRecord.Claim;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Reads a set of locks for operators: all buckets, and then the sessions that have claims. */
+public final class LockInspection {
+
+  private LockInspection() {}
+
+  public static CompletionStage<LockSetView> inspect(
+      String name,
+      Function<RecordKey, CompletionStage<Optional<LockRecord>>> readBucket,
+      Function<String, CompletionStage<NodeView>> readSession) {
+    LockLimits.requireValidName(name);
+    return all(IntStream.range(0, LockRecord.BUCKETS)
+            .mapToObj(bucket -> readBucket.apply(LockRecord.key(name, bucket))))
+        .thenApply(LockInspection::claims)
+        .thenCompose(
+            claims ->
+                all(claims.stream().map(claim -> claim.holder().node()).distinct().map(readSession))
+                    .thenApply(sessions -> view(name, claims, sessions)))
+        .minimalCompletionStage();
+  }
+
+  private static List<Claim> claims(List<Optional<LockRecord>> buckets) {
+    return buckets.stream()
+        .flatMap(Optional::stream)
+        .flatMap(bucket -> bucket.claims().stream())
+        .toList();
+  }
+
+  private static <T> CompletableFuture<List<T>> all(Stream<CompletionStage<T>> stages) {
+    List<CompletableFuture<T>> futures = stages.map(CompletionStage::toCompletableFuture).toList();
+    return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new))
+        .thenApply(done -> futures.stream().map(CompletableFuture::join).toList());
+  }
+
+  private static LockSetView view(String name, List<Claim> claims, List<NodeView> nodes) {
+    Map<String, NodeView> sessions =
+        nodes.stream().collect(Collectors.toMap(NodeView::node, Function.identity()));
+    Map<String, List<LockSetView.Claim>> queues = new TreeMap<>();
+    for (Claim claim : claims) {
+      queues.computeIfAbsent(claim.key(), key -> new ArrayList<>()).add(view(claim, sessions));
+    }
+    List<LockSetView.Key> keys = new ArrayList<>();
+    queues.forEach(
+        (key, queue) ->
+            keys.add(new LockSetView.Key(key, queue.get(0), queue.subList(1, queue.size()))));
+    return new LockSetView(name, keys, sessions);
+  }
+
+  private static LockSetView.Claim view(Claim claim, Map<String, NodeView> sessions) {
+    long session = claim.holder().incarnation();
+    NodeView node = sessions.get(claim.holder().node());
+    boolean ended =
+        node != null
+            && (node.incarnation() > session || (node.incarnation() == session && !node.open()));
+    return new LockSetView.Claim(
+        claim.holder().node(),
+        session,
+        claim.owner(),
+        new FencingToken(claim.token()),
+        claim.requestedAt(),
+        ended);
+  }
+}

@@ -1,0 +1,100 @@
+package io.primacy.election.core.locks;
+
+import static java.util.Objects.requireNonNull;
+
+import io.primacy.election.Locks;
+import io.primacy.election.Names;
+import io.primacy.election.core.record.ElectionRecord.Holder;
+import io.primacy.election.core.record.Line;
+import io.primacy.election.core.record.LockRecord;
+import io.primacy.election.core.record.TurnRecord;
+import io.primacy.election.core.rules.LockRules;
+import io.primacy.election.core.rules.LockRules.Wish;
+import io.primacy.election.spi.Excerpt;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Checks the arguments of a request, on the thread of the caller. */
+final class LockLimits {
+
+  private static final int LONGEST_NODE = 120;
+  private static final int LONGEST_NAME = 120 - TurnRecord.SUFFIX.length();
+
+  /** As good as forever, and far from an overflow of the monotonic clock. */
+  static final Duration LONGEST_WAIT = Duration.ofDays(36_500);
+
+  /** So few keys fit into a bucket, whatever their characters are. */
+  private static final int ALWAYS_FIT = 4;
+
+  private static final Holder LARGEST_HOLDER =
+      new Holder("n".repeat(LONGEST_NODE), Line.LARGEST_COUNT - 1, Line.LONGEST_MILLIS);
+
+  private LockLimits() {}
+
+  static void requireValidName(String name) {
+    Names.requireValid("set of locks", requireNonNull(name, "name"));
+    if (name.length() > LONGEST_NAME) {
+      throw new IllegalArgumentException(
+          "'%s' cannot name a set of locks: it has %d characters, and the limit is %d."
+              .formatted(name, name.length(), LONGEST_NAME));
+    }
+  }
+
+  static void requireValidKey(String key) {
+    requireShort("key", key, "Use a shorter id, or a hash of it.");
+  }
+
+  private static void requireShort(String what, String text, String remedy) {
+    if (requireNonNull(text, what).length() > Locks.LONGEST_TEXT) {
+      throw new IllegalArgumentException(
+          "The %s '%s' is too long for a lock: the limit is %d characters. %s"
+              .formatted(what, Excerpt.of(text), Locks.LONGEST_TEXT, remedy));
+    }
+  }
+
+  static long waitNanos(Duration wait) {
+    if (requireNonNull(wait, "wait").isNegative()) {
+      throw new IllegalArgumentException(
+          "The wait for a lock is " + wait + ": pass zero or a positive duration.");
+    }
+    return (wait.compareTo(LONGEST_WAIT) < 0 ? wait : LONGEST_WAIT).toNanos();
+  }
+
+  /** The keys of a valid request, by their bucket. */
+  static Map<Integer, List<String>> keysByBucket(Set<String> keys, String owner) {
+    List<String> all = new ArrayList<>(requireNonNull(keys, "keys"));
+    if (all.isEmpty() || all.size() > Locks.MOST_KEYS) {
+      throw new IllegalArgumentException(
+          "A request for a lock has %d keys: pass 1 to %d.".formatted(all.size(), Locks.MOST_KEYS));
+    }
+    all.forEach(LockLimits::requireValidKey);
+    requireShort("owner", owner, "It only tells operators who holds the lock.");
+    Map<Integer, List<String>> byBucket = new HashMap<>();
+    for (String key : new TreeSet<>(all)) {
+      byBucket.computeIfAbsent(LockRecord.bucketOf(key), bucket -> new ArrayList<>()).add(key);
+    }
+    byBucket.values().forEach(ofBucket -> requireRoom(ofBucket, owner));
+    return byBucket;
+  }
+
+  /** A request that does not even fit into an empty bucket would block all later ones. */
+  private static void requireRoom(List<String> keys, String owner) {
+    if (keys.size() <= ALWAYS_FIT) {
+      return;
+    }
+    long largest = Line.LARGEST_COUNT;
+    Wish wish = new Wish(largest, keys, owner, largest);
+    int bytes = LockRecord.bytes(wish.claims(LARGEST_HOLDER, largest, largest));
+    if (bytes > LockRules.CLAIM_BYTES) {
+      throw new IllegalArgumentException(
+          ("A request for a lock is too large: %d of its keys share one record, where they can take"
+                  + " %d bytes, and the limit is %d. Use fewer or shorter keys, or a shorter owner.")
+              .formatted(keys.size(), bytes, LockRules.CLAIM_BYTES));
+    }
+  }
+}

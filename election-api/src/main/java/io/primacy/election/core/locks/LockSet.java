@@ -1,0 +1,182 @@
+package io.primacy.election.core.locks;
+
+import io.primacy.election.ElectionException;
+import io.primacy.election.HeldLock;
+import io.primacy.election.Locks;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.Lock;
+
+/** One set of locks on this node. Confined to the event loop, except where it says otherwise. */
+final class LockSet implements Locks {
+
+  private static final Logger LOG = System.getLogger(LockSet.class.getName());
+
+  private final String name;
+  private final LockScope scope;
+  private final LockTurns turns;
+  private final ThreadLocks threadLocks = new ThreadLocks(this);
+  private final Semaphore room = new Semaphore(MOST_REQUESTS);
+  private final Map<Integer, LockBucket> buckets = new TreeMap<>();
+  private final Set<LockRequest> requests = new LinkedHashSet<>();
+  private long lastAttempt;
+
+  LockSet(String name, LockScope scope) {
+    this.name = name;
+    this.scope = scope;
+    this.turns = new LockTurns(name, scope.context());
+  }
+
+  // ---- For all threads
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public Optional<HeldLock> tryLock(Set<String> keys, String owner, Duration wait)
+      throws InterruptedException {
+    LockRequest request = request(keys, owner, wait);
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    try {
+      return submit(request, Runnable::run).toCompletableFuture().get();
+    } catch (InterruptedException e) {
+      scope.context().loop().execute(request::cancel);
+      throw e;
+    } catch (ExecutionException e) {
+      throw onThisThread(e);
+    }
+  }
+
+  /** The same failure with the stack trace of the caller. */
+  static ElectionException onThisThread(Exception wrapper) {
+    Throwable cause = wrapper.getCause() == null ? wrapper : wrapper.getCause();
+    return new ElectionException(String.valueOf(cause.getMessage()), cause);
+  }
+
+  @Override
+  public CompletionStage<Optional<HeldLock>> tryLockAsync(
+      Set<String> keys, String owner, Duration wait) {
+    return submit(request(keys, owner, wait), scope.context().callbacks());
+  }
+
+  @Override
+  public Lock asLock(String key) {
+    LockLimits.requireValidKey(key);
+    return threadLocks.of(key);
+  }
+
+  LockRequest request(Set<String> keys, String owner, Duration wait) {
+    return new LockRequest(
+        this, scope, LockLimits.keysByBucket(keys, owner), owner, LockLimits.waitNanos(wait));
+  }
+
+  /**
+   * Hands a request to the event loop.
+   *
+   * @param delivery completes the result. If only a blocked caller waits for it, the event loop can
+   *     do that itself
+   */
+  CompletionStage<Optional<HeldLock>> submit(LockRequest request, Executor delivery) {
+    Optional<ElectionException> refusal = scope.host().whyEnded().or(this::takeRoom);
+    if (refusal.isPresent()) {
+      return CompletableFuture.failedStage(refusal.get());
+    }
+    return scope.host().callUntilClosed(result -> start(request, new Reply(result, delivery)));
+  }
+
+  private Optional<ElectionException> takeRoom() {
+    return room.tryAcquire()
+        ? Optional.empty()
+        : Optional.of(
+            new ElectionException(
+                ("This node already holds or waits for %d locks of '%s', which is the limit. Check"
+                        + " that every lock is closed, and limit the concurrent requests.")
+                    .formatted(MOST_REQUESTS, name)));
+  }
+
+  // ---- For the event loop
+
+  private void start(LockRequest request, Reply reply) {
+    Optional<ElectionException> ended = scope.host().whyEnded();
+    if (ended.isPresent()) {
+      reply.fail(ended.get());
+      return;
+    }
+    requests.add(request);
+    request.start(reply);
+    if (scope.host().ownSession().isEmpty()) {
+      scope.host().wantSession();
+    }
+    turns.follow();
+  }
+
+  long unusedAttempt() {
+    return ++lastAttempt;
+  }
+
+  LockBucket bucket(int number) {
+    return buckets.computeIfAbsent(number, key -> new LockBucket(name, number, scope, turns));
+  }
+
+  /** A request has ended, and no claim of it is left to remove. */
+  void remove(LockRequest request) {
+    if (requests.remove(request)) {
+      room.release();
+      if (requests.isEmpty()) {
+        scope.host().becameIdle();
+      }
+    }
+  }
+
+  boolean isIdle() {
+    return requests.isEmpty();
+  }
+
+  void decideSoon() {
+    buckets.values().forEach(LockBucket::decideSoon);
+  }
+
+  void restartWaiting() {
+    List.copyOf(requests).forEach(LockRequest::restartIfWaiting);
+  }
+
+  void sessionLost() {
+    List.copyOf(requests).forEach(LockRequest::lose);
+    decideSoon();
+  }
+
+  void failWaiting(ElectionException why) {
+    List.copyOf(requests).forEach(request -> request.failIfWaiting(why));
+  }
+
+  void close() {
+    long held = requests.stream().filter(LockRequest::holdsKeys).count();
+    turns.close();
+    buckets.values().forEach(LockBucket::close);
+    sessionLost();
+    if (held > 0) {
+      LOG.log(
+          Level.WARNING,
+          "This node closes, and ends locks that were not released within the drain limit:"
+              + " set={0} count={1}",
+          name,
+          Long.toString(held));
+    }
+  }
+}

@@ -1,0 +1,88 @@
+package io.primacy.election.core.locks;
+
+import io.primacy.election.ElectionException;
+import io.primacy.election.Locks;
+import io.primacy.election.core.store.CoreContext;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** All sets of locks of one node. Confined to the event loop, except {@link #named}. */
+public final class NodeLocks {
+
+  /** Each set keeps 65 records in the store forever, so names must not be made from data. */
+  static final int MOST_SETS = 100;
+
+  private final LockScope scope;
+  private final Map<String, LockSet> sets = new TreeMap<>(); // Guarded by itself.
+
+  /** Does not access the store before the first request. */
+  public NodeLocks(String namespace, LockHost host, CoreContext context) {
+    WriteWindow window = new WriteWindow(host, context);
+    LockSession session =
+        new LockSession(
+            namespace,
+            host,
+            context,
+            window,
+            this::decideSoon,
+            () -> each(LockSet::restartWaiting));
+    this.scope = new LockScope(host, context, session, window);
+  }
+
+  /** From any thread. */
+  public Locks named(String name) {
+    LockLimits.requireValidName(name);
+    synchronized (sets) {
+      if (sets.size() >= MOST_SETS && !sets.containsKey(name)) {
+        throw new IllegalStateException(
+            ("Cannot use the set of locks '%s': this node already uses %d sets, which is the limit."
+                    + " Use a few fixed names, and put what varies into the keys.")
+                .formatted(name, MOST_SETS));
+      }
+      return sets.computeIfAbsent(name, valid -> new LockSet(valid, scope));
+    }
+  }
+
+  /** Decides again, for example because a session has opened. */
+  public void decideSoon() {
+    each(LockSet::decideSoon);
+  }
+
+  /** Held locks end, and waiting requests start over. */
+  public void sessionLost() {
+    scope.session().forget();
+    each(LockSet::sessionLost);
+  }
+
+  /** Waiting requests fail. Holders can finish their work until {@link #close}. */
+  public void beginClosing(ElectionException why) {
+    each(set -> set.failWaiting(why));
+  }
+
+  /** Whether no lock is held or requested, and the store has all releases. */
+  public boolean isIdle() {
+    return all().stream().allMatch(LockSet::isIdle);
+  }
+
+  /**
+   * Ends all locks, which must happen before the session is closed. Their claims stay in the store,
+   * so the next holders find them lost.
+   */
+  public void close() {
+    if (scope.safety().endsLocksBeforeTheSession()) {
+      each(LockSet::close);
+    }
+  }
+
+  private void each(Consumer<LockSet> action) {
+    all().forEach(action);
+  }
+
+  private List<LockSet> all() {
+    synchronized (sets) {
+      return List.copyOf(sets.values());
+    }
+  }
+}

@@ -1,0 +1,147 @@
+package io.primacy.election.core.locks;
+
+import io.primacy.election.HeldLock;
+import io.primacy.election.Locks;
+import io.primacy.election.spi.Excerpt;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+
+/**
+ * The keys of a set as reentrant locks that belong to threads, see {@link Locks#asLock}. Keeps
+ * nothing for keys that are not held. Thread-safe.
+ */
+final class ThreadLocks {
+
+  private static final Logger LOG = System.getLogger(ThreadLocks.class.getName());
+
+  private record Owner(Thread thread, String key) {}
+
+  private record Hold(GrantedLock lock, long count) {}
+
+  private final LockSet set;
+  private final Map<Owner, Hold> holds = new ConcurrentHashMap<>();
+
+  ThreadLocks(LockSet set) {
+    this.set = set;
+  }
+
+  Lock of(String key) {
+    return new KeyLock(key);
+  }
+
+  private final class KeyLock implements Lock {
+
+    private final String key;
+
+    KeyLock(String key) {
+      this.key = key;
+    }
+
+    @Override
+    public void lock() {
+      lockUninterruptibly(LockLimits.LONGEST_WAIT);
+    }
+
+    @Override
+    public boolean tryLock() {
+      return lockUninterruptibly(Duration.ZERO);
+    }
+
+    @Override
+    public void lockInterruptibly() throws InterruptedException {
+      tryLock(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+      Duration wait = Duration.ofNanos(Math.max(0, unit.toNanos(time)));
+      return reenter() || keep(set.tryLock(Set.of(key), threadName(), wait));
+    }
+
+    private boolean lockUninterruptibly(Duration wait) {
+      if (reenter()) {
+        return true;
+      }
+      LockRequest request = set.request(Set.of(key), threadName(), wait);
+      try {
+        return keep(set.submit(request, Runnable::run).toCompletableFuture().join());
+      } catch (CompletionException e) {
+        throw LockSet.onThisThread(e);
+      }
+    }
+
+    private boolean reenter() {
+      Hold hold = holds.get(owner());
+      if (hold == null) {
+        return false;
+      }
+      if (!hold.lock().isHeld()) {
+        throw lost();
+      }
+      holds.put(owner(), new Hold(hold.lock(), hold.count() + 1));
+      return true;
+    }
+
+    private boolean keep(Optional<HeldLock> result) {
+      result.ifPresent(lock -> holds.put(owner(), new Hold((GrantedLock) lock, 1)));
+      return result.isPresent();
+    }
+
+    @Override
+    public void unlock() {
+      Hold hold = holds.remove(owner());
+      if (hold == null) {
+        throw new IllegalMonitorStateException("This thread does not hold the " + this + ".");
+      }
+      if (hold.count() > 1) {
+        holds.put(owner(), new Hold(hold.lock(), hold.count() - 1));
+        return;
+      }
+      boolean wasHeld = hold.lock().isHeld();
+      try {
+        hold.lock().release(Runnable::run).toCompletableFuture().join();
+      } catch (CompletionException e) {
+        // The work was protected, so it must not seem to have failed.
+        LOG.log(Level.WARNING, LockSet.onThisThread(e).getMessage() + " The node keeps trying.");
+      }
+      if (!wasHeld) {
+        throw lost();
+      }
+    }
+
+    private IllegalMonitorStateException lost() {
+      return new IllegalMonitorStateException(
+          "The " + this + " was lost while this thread held it, so another node may have had it.");
+    }
+
+    @Override
+    public Condition newCondition() {
+      throw new UnsupportedOperationException("A lock across nodes has no conditions.");
+    }
+
+    private Owner owner() {
+      return new Owner(Thread.currentThread(), key);
+    }
+
+    @Override
+    public String toString() {
+      return "lock on '" + key + "' in '" + set.name() + "'";
+    }
+  }
+
+  private static String threadName() {
+    return Excerpt.of("thread " + Thread.currentThread().getName());
+  }
+}

@@ -1,0 +1,101 @@
+package io.primacy.election.core.locks;
+
+import io.primacy.election.core.locks.LockHost.OwnSession;
+import io.primacy.election.core.loop.Timer;
+import io.primacy.election.core.rules.Lease;
+import io.primacy.election.core.rules.LockPace;
+import io.primacy.election.core.store.CoreContext;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the writes that all buckets of a node have under way, as {@link LockPace} decides, so that
+ * they never crowd out a renewal of the session. Buckets that must wait are served in order.
+ * Confined to the event loop.
+ */
+final class WriteWindow {
+
+  /** One write that is under way. */
+  record Slot(int weight, int weightUnderWay, long sentAt) {}
+
+  private final LockHost host;
+  private final CoreContext context;
+  private final Timer timer;
+  private final Set<Runnable> waiting = new LinkedHashSet<>();
+  private @Nullable Runnable admitted;
+  private int size = LockPace.FIRST_WINDOW;
+  private int used;
+
+  WriteWindow(LockHost host, CoreContext context) {
+    this.host = host;
+    this.context = context;
+    this.timer = context.timer(this::admit);
+  }
+
+  /**
+   * Takes a slot if it is this writer's turn.
+   *
+   * @param writer otherwise called when it should try again; the same object each time
+   */
+  Optional<Slot> take(Runnable writer, int weight) {
+    if (writer.equals(admitted) || (waiting.isEmpty() && used < allowance())) {
+      used += weight;
+      return Optional.of(new Slot(weight, used, context.now()));
+    }
+    if (waiting.add(writer)) {
+      timer.atLatest(context.now());
+    }
+    return Optional.empty();
+  }
+
+  /** The write has an outcome, even if that is unknown. */
+  void give(Slot slot) {
+    used -= slot.weight();
+    long roundTrip = context.now() - slot.sentAt();
+    host.ownSession()
+        .ifPresent(own -> size = pace(own.lease()).window(size, slot.weightUnderWay(), roundTrip));
+    if (!waiting.isEmpty()) {
+      timer.atLatest(context.now());
+    }
+  }
+
+  /** Whether no write may begin, because the renewals of the session are slow. */
+  boolean yieldsToRenewals() {
+    return allowance() == 0;
+  }
+
+  /** Without a session, the writers that are admitted find that they have nothing to write. */
+  private int allowance() {
+    return host.ownSession().map(OwnSession::lease).map(this::allowance).orElse(size);
+  }
+
+  private int allowance(Lease lease) {
+    return pace(lease).allowance(size, lease.remainingNanos(), lease.renewals().last().toNanos());
+  }
+
+  private LockPace pace(Lease lease) {
+    return new LockPace(context.timing(), lease.last().lengthNanos());
+  }
+
+  private void admit() {
+    if (waiting.isEmpty()) {
+      return;
+    }
+    int allowance = allowance();
+    if (allowance == 0) {
+      timer.set(context.now() + context.retryNanos());
+    } else if (used < allowance) {
+      Runnable writer = waiting.iterator().next();
+      waiting.remove(writer);
+      timer.set(context.now()); // One task for each writer, so that a renewal can come in between.
+      admitted = writer;
+      try {
+        writer.run();
+      } finally {
+        admitted = null;
+      }
+    }
+  }
+}

@@ -1,0 +1,83 @@
+package io.primacy.election.core.rules;
+
+import io.primacy.election.Timing;
+import java.util.OptionalLong;
+
+/**
+ * Decides how fast a node writes the records of locks. They share the store, and often one
+ * connection, with the renewals of its session and with other nodes. Pure functions. Exclusion does
+ * not depend on them.
+ *
+ * @param leaseNanos the present lease, which can be shorter than the configured one
+ */
+public record LockPace(Timing timing, long leaseNanos) {
+
+  /** The weight that may be under way before the speed of the store is known. */
+  public static final int FIRST_WINDOW = 1;
+
+  /** Enough to write all buckets of a set in one round trip. */
+  private static final int LARGEST_WINDOW = 64;
+
+  private static final int CLAIMS_PER_WEIGHT = 25;
+
+  /** A node asks for its turn after this many conflicts in a row. */
+  private static final int CONFLICTS = 8;
+
+  private static final int MOST_DOUBLINGS = 8;
+
+  /** How much of the window a write takes. A large record counts as several small ones. */
+  public static int weight(int claims) {
+    return 1 + claims / CLAIMS_PER_WEIGHT;
+  }
+
+  /**
+   * How much may be under way now. Nothing may while a renewal is overdue, or after a slow one. The
+   * last renewal also limits the window, because the store may have slowed down since the last
+   * lock.
+   */
+  public int allowance(int window, long remainingNanos, long lastRenewalNanos) {
+    long tolerated = slackNanos() / 4;
+    boolean isAtRisk = remainingNanos <= slackNanos() - tolerated || lastRenewalNanos >= tolerated;
+    return isAtRisk ? 0 : Math.min(window, affordable(lastRenewalNanos));
+  }
+
+  /**
+   * The window after an answer.
+   *
+   * @param weightUnderWay when the answered write was sent, including its own
+   */
+  public int window(int before, int weightUnderWay, long roundTripNanos) {
+    return Math.min(2 * before, affordable(roundTripNanos / weightUnderWay));
+  }
+
+  /**
+   * So few writes that a renewal behind them loses only an eighth of its slack, even if the store
+   * executes one after the other.
+   */
+  private int affordable(long writeNanos) {
+    return (int) Math.max(1, Math.min(LARGEST_WINDOW, slackNanos() / 8 / Math.max(1, writeNanos)));
+  }
+
+  /** How long a renewal can take before the lease expires. */
+  private long slackNanos() {
+    double interval = (double) timing.renewEvery().toNanos() / timing.lease().toNanos();
+    return (long) (leaseNanos * (1 - Math.max(0.25, interval)));
+  }
+
+  /** Whether a node has lost so often that it writes even if another one has asked for a pause. */
+  public static boolean isStarving(int conflicts) {
+    return conflicts >= CONFLICTS;
+  }
+
+  /**
+   * The pause that a node asks of the others now, if any. It begins with four round trips, and
+   * doubles while it does not help, because a hint can be much slower than a write.
+   *
+   * @param conflicts in a row
+   */
+  public static OptionalLong turnNanos(int conflicts, long roundTripNanos) {
+    return isStarving(conflicts) && conflicts % CONFLICTS == 0
+        ? OptionalLong.of(roundTripNanos << Math.min(MOST_DOUBLINGS, 1 + conflicts / CONFLICTS))
+        : OptionalLong.empty();
+  }
+}

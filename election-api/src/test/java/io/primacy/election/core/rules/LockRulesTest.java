@@ -1,0 +1,95 @@
+package io.primacy.election.core.rules;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.entry;
+
+import io.primacy.election.core.record.ElectionRecord.Holder;
+import io.primacy.election.core.record.Line;
+import io.primacy.election.core.record.LockRecord;
+import io.primacy.election.core.rules.LockRules.Claimant;
+import io.primacy.election.core.rules.LockRules.Decision;
+import io.primacy.election.core.rules.LockRules.Place;
+import io.primacy.election.core.rules.LockRules.Wish;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class LockRulesTest {
+
+  private static final Claimant ME = new Claimant(new Holder("n1", 10, 5000), 11, true);
+
+  private static Wish wish(long request, String... keys) {
+    return new Wish(request, List.of(keys), "flow " + request, 99);
+  }
+
+  private static Decision decide(LockRecord record, Set<Holder> gone, List<Wish> wishes) {
+    return new LockRules(LockSafety.CHECKS, record, 50, ME, gone).decide(wishes);
+  }
+
+  @Test
+  void oneWriteRemovesAndAppendsClaimsAndKeepsWhatALaterVersionWrote() throws Exception {
+    String stored =
+        """
+        primacy/1
+        lock key=a node=n3 session=30 lease=5000ms request=1 token=40 at=1 owner=dead
+        lock key=b node=n2 session=20 lease=5000ms request=1 token=41 at=2 owner=alive mode=new
+        lock key=c node=n1 session=10 lease=5000ms generation=11 request=1 token=42 at=3 owner=done
+        lock key=d node=n1 session=10 lease=5000ms request=2 token=43 at=4 owner=doubtful
+        lock key=e node=n1 session=10 lease=5000ms generation=11 request=3 token=44 at=5 owner=held
+        lock key=b node=n1 session=10 lease=5000ms generation=11 request=4 token=45 at=6 owner=waits
+        future x=1
+        """;
+
+    Decision decision =
+        decide(
+            LockRecord.decode(stored.getBytes(UTF_8)),
+            Set.of(new Holder("n3", 30, 5000)),
+            List.of(wish(3, "e"), wish(4, "b"), wish(5, "e", "f"), wish(6, "f"), wish(7, "c")));
+
+    assertThat(new String(decision.next().encode(), UTF_8))
+        .isEqualTo(
+            """
+            primacy/1
+            lock key=b node=n2 session=20 lease=5000ms request=1 token=41 at=2 owner=alive mode=new
+            lock key=e node=n1 session=10 lease=5000ms generation=11 request=3 token=44 at=5 owner=held
+            lock key=b node=n1 session=10 lease=5000ms generation=11 request=4 token=45 at=6 owner=waits
+            lock key=c node=n1 session=10 lease=5000ms generation=11 request=7 token=50 at=99 owner=flow%207
+            lost node=n3 generation=30
+            lost node=n1 generation=10
+            future x=1
+            """);
+    assertThat(decision.places())
+        .containsOnly(
+            entry(3L, new Place.First(44)),
+            entry(4L, new Place.Behind(Set.of(new Holder("n2", 20, 5000)))),
+            entry(5L, new Place.BehindOwn()),
+            entry(6L, new Place.BehindOwn()),
+            entry(7L, new Place.Unwritten()));
+  }
+
+  @Test
+  void theFullestRecordFitsIntoEveryStore() {
+    List<LockRecord.Claim> dead = new ArrayList<>();
+    for (int i = 0; i <= LockRules.MOST_LOST; i++) {
+      Holder holder = new Holder("%0120d".formatted(i), Line.LARGEST_COUNT, 5000);
+      dead.addAll(wish(1, "a").claims(holder, Line.LARGEST_COUNT, 1));
+    }
+    Set<Holder> gone = dead.stream().map(LockRecord.Claim::holder).collect(Collectors.toSet());
+    List<Wish> wishes = IntStream.range(0, 1000).mapToObj(i -> wish(i, "\u20ac" + i)).toList();
+
+    Decision decision = decide(new LockRecord(dead, Map.of(), List.of()), gone, wishes);
+
+    assertThat(decision.next().encode().length)
+        .isBetween(LockRules.CLAIM_BYTES, StoredRecord.MAX_BYTES);
+    assertThat(decision.next().lost())
+        .hasSize(LockRules.MOST_LOST)
+        .doesNotContainKey(dead.get(0).holder().node());
+    assertThat(decision.places()).containsEntry(999L, new Place.NoRoom());
+  }
+}

@@ -1,0 +1,191 @@
+package io.primacy.election;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.primacy.election.spi.ElectionBackend;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.EventLoop;
+import io.primacy.election.spi.Registration;
+import io.primacy.election.tck.sim.SimulatedStore;
+import io.primacy.election.tck.sim.TestProvider;
+import io.primacy.election.tck.sim.VirtualTime;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What many locks cost the store, the heap and the session. */
+class LockLoadTest {
+
+  private static final Duration LEASE = SimulatedStore.LEASE;
+
+  private final VirtualTime time = VirtualTime.seeded(1);
+  private final SimulatedStore store = SimulatedStore.in(time);
+  private final EventLoop timers = time.newLoop("connection");
+  private final Map<RecordKey, Integer> sizes = new HashMap<>();
+  private final Elections node =
+      Elections.open(
+          ElectionsConfig.builder()
+              .node("n1")
+              .lease(LEASE)
+              .provider(new TestProvider(context -> new OneConnection(store.open(context))))
+              .build(),
+          time);
+  private Duration writeTime = Duration.ZERO;
+  private long lockCalls;
+  private long requested;
+  private long released;
+
+  /** Executes one write after the other, as an SQL store can, and counts what locks cost. */
+  private final class OneConnection implements ElectionBackend {
+
+    private final ElectionBackend backend;
+    private long busyUntil;
+
+    OneConnection(ElectionBackend backend) {
+      this.backend = backend;
+    }
+
+    @Override
+    public CompletionStage<Optional<StoredRecord>> read(RecordKey key) {
+      lockCalls += key.kind().equals("locks") ? 1 : 0;
+      return backend.read(key);
+    }
+
+    @Override
+    public CompletionStage<WriteOutcome> write(RecordKey key, long expected, byte[] value) {
+      if (key.kind().equals("locks")) {
+        lockCalls++;
+        sizes.put(key, value.length);
+      }
+      return afterEarlierWrites(() -> backend.write(key, expected, value));
+    }
+
+    private <T> CompletionStage<T> afterEarlierWrites(Supplier<CompletionStage<T>> call) {
+      long now = time.time().nanoTime();
+      busyUntil = Math.max(busyUntil, now) + writeTime.toNanos();
+      CompletableFuture<Void> turn = new CompletableFuture<>();
+      timers.schedule(Duration.ofNanos(busyUntil - now), () -> turn.complete(null));
+      return turn.thenCompose(ready -> call.get());
+    }
+
+    @Override
+    public Registration watch(RecordKey key, Hint hint) {
+      return backend.watch(key, hint);
+    }
+
+    @Override
+    public void close() {
+      backend.close();
+    }
+  }
+
+  /** Locks and releases new keys, one after the other, until so many have been requested. */
+  private void flow(String set, long keys) {
+    if (requested < keys) {
+      node.locks(set)
+          .tryLockAsync(Set.of("coin-" + requested++), "flow", ofSeconds(5))
+          .thenCompose(lock -> lock.orElseThrow().release())
+          .thenRun(() -> released++)
+          .whenComplete((done, failure) -> flow(set, keys));
+    }
+  }
+
+  private void lockNewKeys(int flows, long keys) {
+    for (int i = 0; i < flows; i++) {
+      flow("coins", keys);
+    }
+    assertThat(time.runUntil(() -> released == keys, Duration.ofHours(1))).isTrue();
+    time.advance(LEASE.multipliedBy(2));
+  }
+
+  @Test
+  void aFreeKeyCostsTwoCallsAndAnIdleSetNone() {
+    lockNewKeys(100, 1_000);
+    lockCalls = 0;
+    lockNewKeys(1, 1_100);
+
+    // Each bucket that it has used is read once more, in case it has been deleted meanwhile.
+    assertThat(lockCalls).isBetween(200L, 200L + 64);
+    lockCalls = 0;
+    time.advance(LEASE.multipliedBy(10));
+    assertThat(lockCalls).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {20, 150, 700, 1_800, 3_300})
+  void heavyLockingOnASlowConnectionCostsNoLease(int writeMillis) {
+    node.election("ledger").campaign(Candidacy.plain(), new RecordingContender());
+    time.advance(LEASE);
+    long session = node.session().incarnation();
+    writeTime = ofMillis(writeMillis);
+    time.advance(LEASE);
+
+    for (int i = 0; i < 400; i++) {
+      flow("set-" + i % 4, Long.MAX_VALUE);
+    }
+    time.advance(LEASE.multipliedBy(2));
+
+    assertThat(node.session().incarnation()).isEqualTo(session);
+    assertThat(node.session().state()).isEqualTo(SessionView.State.OPEN);
+    if (writeMillis <= 20) {
+      assertThat(released).isPositive();
+    }
+  }
+
+  @Test
+  void aStoreThatSlowsDownUnderLoadCostsNoLease() {
+    writeTime = ofMillis(10);
+    for (int i = 0; i < 400; i++) {
+      flow("set-" + i % 4, Long.MAX_VALUE);
+    }
+    time.advance(LEASE.dividedBy(2));
+    long session = node.session().incarnation();
+
+    writeTime = ofMillis(100);
+    time.advance(LEASE.multipliedBy(2));
+
+    assertThat(node.session().incarnation()).isEqualTo(session);
+    assertThat(node.session().state()).isEqualTo(SessionView.State.OPEN);
+  }
+
+  @Test
+  void manyKeysLeaveTheStoreNoLargerThanAThousandDo() {
+    lockNewKeys(100, 1_000);
+    Map<RecordKey, Integer> afterAThousand = Map.copyOf(sizes);
+    lockNewKeys(100, 5_000);
+
+    assertThat(sizes).hasSize(64).isEqualTo(afterAThousand);
+  }
+
+  @Test
+  @Tag("soak")
+  void aMillionKeysLeaveTheStoreAndTheHeapNoLargerThanAThousandDo() {
+    lockNewKeys(500, 1_000);
+    Map<RecordKey, Integer> afterAThousand = Map.copyOf(sizes);
+    long heap = usedHeap();
+    lockNewKeys(500, 1_000_000);
+    long growth = usedHeap() - heap;
+
+    System.out.printf("locks: a million keys changed the heap by %d bytes%n", growth);
+    assertThat(sizes).isEqualTo(afterAThousand);
+    // One object for each key would take 16 MB. The simulator's queue of events keeps its capacity.
+    assertThat(growth).isLessThan(1_000_000);
+  }
+
+  private static long usedHeap() {
+    System.gc();
+    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+  }
+}
