@@ -276,6 +276,10 @@ final class ReplicatedDatabase {
                 Optional.empty(),
                 true);
         isNeeded &= findings.cause().isPresent();
+        // As the SQL stores do: a process without an open session here cannot check in again.
+        if (checkedInAt != null && inspected.progress.isPresent()) {
+          checkedInAt = server;
+        }
       }
 
       @Override
