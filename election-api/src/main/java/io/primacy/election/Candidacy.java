@@ -102,7 +102,7 @@ public record Candidacy(
       } else if (Character.isSurrogate(value.charAt(i))) {
         // An unpaired surrogate would be read back from the store as a different character.
         throw new IllegalArgumentException(
-            "Attribute '" + key + "' has half a character at " + i + ": write whole characters.");
+            "Attribute '" + key + "' has an unpaired surrogate at index " + i + ": write whole characters.");
       }
     }
   }

@@ -284,7 +284,7 @@ final class ConfigReader {
                   problem(
                       key,
                       key
-                          + " is set, but the program already sets all times: remove one of the"
+                          + " is set, but the program already sets the timing: remove one of the"
                           + " two."));
       return givenTiming;
     }

@@ -63,7 +63,7 @@ public enum HandoverOutcome {
    * limit than this process.
    */
   NO_ANSWER(
-      "the leader did not answer in time; the request was taken back, but if the leader is already"
+      "the leader did not answer in time; the request was cancelled, but if the leader is already"
           + " stopping its work, the handover may still complete");
 
   private final String sentence;

@@ -54,7 +54,7 @@ public record JobRun(
     requireNonNull(result, "result");
     requireNonNull(schedule, "schedule");
     if (token < 0 || startedAt < 0 || tookMillis < 0 || missed < 0 || settledAt < 0 || nextAt < 0) {
-      throw new IllegalArgumentException("A run of a job contains no negative number.");
+      throw new IllegalArgumentException("A run of a job must not contain a negative number.");
     }
   }
 

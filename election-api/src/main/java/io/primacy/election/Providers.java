@@ -192,7 +192,7 @@ public final class Providers {
         + name
         + "': "
         + String.join(" and ", places)
-        + ". Leave one "
+        + ". Keep only one "
         + (place.equals(CLASS_PATH) ? "on " : "in ")
         + place
         + ".";

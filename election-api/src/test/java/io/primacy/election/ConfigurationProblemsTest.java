@@ -14,7 +14,7 @@ class ConfigurationProblemsTest extends LakeConfigurations {
   void nothingAtAllLacksANodeAndAProvider() {
     assertEquals(
         List.of(
-            "election.node is missing (the name of this node, the same over restarts).",
+            "election.node is missing (the name of this node, stable across restarts).",
             "election.provider is missing (the coordination service, for example zookeeper)."),
         problems(Map.of()));
   }
@@ -158,7 +158,7 @@ class ConfigurationProblemsTest extends LakeConfigurations {
     assertEquals(
         """
         Invalid configuration:
-          - election.node is missing (the name of this node, the same over restarts).
+          - election.node is missing (the name of this node, stable across restarts).
           - election.lake.conect is not a setting. Closest: election.lake.connect.
           - election.lake.connect is missing (where the service is).
           - election.timing.lease = 1ms: write 100ms to 600s.""",

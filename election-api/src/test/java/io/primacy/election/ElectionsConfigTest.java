@@ -229,7 +229,7 @@ class ElectionsConfigTest extends LakeConfigurations {
                     .set("election.timing.margin", "1s")
                     .build());
     assertEquals(
-        "election.timing.margin is set, but the program already sets all times: remove one of the"
+        "election.timing.margin is set, but the program already sets the timing: remove one of the"
             + " two.",
         failure.getMessage());
   }

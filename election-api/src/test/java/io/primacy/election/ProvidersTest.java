@@ -156,7 +156,7 @@ class ProvidersTest {
             + directory.resolve("a")
             + "/ and OtherSea in "
             + directory.resolve("b")
-            + "/. Leave one on the class path.",
+            + "/. Keep only one on the class path.",
         whyNot("sea"));
     assertEquals("lake", path.in(() -> Providers.onClassPath().get("lake").name()));
   }
@@ -257,7 +257,7 @@ class ProvidersTest {
             + a
             + "/ and Sea in "
             + b
-            + "/. Leave one in a folder of /backends.",
+            + "/. Keep only one in a folder of /backends.",
         assertThrows(ConfigurationException.class, () -> inFolders(a, b).get("sea")).getMessage());
     assertEquals(
         "No election provider named 'raft'. Found: cove. Add primacy-election-raft to a folder of"

@@ -90,7 +90,7 @@ class ValuesTest {
   @Test
   void anAttributeIsTextThatCanBeStored() {
     assertEquals(
-        "Attribute 'zone' has half a character at 1: write whole characters.",
+        "Attribute 'zone' has an unpaired surrogate at index 1: write whole characters.",
         refusal(() -> Candidacy.plain().withAttributes(Map.of("zone", "a\ud83d"))));
     Map<String, String> whole = Map.of("zone", "a\ud83d\ude00\n%=");
     assertEquals(whole, Candidacy.plain().withAttributes(whole).attributes());

@@ -10,10 +10,10 @@ import java.util.List;
 public final class GeneralSettings {
 
   public static final Setting<String> NODE =
-      Setting.text("node", "the name of this node, the same over restarts")
+      Setting.text("node", "the name of this node, stable across restarts")
           .checked(GeneralSettings::requireName);
   public static final Setting<String> APPLICATION =
-      Setting.text("application", "names nodes that have no name of their own")
+      Setting.text("application", "the prefix for nodes that have no configured name")
           .checked(GeneralSettings::requireApplicationName)
           .optional();
   public static final Setting<String> NAMESPACE =
@@ -43,9 +43,9 @@ public final class GeneralSettings {
       Setting.duration("timing.longest-lease", "the longest lease, with lease = auto")
           .withDefault(Interruptions.LONGEST_LEASE);
   public static final Setting<Duration> RENEW_EVERY =
-      Setting.duration("timing.renew-every", "from one renewal to the next").optional();
+      Setting.duration("timing.renew-every", "the interval between renewals").optional();
   public static final Setting<Duration> CALL_TIMEOUT =
-      Setting.duration("timing.call-timeout", "the bound on one call to the store").optional();
+      Setting.duration("timing.call-timeout", "the timeout for one call to the store").optional();
   public static final Setting<Double> CLOCK_DRIFT =
       Setting.of(
               "timing.clock-drift",
@@ -58,7 +58,7 @@ public final class GeneralSettings {
               "timing.margin", "extra time that other nodes wait after a lease has expired")
           .optional();
   public static final Setting<Duration> STAGGER =
-      Setting.duration("timing.stagger", "how long a candidate lets the better one go first")
+      Setting.duration("timing.stagger", "the head start that a candidate gives to a better one")
           .optional();
   public static final Setting<Duration> DRAIN_LIMIT =
       Setting.duration("timing.drain-limit", "how long a leader may take to finish").optional();

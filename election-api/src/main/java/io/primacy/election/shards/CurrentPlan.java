@@ -111,7 +111,7 @@ final class CurrentPlan {
             + group.name()
             + " is not a plan of this group: "
             + why
-            + ". All shards stay where they are. Update this node if a later version wrote the"
+            + ". All shards stay where they are. Upgrade this node if a newer release wrote the"
             + " record; otherwise delete it, and the planner writes it again.");
   }
 }

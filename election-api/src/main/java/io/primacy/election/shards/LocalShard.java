@@ -197,7 +197,7 @@ final class LocalShard implements DrainQueue.Waiter {
           Level.WARNING,
           "This node cannot become a candidate for shard "
               + election.name()
-              + " and tries again: "
+              + " and will retry: "
               + failure.getMessage());
     }
     priority = Optional.empty();

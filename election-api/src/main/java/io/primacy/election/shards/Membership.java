@@ -128,7 +128,8 @@ final class Membership {
   /** Becomes ineligible, which asks the planner to find new owners for this node's shards. */
   void startLeaving() {
     leavingSince = Optional.of(context.time().nanoTime());
-    joined.completeExceptionally(new ElectionException("This node left the group before."));
+    joined.completeExceptionally(
+        new ElectionException("This node left the group before it had joined."));
     if (!refused) {
       election.eligible(false);
     }

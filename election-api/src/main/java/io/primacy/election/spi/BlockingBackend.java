@@ -256,14 +256,13 @@ public final class BlockingBackend implements ElectionBackend {
     abandoned.addAll(List.of(old.thread, closer));
     LOG.log(
         old.reason.isEmpty() ? Level.WARNING : Level.DEBUG, // Warn only once per outage.
-        "{0}: a new connection replaces one without an answer{1}.",
+        "{0}: replacing a connection that does not respond{1}.",
         store,
         reason);
     if (abandoned.size() >= MAX_ABANDONED) {
       LOG.log(
           Level.WARNING,
-          "{0}: {1} threads wait for the client library, which does not return. Until one of them"
-              + " ends, no connection is replaced.",
+          "{0}: {1} threads are stuck in the client library. No connection is replaced until one of them returns.",
           store,
           abandoned.size());
     }
@@ -372,7 +371,7 @@ public final class BlockingBackend implements ElectionBackend {
     synchronized (this) {
       if (waiting.size() >= MAX_WAITING) {
         return CompletableFuture.failedFuture(
-            new BackendException(MAX_WAITING + " calls wait already; " + named(state())));
+            new BackendException(MAX_WAITING + " calls are already queued; " + named(state())));
       }
       waiting.put(result, call);
     }
@@ -472,7 +471,7 @@ public final class BlockingBackend implements ElectionBackend {
     private void begin(Collection<? extends CompletableFuture<?>> calls) {
       synchronized (BlockingBackend.this) {
         if (worker != this) {
-          throw new IllegalStateException("Another thread replaces this one");
+          throw new IllegalStateException("Another thread has replaced this one");
         }
         executing = List.copyOf(calls);
       }

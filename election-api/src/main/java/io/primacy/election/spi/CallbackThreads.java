@@ -133,7 +133,7 @@ final class CallbackThreads implements Executor, AutoCloseable {
         Threads.tryToLog(
             LOG,
             Level.WARNING,
-            "Cannot create another thread for callbacks; the existing ones run them",
+            "Cannot create another thread for callbacks; the existing threads will run them",
             e);
       }
       return false;

@@ -45,6 +45,11 @@ public final class ShortFile {
 
   private static IOException tooLong(Path file, String size, int most) {
     return new IOException(
-        file + " has " + size + " bytes; at most " + most + " are read. Name the right file");
+        file
+            + " has "
+            + size
+            + " bytes; at most "
+            + most
+            + " are read. Check that this is the right file");
   }
 }

@@ -23,7 +23,8 @@ final class ShortFileTest {
     assertArrayEquals(new byte[] {1, 2, 3}, ShortFile.read(file, 3));
     IOException refused = assertThrows(IOException.class, () -> ShortFile.read(file, 2));
     assertEquals(
-        file + " has 3 bytes; at most 2 are read. Name the right file", refused.getMessage());
+        file + " has 3 bytes; at most 2 are read. Check that this is the right file",
+        refused.getMessage());
   }
 
   @Test

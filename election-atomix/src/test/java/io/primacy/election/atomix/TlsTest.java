@@ -166,7 +166,7 @@ final class TlsTest {
                 TestVoters.open(
                     "client", Map.of("members", "w=127.0.0.1:9", "tls-keystore", "keys.p12")));
 
-    assertThat(refused.getMessage()).contains("give both");
+    assertThat(refused.getMessage()).contains("set both");
   }
 
   private static List<String> warnings(ElectionBackend backend) {

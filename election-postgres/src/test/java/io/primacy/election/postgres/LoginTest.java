@@ -43,7 +43,7 @@ final class LoginTest {
 
     assertEquals(
         image
-            + " has 100000000 bytes; at most 4194304 are read. Name the right file with "
+            + " has 100000000 bytes; at most 4194304 are read. Check that this is the right file with "
             + option
             + " in the URL of the database.",
         assertThrows(SQLException.class, () -> Login.open(login)).getMessage());

@@ -508,7 +508,7 @@ final class TlsTest {
                 TestVoters.open(
                     "client", Map.of("connect", "127.0.0.1:9", "tls-keystore", "keys.p12")));
 
-    assertThat(refused.getMessage()).contains("give both");
+    assertThat(refused.getMessage()).contains("set both");
   }
 
   private TestVoters votersWith(String keys) throws Exception {

@@ -192,7 +192,7 @@ final class ZookeeperSettingsTest {
     for (String setting : List.of("tls-keystore", "tls-truststore")) {
       requireRefused(
           image
-              + " has 100000000 bytes; at most 4194304 are read. Name the right file in"
+              + " has 100000000 bytes; at most 4194304 are read. Check that this is the right file in"
               + " election.zookeeper.tls-keystore or tls-truststore.",
           "tls",
           "true",

@@ -57,7 +57,7 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
     if (!warned.getAndSet(true)) {
       LOG.log(
           Level.WARNING,
-          "The executor for callbacks rejects a task; rejected tasks run on threads of their own",
+          "The callback executor rejected a task; rejected tasks run on their own threads",
           why);
     }
     try {

@@ -78,7 +78,7 @@ final class ElectionList {
           }
         },
         why -> {
-          logOnce(why.getMessage() + " This is repeated every minute.");
+          logOnce(why.getMessage() + " Retrying every minute.");
           timer.atLatest(context.now() + DELAY.toNanos());
         });
   }

@@ -162,8 +162,7 @@ final class HandoverCall implements RecordClient.Listener<ElectionRecord> {
 
   private ElectionException notTakenBack(ElectionException why) {
     return new ElectionException(
-        "The leader did not answer the request, and it may still take effect, because it cannot be"
-            + " taken back."
+        "The leader did not answer the request, and it may still take effect, because it could not be cancelled."
             + context
                 .store()
                 .failures()

@@ -141,13 +141,13 @@ final class LeadershipRunner {
   private static String sentence(EndReason reason) {
     return switch (reason) {
       case WITHDRAWN -> "it was withdrawn";
-      case HANDED_OVER -> "it hands over";
-      case CLOSED -> "it stops";
-      case NOT_ELIGIBLE -> "it may not lead any more, for example because of a health check";
+      case HANDED_OVER -> "it is handing over";
+      case CLOSED -> "it is shutting down";
+      case NOT_ELIGIBLE -> "it is no longer eligible, for example because of a health check";
       case DRAINED -> "an operator drained it";
       case CONTENDER_FAILED -> "its work did not start";
       case LEASE_EXPIRED -> "it could not renew its session";
-      case FENCED -> "its session was ended by others";
+      case FENCED -> "its session was closed or replaced by another process";
       case SUPERSEDED -> "the store names another leader, or a higher token";
       case RECORD_LOST -> "the record of the election was deleted or cannot be read";
       case FAILED -> "its event loop failed";

@@ -73,9 +73,9 @@ final class NodeFailure {
           new ElectionException(
               "The elections of node '"
                   + session.node()
-                  + "' failed and end: "
+                  + "' have failed and stopped: "
                   + cause
-                  + ". Close them and open new ones, or start the process again.",
+                  + ". Close them and open new ones, or restart the process.",
               cause);
       lifecycle.markFailed(why);
     }

@@ -102,7 +102,7 @@ final class NodeShutdown {
     } catch (TimeoutException e) {
       LOG.log(Level.WARNING, "Closing the elections took longer than its limit of " + limit);
     } catch (ExecutionException e) {
-      throw new IllegalStateException("Never completed exceptionally", e);
+      throw new IllegalStateException("Closing never completes exceptionally", e);
     }
   }
 

@@ -207,7 +207,7 @@ final class Participation
     if (steps == MAX_STEPS) {
       LOG.log(
           Level.ERROR,
-          "The decisions of election " + name + " do not end; please report this state: " + state);
+          "The decisions of election " + name + " do not converge; please report this state: " + state);
     }
     advanceHandovers(rules);
     Set<String> nodes = new HashSet<>(rules.watchedNodes(state, watchesMembers));

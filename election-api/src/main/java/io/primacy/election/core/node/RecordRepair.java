@@ -221,8 +221,7 @@ final class RecordRepair {
         new ElectionException(
             "The record "
                 + key
-                + " has changed: something else still writes it. It was not replaced. Find out what"
-                + " writes it, then start again."));
+                + " has changed: something else still writes it. It was not replaced. Find out what writes it, then try again."));
   }
 
   private void startLimit() {
@@ -250,7 +249,7 @@ final class RecordRepair {
                     .map(why -> " " + RecordUpdate.withoutFullStop(why) + ".")
                     .orElse("")
                 + (mayBeReplaced
-                    ? " The record may or may not be replaced: start again."
+                    ? " The record may or may not have been replaced: try again."
                     : " Nothing was changed.")));
   }
 

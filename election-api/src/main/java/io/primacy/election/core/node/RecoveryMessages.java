@@ -37,7 +37,7 @@ final class RecoveryMessages {
       return obstacle(rules, blocked);
     }
     if (!(next instanceof Decision.Wait wait)) {
-      return "A running node does that by itself if it is safe; without one, run 'primacy accept'.";
+      return "A running node does that automatically if it is safe; without one, run 'primacy accept'.";
     }
     String waiting =
         "The recovery is under way, because %s. It waits %s for the last lease to run out."
@@ -59,7 +59,7 @@ final class RecoveryMessages {
               + String.join(", ", blocked.names())
               + " or make it read-only.";
       case MAY_BE_REPLICA ->
-          "This server already accepted writes beside the primary, so it may still be a replica,"
+          "This server already accepted writes alongside the primary, so it may still be a replica,"
               + " or a former primary. Bring the primary back. If this server has replaced it, "
               + ACCEPT;
       case MANUAL -> "The setting recovery is manual, so " + ACCEPT;

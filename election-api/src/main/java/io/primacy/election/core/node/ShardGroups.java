@@ -36,7 +36,7 @@ final class ShardGroups implements ShardGroupContext.Host {
         (name, joined) -> {
           if (joined != null) {
             throw new IllegalStateException(
-                "This node is a member of shard group '" + name + "' already: close it first.");
+                "This node is already a member of shard group '" + name + "': close it first.");
           }
           return new LocalShards(group, workers, new ShardGroupContext(this, context), rules);
         });

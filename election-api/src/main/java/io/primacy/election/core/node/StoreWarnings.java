@@ -54,7 +54,7 @@ final class StoreWarnings {
             why -> {
               if (!failureLogged && !lifecycle.isClosing()) {
                 failureLogged = true;
-                LOG.log(Level.WARNING, why.getMessage() + " This is repeated until it succeeds.");
+                LOG.log(Level.WARNING, why.getMessage() + " Retrying until it succeeds.");
               }
               context.loop().schedule(RETRY_AFTER, this::check);
             });

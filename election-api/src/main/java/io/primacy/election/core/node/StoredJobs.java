@@ -113,7 +113,7 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
     return node.callUntilClosed(
         result -> {
           if (waiting.size() >= MOST_WAITING) {
-            fail(result, new ElectionException("Too many changes of " + key + " wait already."));
+            fail(result, new ElectionException("Too many changes of " + key + " are already queued."));
             return;
           }
           waiting.add(new Change(leadership, job, expected, next, result));

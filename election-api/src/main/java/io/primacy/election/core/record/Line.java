@@ -186,7 +186,7 @@ public record Line(String word, Map<String, String> values) {
         int high = complete ? Character.digit(bytes[i + 1], 16) : -1;
         int low = complete ? Character.digit(bytes[i + 2], 16) : -1;
         if (high < 0 || low < 0) {
-          throw new UnreadableRecordException("'" + shorten(text) + "' has a wrong %xx");
+          throw new UnreadableRecordException("'" + shorten(text) + "' has an invalid %xx escape");
         }
         next = (byte) (high << 4 | low);
         i += 2;

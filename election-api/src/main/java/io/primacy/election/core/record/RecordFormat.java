@@ -35,7 +35,7 @@ public record RecordFormat<T>(
           T content = decoder.decode(bytes);
           if (isBlocked.test(content)) {
             throw new UnreadableRecordException(
-                "it is full or has the largest possible number, so nothing can follow");
+                "it is full or its counter is exhausted, so no leader or session can follow");
           }
           return content;
         },

@@ -59,7 +59,7 @@ final class StoreCalls {
       send(call);
     } else if (waiting.size() >= MOST_WAITING) {
       loop.execute(
-          () -> then.accept(null, BackendException.refused(MOST_WAITING + " calls wait already")));
+          () -> then.accept(null, BackendException.refused(MOST_WAITING + " calls are already queued")));
     } else {
       waiting.add(call);
     }

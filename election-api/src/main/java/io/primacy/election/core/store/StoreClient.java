@@ -236,12 +236,12 @@ public final class StoreClient {
             + key
             + " at version "
             + expected
-            + ", which cannot be; run the compatibility kit on it";
+            + ", which is impossible; run the compatibility kit on it";
     LOG.log(Level.ERROR, message);
     return new WriteOutcome.Unknown(new BackendException(message));
   }
 
   private static Throwable cause(@Nullable Throwable failure) {
-    return failure != null ? failure : new BackendException("The backend answered nothing");
+    return failure != null ? failure : new BackendException("The backend returned no result");
   }
 }

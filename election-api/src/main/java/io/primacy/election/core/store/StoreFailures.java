@@ -195,7 +195,7 @@ public final class StoreFailures {
       LOG.log(level, failure.toString());
       if (logged.size() == MOST_LOGGED) {
         LOG.log(
-            level, "Many records cannot be read or written; no more are named within this hour");
+            level, "Many records cannot be read or written; further failures are not logged for up to an hour");
       }
     }
   }

@@ -112,7 +112,7 @@ public final class DataDirectory implements AutoCloseable {
               + path
               + ": "
               + e
-              + ". Give this user the right to write there, or change "
+              + ". Give this user write permission there, or change "
               + owner.option(owner.setting())
               + ".",
           e);
@@ -161,7 +161,7 @@ public final class DataDirectory implements AutoCloseable {
       LOGGER.log(
           Level.WARNING,
           "Other users of this machine may be able to read {0}, and the permissions cannot be"
-              + " changed: {1}. Make it accessible to this process'' user only.",
+              + " changed: {1}. Make it accessible only to the user that runs this process.",
           path,
           e);
     }

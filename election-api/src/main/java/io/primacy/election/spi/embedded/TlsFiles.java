@@ -120,8 +120,7 @@ public final class TlsFiles<T> {
       throw new BackendException(
           "TLS needs both "
               + prefix
-              + "tls-keystore and tls-truststore, because both sides show a certificate; give"
-              + " both.");
+              + "tls-keystore and tls-truststore, because both sides present a certificate; set both.");
     }
     try {
       return Optional.of(new TlsFiles<>(settings, keys.get(), trusted.get(), check, factory));

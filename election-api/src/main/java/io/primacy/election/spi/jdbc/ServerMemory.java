@@ -87,7 +87,7 @@ public final class ServerMemory {
             + " may lack commits that Primacy relies on: "
             + found
             + ". No node leads until an administrator accepts this server. Stop the old server for"
-            + " good, then execute the following. It begins with a wait of "
+            + " good, then execute the following. It first waits for "
             + secondsToWait
             + " s, because a leader can lead for one lease without a server. Increase the number if"
             + " a node has a longer lease than this one.\n"

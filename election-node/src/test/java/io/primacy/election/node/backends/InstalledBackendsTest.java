@@ -131,7 +131,7 @@ class InstalledBackendsTest {
             + first.resolve("lake/lake.jar")
             + " and vendor.Lake in "
             + second.resolve("lake/lake.jar")
-            + ". Leave one in a folder of its own in "
+            + ". Keep only one in a folder of its own in "
             + first
             + " or "
             + second

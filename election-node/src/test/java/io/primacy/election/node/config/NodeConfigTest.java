@@ -130,7 +130,7 @@ class NodeConfigTest {
         """;
     assertEquals(
         List.of(
-            "node.conf: election.node is missing (the name of this node, the same over restarts).",
+            "node.conf: election.node is missing (the name of this node, stable across restarts).",
             "node.conf: election.zookeeper.connect is missing (the ensemble, as host:port,host:port,"
                 + " with /path behind it for a chroot).",
             "node.conf:3: election.nod is not a setting. Closest: election.node.",

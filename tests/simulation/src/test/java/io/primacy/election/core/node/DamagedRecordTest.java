@@ -194,7 +194,7 @@ class DamagedRecordTest {
   @Test
   void anEscapeHasTwoDigits() {
     for (String wrong : List.of("%", "b%2", "%2x", "%%20", "%zz")) {
-      assertEquals("'" + wrong + "' has a wrong %xx", whyElection("b%20c", wrong));
+      assertEquals("'" + wrong + "' has an invalid %xx escape", whyElection("b%20c", wrong));
     }
     assertEquals("it is not UTF-8 text", whyElection("b%20c", "%ff"));
   }

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
 class LoopFailureTest extends ManualNodeFixture {
 
   private static final String WHY =
-      "The elections of node 'n1' failed and end: java.lang.OutOfMemoryError: thrown by a test."
-          + " Close them and open new ones, or start the process again.";
+      "The elections of node 'n1' have failed and stopped: java.lang.OutOfMemoryError: thrown by a test."
+          + " Close them and open new ones, or restart the process.";
 
   private final List<String> told = new ArrayList<>();
   private final Contender contender =

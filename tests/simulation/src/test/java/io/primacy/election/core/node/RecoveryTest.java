@@ -245,7 +245,7 @@ class RecoveryTest {
     cluster.living().forEach(process -> process.machine.kill());
     Server promoted = failOver();
 
-    assertPending("A running node does that by itself");
+    assertPending("A running node does that automatically");
     cluster.run(3 * LEASE);
 
     assertEquals(1, promoted.past.size());

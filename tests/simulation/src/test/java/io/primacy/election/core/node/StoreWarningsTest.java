@@ -88,7 +88,7 @@ class StoreWarningsTest extends ManualNodeFixture {
     campaign();
     assertThat(node.election("ledger").leadership()).isPresent();
     String failure =
-        "The request to the store for warnings failed: No answer. This is repeated until it succeeds.";
+        "The request to the store for warnings failed: No answer. Retrying until it succeeds.";
     assertEquals(List.of(failure), logged());
     store.warnings = CompletableFuture::new; // Never answers, and blocks nothing.
     pass(90_000);

@@ -237,7 +237,7 @@ class StoreClientTest {
   @Test
   void impossibleOutcomesAreUnknown() {
     String end = " to a write of elections/ledger at version ";
-    String advice = ", which cannot be; run the compatibility kit on it";
+    String advice = ", which is impossible; run the compatibility kit on it";
     assertEquals(
         "The backend answered Committed[version=7]" + end + 7 + advice,
         disbelieved(7, new WriteOutcome.Committed(7)));
