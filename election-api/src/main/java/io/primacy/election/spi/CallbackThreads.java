@@ -10,14 +10,15 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A thread pool for user code. It stays small, and adds a thread only when tasks block.
  *
  * <p>Two workers serve any number of elections. When no task was taken from the queue for {@link
- * #PATIENCE_NANOS}, every worker is stuck in user code and the watcher starts one more, up to
- * {@link #MOST_WORKERS}.
+ * #BLOCKED_AFTER_NANOS}, every worker is stuck in user code and the watcher starts one more, up to
+ * {@link #MAX_WORKERS}.
  *
  * <p>A leader must be told that its leadership has ended, even if the process cannot create any
  * more threads. Therefore the watcher exists from the beginning, the first two workers stay until
@@ -30,14 +31,18 @@ final class CallbackThreads implements Executor, AutoCloseable {
   private static final int WORKERS = 2;
 
   /** Once this many callbacks are blocked, later ones wait. */
-  private static final int MOST_WORKERS = 512;
+  private static final int MAX_WORKERS = 512;
 
-  private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long BLOCKED_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final long FOREVER = Long.MAX_VALUE;
 
   private final String name;
   private final TimeSource time;
   private final ThreadFactory factory;
+
+  // Allocated up front, because a thread can start when memory has run out.
+  private final Supplier<@Nullable Runnable> workerTasks = this::next;
+  private final Supplier<@Nullable Runnable> watcherTasks = this::overdue;
 
   private final Object lock = new Object();
   private final ArrayDeque<Runnable> queue = new ArrayDeque<>(); // Guarded by lock.
@@ -45,8 +50,8 @@ final class CallbackThreads implements Executor, AutoCloseable {
   private int idle; // Guarded by lock.
   private int started; // Guarded by lock.
   private long lastTaken; // Guarded by lock.
-  private boolean watched; // Guarded by lock.
-  private @Nullable Thread restingWatcher; // Guarded by lock.
+  private boolean watcherRunning; // Guarded by lock.
+  private @Nullable Thread idleWatcher; // Guarded by lock.
   private boolean closed; // Guarded by lock.
   private boolean warned; // Guarded by lock.
 
@@ -60,7 +65,7 @@ final class CallbackThreads implements Executor, AutoCloseable {
     this.factory = factory;
     synchronized (lock) {
       Threads.newDaemon(factory, ThreadNames.callbackWatcher(name), this::watch).start();
-      watched = true;
+      watcherRunning = true;
     }
   }
 
@@ -78,11 +83,11 @@ final class CallbackThreads implements Executor, AutoCloseable {
       }
       queue.add(task);
       // The watcher may have exited after close().
-      watched = watched || start(ThreadNames.callbackWatcher(name), this::watch);
+      watcherRunning = watcherRunning || start(ThreadNames.callbackWatcher(name), this::watch);
       if (idle < queue.size() && workers < WORKERS) {
         startWorker();
       }
-      if (workers == 0 && !watched) {
+      if (workers == 0 && !watcherRunning) {
         queue.removeLast();
         throw new RejectedExecutionException("The threads " + name + " have ended");
       }
@@ -109,8 +114,8 @@ final class CallbackThreads implements Executor, AutoCloseable {
 
   /* Called with the lock held. */
   private void wakeWatcher() {
-    LockSupport.unpark(restingWatcher);
-    restingWatcher = null;
+    LockSupport.unpark(idleWatcher);
+    idleWatcher = null;
   }
 
   /* Called with the lock held. Returns whether a worker was started. */
@@ -141,11 +146,11 @@ final class CallbackThreads implements Executor, AutoCloseable {
   }
 
   private void work() {
-    Threads.runAll(this::next, LOG, Level.WARNING, "A callback failed");
+    Threads.runAll(workerTasks, LOG, Level.WARNING, "A callback failed");
   }
 
   private void watch() {
-    Threads.runAll(this::overdue, LOG, Level.WARNING, "A callback failed");
+    Threads.runAll(watcherTasks, LOG, Level.WARNING, "A callback failed");
   }
 
   /* Returns the next task, or null if the worker should exit. A worker exits in no other way. */
@@ -171,16 +176,16 @@ final class CallbackThreads implements Executor, AutoCloseable {
    */
   private @Nullable Runnable overdue() {
     while (true) {
-      boolean rests;
+      boolean isIdle;
       synchronized (lock) {
-        rests = queue.isEmpty();
-        restingWatcher = rests ? Thread.currentThread() : null;
-        if (rests && closed) {
-          watched = false;
+        isIdle = queue.isEmpty();
+        idleWatcher = isIdle ? Thread.currentThread() : null;
+        if (isIdle && closed) {
+          watcherRunning = false;
           return null;
         }
-        boolean stuck = !rests && idle == 0 && time.nanoTime() - lastTaken >= PATIENCE_NANOS;
-        if (stuck && workers < MOST_WORKERS) {
+        boolean stuck = !isIdle && idle == 0 && time.nanoTime() - lastTaken >= BLOCKED_AFTER_NANOS;
+        if (stuck && workers < MAX_WORKERS) {
           lastTaken = time.nanoTime();
           if (!startWorker()) {
             return queue.poll();
@@ -188,7 +193,7 @@ final class CallbackThreads implements Executor, AutoCloseable {
         }
       }
       // Waiting on the lock would steal notifications from the workers, and a latch needs memory.
-      LockSupport.parkNanos(this, rests ? FOREVER : PATIENCE_NANOS);
+      LockSupport.parkNanos(this, isIdle ? FOREVER : BLOCKED_AFTER_NANOS);
       Thread.interrupted();
     }
   }

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,10 +38,11 @@ final class ThreadLoop implements EventLoop {
   private final Object lock = new Object();
   private final ArrayDeque<Entry> tasks = new ArrayDeque<>(); // Guarded by lock.
   private final TreeSet<Entry> delayed = new TreeSet<>(BY_TIME); // Guarded by lock.
-  private long given; // Guarded by lock.
+  private long submitted; // Guarded by lock.
   private boolean closed; // Guarded by lock.
   private boolean sleeps; // Guarded by lock.
   private long wakesAt; // Guarded by lock.
+  private final Supplier<@Nullable Runnable> dueTasks = this::next; // Allocated up front.
   private final Thread thread;
 
   ThreadLoop(String name) {
@@ -55,7 +57,7 @@ final class ThreadLoop implements EventLoop {
         LOG.log(Level.TRACE, "Dropped a task: the loop is closed");
         return;
       }
-      tasks.add(new Entry(System.nanoTime(), given++, task));
+      tasks.add(new Entry(System.nanoTime(), submitted++, task));
       if (!sleeps) {
         return;
       }
@@ -73,7 +75,7 @@ final class ThreadLoop implements EventLoop {
       if (closed) {
         return () -> {};
       }
-      entry = new Entry(System.nanoTime() + nanos, given++, task);
+      entry = new Entry(System.nanoTime() + nanos, submitted++, task);
       delayed.add(entry);
       // Wake the thread only if needed: every store call sets a timer, and few of them are due
       // next.
@@ -106,7 +108,7 @@ final class ThreadLoop implements EventLoop {
 
   private void work() {
     Threads.runAll(
-        this::next, LOG, Level.ERROR, "A task of the event loop failed; please report this");
+        dueTasks, LOG, Level.ERROR, "A task of the event loop failed; please report this");
   }
 
   /* Blocks until a task is due. Returns null once the loop is closed. */
