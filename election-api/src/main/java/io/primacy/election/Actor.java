@@ -28,7 +28,7 @@ public record Actor(String name, String reason) {
       problem = "is blank";
     } else if (text.length() > longest) {
       problem = "has " + text.length() + " characters";
-    } else if (text.codePoints().anyMatch(Actor::isOdd)) {
+    } else if (text.codePoints().anyMatch(Actor::isUnprintable)) {
       problem = "has a character that cannot be printed";
     }
     if (!problem.isEmpty()) {
@@ -43,7 +43,7 @@ public record Actor(String name, String reason) {
     }
   }
 
-  private static boolean isOdd(int character) {
+  private static boolean isUnprintable(int character) {
     return switch (Character.getType(character)) {
       case Character.CONTROL,
           Character.FORMAT,

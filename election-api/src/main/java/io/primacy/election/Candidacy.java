@@ -27,7 +27,7 @@ public record Candidacy(
   public static final int LOWEST = -1_000;
   public static final int HIGHEST = 1_000;
 
-  private static final int MOST_ATTRIBUTES = 16;
+  private static final int MAX_ATTRIBUTES = 16;
   private static final int LONGEST_VALUE = 200;
 
   private static final Candidacy PLAIN = new Candidacy(0, true, Map.of());
@@ -36,9 +36,9 @@ public record Candidacy(
     requirePriority(priority);
     requireNonNull(attributes, "attributes");
     requireNonNull(failback, "failback");
-    if (attributes.size() > MOST_ATTRIBUTES) {
+    if (attributes.size() > MAX_ATTRIBUTES) {
       throw new IllegalArgumentException(
-          attributes.size() + " attributes: give at most " + MOST_ATTRIBUTES + ".");
+          attributes.size() + " attributes: give at most " + MAX_ATTRIBUTES + ".");
     }
     attributes.forEach(Candidacy::check);
     attributes = java.util.Collections.unmodifiableMap(new TreeMap<>(attributes));
@@ -102,7 +102,11 @@ public record Candidacy(
       } else if (Character.isSurrogate(value.charAt(i))) {
         // An unpaired surrogate would be read back from the store as a different character.
         throw new IllegalArgumentException(
-            "Attribute '" + key + "' has an unpaired surrogate at index " + i + ": write whole characters.");
+            "Attribute '"
+                + key
+                + "' has an unpaired surrogate at index "
+                + i
+                + ": write whole characters.");
       }
     }
   }

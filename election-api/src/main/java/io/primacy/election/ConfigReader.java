@@ -73,10 +73,10 @@ final class ConfigReader {
     Map<String, String> ofProvider =
         providerName.isEmpty() ? Map.of() : take(PREFIX + providerName + ".");
     Map<String, String> ofElection = take(PREFIX);
-    raw.keySet().forEach(key -> problem(key, stranger(key)));
+    raw.keySet().forEach(key -> problem(key, unknownKeyMessage(key)));
     List<Problem> whyNoProvider = new ArrayList<>();
     ElectionProvider provider = provider(providerName, whyNoProvider);
-    leaveOutProviders(ofElection, provider);
+    removeOtherProviders(ofElection, provider);
     Settings general = Settings.check(PREFIX, declarations(ofElection), ofElection, this::problem);
     problems.addAll(whyNoProvider);
     boolean timesRead = problems.stream().noneMatch(problem -> problem.key().startsWith(TIMING));
@@ -140,7 +140,7 @@ final class ConfigReader {
    * reports misspelt provider names. If no provider was chosen, only that is reported, because any
    * of these settings could be correct.
    */
-  private void leaveOutProviders(Map<String, String> keys, @Nullable ElectionProvider chosen) {
+  private void removeOtherProviders(Map<String, String> keys, @Nullable ElectionProvider chosen) {
     Set<String> general = new TreeSet<>();
     GeneralSettings.ALL.forEach(setting -> general.add(setting.name()));
     for (String key : List.copyOf(keys.keySet())) {
@@ -176,7 +176,7 @@ final class ConfigReader {
     problems.add(new Problem(key, sentence));
   }
 
-  private static String stranger(String key) {
+  private static String unknownKeyMessage(String key) {
     Set<String> known = new TreeSet<>();
     GeneralSettings.ALL.forEach(setting -> known.add(PREFIX + setting.name()));
     String hint =
@@ -245,7 +245,7 @@ final class ConfigReader {
         return;
       }
       if (keys.contains(SHORTEST_LEASE.name())) {
-        problems.addAll(Timing.notShortest(shortest, longest));
+        problems.addAll(Timing.shortestLeaseProblems(shortest, longest));
       } else if (longest.compareTo(shortest) < 0) {
         String key = PREFIX + LONGEST_LEASE.name();
         problem(
@@ -303,7 +303,7 @@ final class ConfigReader {
     List<Problem> wrong =
         Timing.outOfBounds(lease, renewEvery, callTimeout, drift, margin, stagger, drainLimit);
     if (wrong.isEmpty() && timesRead) {
-      wrong = Timing.unfit(lease, renewEvery, callTimeout);
+      wrong = Timing.contradictions(lease, renewEvery, callTimeout);
     }
     problems.addAll(adapts ? wrong.stream().map(ConfigReader::ofLongestLease).toList() : wrong);
     return problems.isEmpty()

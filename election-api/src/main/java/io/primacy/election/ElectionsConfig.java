@@ -291,8 +291,8 @@ public final class ElectionsConfig {
       requireNonNull(shortest, "shortest");
       List<Problem> problems =
           Timing.isLease(requireNonNull(longest, "longest"))
-              ? Timing.notShortest(shortest, longest)
-              : List.of(ConfigReader.ofLongestLease(Timing.notALease(longest)));
+              ? Timing.shortestLeaseProblems(shortest, longest)
+              : List.of(ConfigReader.ofLongestLease(Timing.invalidLease(longest)));
       if (!problems.isEmpty()) {
         throw ConfigurationException.of(problems);
       }

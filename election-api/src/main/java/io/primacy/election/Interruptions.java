@@ -29,7 +29,7 @@ public record Interruptions(Duration longest, Duration observed) {
    */
   private static final int LEASE_PER_INTERRUPTION = 3;
 
-  private static final Duration LEAST = Duration.ofMillis(100);
+  private static final Duration SHORTEST_INTERRUPTION = Duration.ofMillis(100);
   private static final Duration WEEK = Duration.ofDays(7);
 
   public Interruptions {
@@ -71,7 +71,10 @@ public record Interruptions(Duration longest, Duration observed) {
     }
     double unseen =
         Math.sqrt(Math.max(1.0, (double) WEEK.toMillis() / (double) observed.toMillis()));
-    double safe = LEASE_PER_INTERRUPTION * unseen * (double) longer(LEAST, longest).toMillis();
+    double safe =
+        LEASE_PER_INTERRUPTION
+            * unseen
+            * (double) longer(SHORTEST_INTERRUPTION, longest).toMillis();
     long millis = (long) Math.ceil(safe);
     return Duration.ofMillis(Math.min(most.toMillis(), Math.max(least.toMillis(), millis)));
   }

@@ -15,10 +15,11 @@ import java.util.stream.IntStream;
  * @param name of the group, and of the election of its planner: the member that assigns the shards
  *     to the nodes. The shard {@code 17} of the group {@code flows} is the election {@code
  *     flows.17}
- * @param weights the relative cost of each shard, 1 to {@value #HEAVIEST}, by the name of the shard
+ * @param weights the relative cost of each shard, 1 to {@value #MAX_WEIGHT}, by the name of the
+ *     shard
  * @param numbered whether the shards are numbered from 0. Their count can never change, because it
  *     decides which shard an id belongs to
- * @param capacity how much this node can do, 1 to {@value #HIGHEST_CAPACITY}: a node with twice the
+ * @param capacity how much this node can do, 1 to {@value #MAX_CAPACITY}: a node with twice the
  *     capacity of another one receives twice the load
  * @param zone where this node runs; the standby of a shard is in a different zone from its owner,
  *     if there is one. Empty if there are no zones
@@ -38,9 +39,9 @@ public record ShardGroup(
   /** The largest number of shards. */
   public static final int MOST_SHARDS = 10_000;
 
-  static final int HEAVIEST = 1_000_000;
-  static final int HIGHEST_CAPACITY = 1_000_000;
-  private static final Duration LONGEST_QUIET = Duration.ofDays(1);
+  static final int MAX_WEIGHT = 1_000_000;
+  static final int MAX_CAPACITY = 1_000_000;
+  private static final Duration MAX_REBALANCE_AFTER = Duration.ofDays(1);
 
   public ShardGroup {
     Names.requireValid("shard group", requireNonNull(name, "name"));
@@ -48,17 +49,17 @@ public record ShardGroup(
     requireNonNull(zone, "zone");
     requireNonNull(rebalanceAfter, "rebalanceAfter");
     requireBetween("The number of shards", weights.size(), MOST_SHARDS);
-    requireBetween("The capacity", capacity, HIGHEST_CAPACITY);
+    requireBetween("The capacity", capacity, MAX_CAPACITY);
     requireBetween("The number of drains at once", drainsAtOnce, MOST_SHARDS);
-    if (rebalanceAfter.isNegative() || rebalanceAfter.compareTo(LONGEST_QUIET) > 0) {
+    if (rebalanceAfter.isNegative() || rebalanceAfter.compareTo(MAX_REBALANCE_AFTER) > 0) {
       throw new IllegalArgumentException(
-          "rebalanceAfter is " + rebalanceAfter + ": write at most " + LONGEST_QUIET + ".");
+          "rebalanceAfter is " + rebalanceAfter + ": write at most " + MAX_REBALANCE_AFTER + ".");
     }
     weights.forEach(
         (shard, weight) -> {
           Names.requireValid("shard", shard);
           Names.requireValid("election", name + "." + shard);
-          requireBetween("The weight of shard '" + shard + "'", weight, HEAVIEST);
+          requireBetween("The weight of shard '" + shard + "'", weight, MAX_WEIGHT);
         });
     weights = Collections.unmodifiableMap(new TreeMap<>(weights));
   }

@@ -49,7 +49,7 @@ public record Timing(
     List<Problem> problems =
         outOfBounds(lease, renewEvery, callTimeout, clockDrift, margin, stagger, drainLimit);
     if (problems.isEmpty()) {
-      problems = unfit(lease, renewEvery, callTimeout);
+      problems = contradictions(lease, renewEvery, callTimeout);
     }
     if (!problems.isEmpty()) {
       throw ConfigurationException.of(problems);
@@ -59,7 +59,7 @@ public record Timing(
   /** The default timing for a lease. */
   public static Timing ofLease(Duration lease) {
     if (!isLease(lease)) {
-      throw ConfigurationException.of(List.of(notALease(lease)));
+      throw ConfigurationException.of(List.of(invalidLease(lease)));
     }
     return new Timing(
         lease,
@@ -137,7 +137,7 @@ public record Timing(
   }
 
   /** Why a duration cannot be the lower bound of an adaptive lease. Empty if it can. */
-  static List<Problem> notShortest(Duration shortest, Duration longest) {
+  static List<Problem> shortestLeaseProblems(Duration shortest, Duration longest) {
     if (isLease(shortest) && shortest.compareTo(longest) <= 0) {
       return List.of();
     }
@@ -152,7 +152,7 @@ public record Timing(
                 + "."));
   }
 
-  static Problem notALease(Duration lease) {
+  static Problem invalidLease(Duration lease) {
     return problem(
         "lease",
         text(lease),
@@ -177,7 +177,7 @@ public record Timing(
       Duration drainLimit) {
     List<Problem> problems = new ArrayList<>();
     if (!isLease(lease)) {
-      problems.add(notALease(lease));
+      problems.add(invalidLease(lease));
     }
     requireBetween("renew-every", renewEvery, LONGEST_LEASE, problems);
     requireBetween("call-timeout", callTimeout, LONGEST_LEASE, problems);
@@ -195,7 +195,7 @@ public record Timing(
   }
 
   /** Checks that values which are valid on their own do not contradict each other. */
-  static List<Problem> unfit(Duration lease, Duration renewEvery, Duration callTimeout) {
+  static List<Problem> contradictions(Duration lease, Duration renewEvery, Duration callTimeout) {
     // The lease must leave time for one lost renewal and one retry.
     Duration needed = renewEvery.plus(callTimeout.multipliedBy(2));
     if (needed.compareTo(lease) <= 0) {

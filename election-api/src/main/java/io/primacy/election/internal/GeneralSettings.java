@@ -26,7 +26,7 @@ public final class GeneralSettings {
   public static final Setting<String> PROVIDER =
       Setting.text("provider", "the coordination service, for example zookeeper");
 
-  /** The value of {@link #LEASE} for a lease that adapts itself. No length is negative. */
+  /** The value of {@link #LEASE} for an adaptive lease. A real lease is never negative. */
   public static final Duration AUTO = Duration.ofMillis(-1);
 
   public static final Setting<Duration> LEASE =

@@ -12,13 +12,13 @@ import java.util.function.Consumer;
  */
 final class CallLimit {
 
-  private static final int MOST = 4;
+  private static final int MAX_WEIGHT = 4;
 
   /**
    * A takeover counts double: the shard has no owner in the meantime, so it should not queue behind
    * many other calls.
    */
-  private static final int TAKEOVER = 2;
+  private static final int TAKEOVER_WEIGHT = 2;
 
   private final Executor serial;
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
@@ -44,8 +44,8 @@ final class CallLimit {
   /** Call this when the result of {@code takesOver} may have changed. */
   void runWaiting() {
     while (!waiting.isEmpty()) {
-      int weight = waiting.element().takesOver().getAsBoolean() ? TAKEOVER : 1;
-      if (running + weight > MOST) {
+      int weight = waiting.element().takesOver().getAsBoolean() ? TAKEOVER_WEIGHT : 1;
+      if (running + weight > MAX_WEIGHT) {
         return;
       }
       running += weight;

@@ -115,12 +115,13 @@ public final class BlockingBackend implements ElectionBackend {
   private static final Logger LOG = System.getLogger(BlockingBackend.class.getName());
 
   private static final int MAX_WAITING = 20_000;
-  private static final int MAX_TOGETHER = 100; // 6 MB. MariaDB, for example, accepts 16 MB.
+  private static final int MAX_BATCH = 100; // 6 MB. MariaDB, for example, accepts 16 MB.
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
   private static final Duration LOCKED_PAUSE = Duration.ofMillis(5);
   private static final Duration RECOVERY_POLL = Duration.ofMillis(100);
 
-  private static final int CHECKS = 4; // How often the worker is checked per call timeout.
+  private static final int CHECKS_PER_TIMEOUT =
+      4; // How often the worker is checked per call timeout.
   private static final int MAX_ABANDONED = 20; // Threads that are stuck in the client library.
 
   private final BackendContext context;
@@ -209,7 +210,7 @@ public final class BlockingBackend implements ElectionBackend {
   }
 
   private void checkWorkerLater() {
-    loop.schedule(context.callTimeout().dividedBy(CHECKS), this::checkWorker);
+    loop.schedule(context.callTimeout().dividedBy(CHECKS_PER_TIMEOUT), this::checkWorker);
   }
 
   /*
@@ -222,7 +223,9 @@ public final class BlockingBackend implements ElectionBackend {
       return;
     }
     checkWorkerLater();
-    if (worker.isCalling && worker.timesFound.incrementAndGet() > (waitsTwice() ? 2 : 1) * CHECKS) {
+    if (worker.isCalling
+        && worker.checksDuringCall.incrementAndGet()
+            > (allowsTwoTimeouts() ? 2 : 1) * CHECKS_PER_TIMEOUT) {
       abandoned.removeIf(thread -> !thread.isAlive());
       if (abandoned.size() < MAX_ABANDONED) {
         replaceWorker();
@@ -231,7 +234,7 @@ public final class BlockingBackend implements ElectionBackend {
   }
 
   /* A new connection must come early enough to renew the session before the lease is over. */
-  private boolean waitsTwice() {
+  private boolean allowsTwoTimeouts() {
     return context.callTimeout().multipliedBy(4).compareTo(context.lease()) <= 0;
   }
 
@@ -239,7 +242,7 @@ public final class BlockingBackend implements ElectionBackend {
     Worker old = worker;
     String reason =
         "; the client library did not return within "
-            + (waitsTwice() ? "twice " : "")
+            + (allowsTwoTimeouts() ? "twice " : "")
             + "the call timeout. Set its timeouts below the call timeout of "
             + context.callTimeout().toMillis()
             + " ms";
@@ -271,7 +274,7 @@ public final class BlockingBackend implements ElectionBackend {
   /*
    * Fails the node, so that an error such as running out of memory cannot kill the worker silently.
    */
-  private void endNode(Throwable error) {
+  private void failNode(Throwable error) {
     throw new AssertionError("The thread that uses " + store + " has ended", error);
   }
 
@@ -394,7 +397,7 @@ public final class BlockingBackend implements ElectionBackend {
         Threads.newEssential(
             ThreadNames.storeWorker(context.node()),
             this::work,
-            error -> loop.execute(() -> endNode(error)));
+            error -> loop.execute(() -> failNode(error)));
 
     /** Holds at most one signal, which means that there is a new call or the backend closes. */
     private final BlockingQueue<Boolean> wakeUps = new ArrayBlockingQueue<>(1);
@@ -409,7 +412,7 @@ public final class BlockingBackend implements ElectionBackend {
      * call.
      */
     private volatile boolean isCalling;
-    private final AtomicInteger timesFound = new AtomicInteger();
+    private final AtomicInteger checksDuringCall = new AtomicInteger();
 
     private List<CompletableFuture<?>> executing = List.of(); // Guarded by the backend.
     private @Nullable RecordConnection open; // Guarded by this.
@@ -460,7 +463,7 @@ public final class BlockingBackend implements ElectionBackend {
           // Only a refused connection proves that no call has had an effect.
           failWaiting(e, !isConnected && e instanceof BackendException why && why.isRefusal());
         }
-        timesFound.set(0);
+        checksDuringCall.set(0);
         close();
         isCalling = false;
         pause();
@@ -475,7 +478,7 @@ public final class BlockingBackend implements ElectionBackend {
         }
         executing = List.copyOf(calls);
       }
-      timesFound.set(0);
+      checksDuringCall.set(0);
       isCalling = true;
     }
 
@@ -525,7 +528,7 @@ public final class BlockingBackend implements ElectionBackend {
             (result, write) -> {
               // A second write of the same record waits for the next batch.
               if ((!onlySessions || slow.isSession(write.path))
-                  && batch.size() < MAX_TOGETHER
+                  && batch.size() < MAX_BATCH
                   && batch.putIfAbsent(write.path, write) == null) {
                 results.put(write.path, result);
               }
@@ -592,7 +595,7 @@ public final class BlockingBackend implements ElectionBackend {
       Map<CompletableFuture<Optional<StoredRecord>>, String> batch = new LinkedHashMap<>();
       synchronized (BlockingBackend.this) {
         reads.entrySet().stream()
-            .limit(MAX_TOGETHER)
+            .limit(MAX_BATCH)
             .forEach(call -> batch.put(call.getKey(), call.getValue()));
       }
       if (!batch.isEmpty()) {

@@ -21,19 +21,19 @@ public final class Calls {
 
   private final Duration timeout;
   private final EventLoop loop;
-  private final Supplier<String> found;
+  private final Supplier<String> serviceState;
   private final Set<End> open = ConcurrentHashMap.newKeySet();
 
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /**
    * @param loop runs the timers, and completes calls that {@link #follow} starts
-   * @param found describes the state of the service, for the message when there is no answer
+   * @param serviceState describes the state of the service, for the message when there is no answer
    */
-  public Calls(Duration timeout, EventLoop loop, Supplier<String> found) {
+  public Calls(Duration timeout, EventLoop loop, Supplier<String> serviceState) {
     this.timeout = timeout;
     this.loop = loop;
-    this.found = found;
+    this.serviceState = serviceState;
   }
 
   /**
@@ -119,7 +119,8 @@ public final class Calls {
             timeout,
             () ->
                 end.because(
-                    "no answer within " + timeout.toMillis() + " ms; " + found.get(), false));
+                    "no answer within " + timeout.toMillis() + " ms; " + serviceState.get(),
+                    false));
     call.whenComplete(
         (value, error) -> {
           open.remove(end);

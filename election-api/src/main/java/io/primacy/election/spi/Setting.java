@@ -266,11 +266,11 @@ public final class Setting<T> {
         throw new IllegalArgumentException(form);
       }
       String message = e.getMessage();
-      boolean telling =
+      boolean isHelpful =
           message != null
               && e instanceof IllegalArgumentException
               && !(e instanceof NumberFormatException);
-      throw new IllegalArgumentException(telling ? message : form, e);
+      throw new IllegalArgumentException(isHelpful ? message : form, e);
     }
   }
 

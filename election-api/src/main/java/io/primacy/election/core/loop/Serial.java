@@ -16,7 +16,7 @@ public final class Serial implements Executor {
 
   private final Executor threads;
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>(1); // Guarded by itself.
-  private final Runnable step = this::runSome; // Allocated up front, in case memory runs out.
+  private final Runnable step = this::runNext; // Allocated up front, in case memory runs out.
   private boolean running; // Guarded by tasks.
 
   public Serial(Executor threads) {
@@ -49,7 +49,7 @@ public final class Serial implements Executor {
     }
   }
 
-  private void runSome() {
+  private void runNext() {
     boolean more = true;
     while (more) {
       Runnable task;
@@ -61,12 +61,12 @@ public final class Serial implements Executor {
         more = !tasks.isEmpty();
         running = more;
       }
-      more = more && !isAccepted();
+      more = more && !trySubmitNext();
     }
   }
 
   /** Submits the next step. If the executor rejects it, the caller runs the step itself. */
-  private boolean isAccepted() {
+  private boolean trySubmitNext() {
     try {
       threads.execute(step);
       return true;

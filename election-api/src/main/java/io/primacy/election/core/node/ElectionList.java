@@ -35,7 +35,7 @@ final class ElectionList {
 
   private static final Logger LOG = System.getLogger(ElectionList.class.getName());
   private static final Duration DELAY = Duration.ofMinutes(1);
-  private static final Duration REPEATED = Duration.ofHours(1);
+  private static final Duration UPDATE_EVERY = Duration.ofHours(1);
   private static final String WORD = "election";
 
   private final CoreContext context;
@@ -66,7 +66,7 @@ final class ElectionList {
   }
 
   private void update() {
-    timer.set(context.now() + REPEATED.toNanos());
+    timer.set(context.now() + UPDATE_EVERY.toNanos());
     RecordUpdate.start(
         KEY,
         FORMAT,

@@ -156,11 +156,11 @@ final class HandoverCall implements RecordClient.Listener<ElectionRecord> {
               end(HandoverOutcome.NO_ANSWER);
             }
           },
-          this::notTakenBack);
+          this::cancellationFailed);
     }
   }
 
-  private ElectionException notTakenBack(ElectionException why) {
+  private ElectionException cancellationFailed(ElectionException why) {
     return new ElectionException(
         "The leader did not answer the request, and it may still take effect, because it could not be cancelled."
             + context

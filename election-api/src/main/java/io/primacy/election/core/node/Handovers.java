@@ -28,7 +28,7 @@ final class Handovers {
   private Optional<Handover> current = Optional.empty();
   // Receives the outcome of the current handover.
   private Consumer<HandoverOutcome> result = outcome -> {};
-  private int begun; // Counts handovers, to recognize callbacks of earlier ones.
+  private int currentNumber; // Counts handovers, to recognize callbacks of earlier ones.
   private long nextCheck;
 
   /*
@@ -56,7 +56,7 @@ final class Handovers {
     int number = begin(HandoverRules.accept(request, timing, now), whenEnded);
     return Optional.of(
         () -> {
-          if (number == begun) {
+          if (number == currentNumber) {
             current = current.map(Handover::withFreshRecord);
           }
         });
@@ -65,7 +65,7 @@ final class Handovers {
   private int begin(Handover handover, Consumer<HandoverOutcome> whenEnded) {
     current = Optional.of(handover);
     result = whenEnded;
-    return ++begun;
+    return ++currentNumber;
   }
 
   /** Call this if the leader's work did not stop within the drain limit. */

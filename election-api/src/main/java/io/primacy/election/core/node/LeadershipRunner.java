@@ -39,7 +39,7 @@ final class LeadershipRunner {
   private final ContenderCalls calls;
   private @Nullable HeldLeadership held;
   private @Nullable Timer drainLimit; // Set while the contender is stopping.
-  private @Nullable EndReason told; // The reason that the contender was given.
+  private @Nullable EndReason stopReason; // The reason that the contender was given.
 
   LeadershipRunner(
       String election,
@@ -95,7 +95,7 @@ final class LeadershipRunner {
     Timer limit = context.timer(() -> listener.stopped(true));
     limit.set(context.now() + context.timing().drainLimit().toNanos());
     drainLimit = limit;
-    told = reason;
+    stopReason = reason;
     calls.publishEnding(leadership, reason);
     calls.revoke(
         leadership,
@@ -119,14 +119,14 @@ final class LeadershipRunner {
     HeldLeadership leadership = requireNonNull(held, "ended while leading");
     leadership.end();
     publisher.leadsNoMore();
-    EndReason reported = told != null ? told : reason;
-    if (told == null) {
+    EndReason reported = stopReason != null ? stopReason : reason;
+    if (stopReason == null) {
       calls.revoke(leadership, reported, () -> {});
     }
     calls.publishEnd(leadership, reported);
     close();
     held = null;
-    told = null;
+    stopReason = null;
     LOG.log(
         Level.INFO,
         session.node()

@@ -19,13 +19,13 @@ final class OwnDirectives {
   private static final Logger LOG = System.getLogger(OwnDirectives.class.getName());
 
   /** Only this many are remembered. An older directive that is still set is logged again. */
-  private static final int MOST_REMEMBERED = 100;
+  private static final int MAX_REMEMBERED = 100;
 
   /* One command can set the same directive in thousands of elections, and one message is enough. */
   private final Set<Directive> reported = new LinkedHashSet<>();
 
   /** Logs each drain and each pause of this node once. */
-  void found(String election, String node, Directives directives, long wallMillis) {
+  void logBlocking(String election, String node, Directives directives, long wallMillis) {
     for (Directive directive : directives.all()) {
       boolean applies =
           (directive.kind() == Directive.Kind.DRAIN || directive.kind() == Directive.Kind.PAUSE)
@@ -35,7 +35,7 @@ final class OwnDirectives {
         LOG.log(Level.WARNING, message(election, node, directive));
       }
     }
-    while (reported.size() > MOST_REMEMBERED) {
+    while (reported.size() > MAX_REMEMBERED) {
       reported.remove(reported.iterator().next());
     }
   }

@@ -207,7 +207,10 @@ final class Participation
     if (steps == MAX_STEPS) {
       LOG.log(
           Level.ERROR,
-          "The decisions of election " + name + " do not converge; please report this state: " + state);
+          "The decisions of election "
+              + name
+              + " do not converge; please report this state: "
+              + state);
     }
     advanceHandovers(rules);
     Set<String> nodes = new HashSet<>(rules.watchedNodes(state, watchesMembers));
@@ -378,7 +381,7 @@ final class Participation
   private void warnIfKeptFromLeading(ElectionRecord found) {
     if (candidacy.isPresent()) {
       node.ownDirectives()
-          .found(name, node.node(), found.directives(), context.time().wallMillis());
+          .logBlocking(name, node.node(), found.directives(), context.time().wallMillis());
     }
   }
 

@@ -35,7 +35,7 @@ final class Peers {
    * This many elections decide in one task. Between tasks, the session can be renewed, and the
    * first elections can start leading while the others still wait for the store.
    */
-  private static final int AT_ONCE = 64;
+  private static final int DECISIONS_PER_TASK = 64;
 
   private final CoreContext context;
   private final Consumer<SessionRecord> left;
@@ -135,7 +135,7 @@ final class Peers {
     private final Set<Decider> elections = new LinkedHashSet<>();
     private Peer peer = Peer.UNSEEN;
     private boolean closing;
-    private boolean news;
+    private boolean changed;
 
     Watch(String node) {
       record =
@@ -180,7 +180,7 @@ final class Peers {
       peer = peer.after(version, content, now);
       seen.put(record.key().name(), peer);
       boolean plainRenewal = peer.renewals() > 1 && wasAlive;
-      news |= !plainRenewal;
+      changed |= !plainRenewal;
     }
 
     @Override
@@ -198,7 +198,7 @@ final class Peers {
     public void decide() {
       boolean closed = closing && !record.isWriting();
       closing &= !closed;
-      if (news || closed) {
+      if (changed || closed) {
         decideAll();
       }
     }
@@ -217,7 +217,7 @@ final class Peers {
     }
 
     private void decideAll() {
-      news = false;
+      changed = false;
       decideSoon(elections);
     }
   }
@@ -235,7 +235,7 @@ final class Peers {
   }
 
   private void decideNext() {
-    List<Decider> next = undecided.stream().limit(AT_ONCE).toList();
+    List<Decider> next = undecided.stream().limit(DECISIONS_PER_TASK).toList();
     next.forEach(undecided::remove);
     if (!undecided.isEmpty()) {
       context.loop().execute(this::decideNext);

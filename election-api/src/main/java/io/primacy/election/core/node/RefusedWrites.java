@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 final class RefusedWrites {
 
   /** The session record has a limited size, so it lists at most this many elections. */
-  private static final int MOST_NAMED = 20;
+  private static final int MAX_LISTED = 20;
 
   private final ConcurrentMap<String, LongAdder> counts = new ConcurrentHashMap<>();
 
@@ -35,7 +35,7 @@ final class RefusedWrites {
     return counts.entrySet().stream()
         .map(entry -> Map.entry(entry.getKey(), entry.getValue().sum()))
         .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
-        .limit(MOST_NAMED)
+        .limit(MAX_LISTED)
         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 }

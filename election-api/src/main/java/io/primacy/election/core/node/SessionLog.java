@@ -65,7 +65,10 @@ final class SessionLog {
       nextReportAt = now + REPORT_EVERY_NANOS;
       log.log(
           Level.ERROR,
-          "Node " + node + " cannot open its session: " + SessionStatus.runsTwice(other));
+          "Node "
+              + node
+              + " cannot open its session: "
+              + SessionStatus.duplicateProcessMessage(other));
     }
   }
 

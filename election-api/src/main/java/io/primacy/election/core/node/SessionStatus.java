@@ -35,7 +35,8 @@ record SessionStatus(
       return NONE;
     }
     if (other.filter(OtherProcess::renewed).isPresent()) {
-      return new SessionStatus(SessionView.State.REFUSED, incarnation, null, runsTwice(other));
+      return new SessionStatus(
+          SessionView.State.REFUSED, incarnation, null, duplicateProcessMessage(other));
     }
     if (searchesName) {
       return new SessionStatus(
@@ -48,7 +49,7 @@ record SessionStatus(
     return new SessionStatus(SessionView.State.OPENING, incarnation, null, waitingFor);
   }
 
-  static String runsTwice(Optional<OtherProcess> other) {
+  static String duplicateProcessMessage(Optional<OtherProcess> other) {
     SessionRecord last = other.orElseThrow().last();
     return "another process runs as this node ("
         + last.process().map(process -> process + ", ").orElse("")

@@ -37,9 +37,9 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
    * The record is also polled, because hints can be lost, and a change before the first read causes
    * none.
    */
-  private static final Duration READ_AGAIN = Duration.ofMinutes(1);
+  private static final Duration POLL_EVERY = Duration.ofMinutes(1);
 
-  private static final int MOST_WAITING = 10 * MOST_JOBS;
+  private static final int MAX_WAITING = 10 * MOST_JOBS;
 
   private final RecordKey key;
   private final NodeScope node;
@@ -112,8 +112,10 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
     requireNonNull(next, "next");
     return node.callUntilClosed(
         result -> {
-          if (waiting.size() >= MOST_WAITING) {
-            fail(result, new ElectionException("Too many changes of " + key + " are already queued."));
+          if (waiting.size() >= MAX_WAITING) {
+            fail(
+                result,
+                new ElectionException("Too many changes of " + key + " are already queued."));
             return;
           }
           waiting.add(new Change(leadership, job, expected, next, result));
@@ -152,21 +154,21 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
       return;
     }
     writing = true;
-    List<Change> together = waiting;
+    List<Change> batch = waiting;
     waiting = new ArrayList<>();
     RecordUpdate.start(
         key,
         JobsRecord.FORMAT,
         context,
-        present -> changed(together, present.orElse(JobsRecord.EMPTY)),
+        present -> changed(batch, present.orElse(JobsRecord.EMPTY)),
         found -> {
           publish(found);
           JobsRecord now = found.content().orElse(JobsRecord.EMPTY);
-          together.forEach(change -> answer(change, now));
+          batch.forEach(change -> answer(change, now));
           written();
         },
         why -> {
-          together.forEach(change -> fail(change.result(), why));
+          batch.forEach(change -> fail(change.result(), why));
           written();
         });
   }
@@ -179,7 +181,7 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
   /**
    * @throws ElectionException if the record is damaged: without it, a job could run twice
    */
-  private Optional<JobsRecord> changed(List<Change> together, JobsRecord present) {
+  private Optional<JobsRecord> changed(List<Change> batch, JobsRecord present) {
     if (present.damage().isPresent()) {
       throw new ElectionException(
           "The record "
@@ -189,7 +191,7 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
               + ". Delete it in the store. Jobs with a fixed rate or delay then begin a new period.");
     }
     Optional<JobsRecord> changed = Optional.empty();
-    for (Change change : together) {
+    for (Change change : batch) {
       if (change.fits(present)) {
         changed = Optional.of(changed.orElse(present).with(change.job(), change.next(), names));
       }
@@ -236,6 +238,6 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
 
   @Override
   public void decide() {
-    record.readWithin(READ_AGAIN.toNanos());
+    record.readWithin(POLL_EVERY.toNanos());
   }
 }

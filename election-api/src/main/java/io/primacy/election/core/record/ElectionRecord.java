@@ -51,7 +51,7 @@ public record ElectionRecord(
     List<Answer> answers,
     List<Long> failbacks,
     List<Transition> transitions,
-    Unknown unknown) {
+    UnknownContent unknown) {
 
   static final int MAX_TRANSITIONS = 10;
   public static final int MAX_CLEARED = 5;
@@ -84,7 +84,7 @@ public record ElectionRecord(
           List.of(),
           List.of(),
           List.of(),
-          Unknown.NONE);
+          UnknownContent.NONE);
 
   public ElectionRecord {
     candidates = List.copyOf(candidates);
@@ -532,7 +532,7 @@ public record ElectionRecord(
     List<Answer> answers;
     List<Long> failbacks;
     public List<Transition> transitions;
-    private final Unknown unknown;
+    private final UnknownContent unknown;
 
     private Draft(ElectionRecord from) {
       epoch = from.epoch;

@@ -260,7 +260,7 @@ public final class ElectionText {
           answers,
           failbacks,
           transitions,
-          new Unknown(unknownLines, unknownValues));
+          new UnknownContent(unknownLines, unknownValues));
     }
 
     private void decode(Line line, LineReader values) throws UnreadableRecordException {

@@ -39,7 +39,7 @@ public record InterruptionHistory(Week present, Week before, long ageMillis) {
    * interruption that matters to the shortest lease, so one renewal counts as this much observed
    * time.
    */
-  private static final long NOTICED_MILLIS = 250;
+  private static final long OBSERVED_PER_RENEWAL_MILLIS = 250;
 
   private static final long WEEK_MILLIS = TimeUnit.DAYS.toMillis(7);
   private static final Pattern TEXT =
@@ -59,7 +59,7 @@ public record InterruptionHistory(Week present, Week before, long ageMillis) {
     Week next =
         new Week(
             Math.max(present.longestMillis, survivable ? interruptionMillis : 0),
-            present.observedMillis + Math.min(elapsedMillis, NOTICED_MILLIS));
+            present.observedMillis + Math.min(elapsedMillis, OBSERVED_PER_RENEWAL_MILLIS));
     long age = ageMillis + elapsedMillis;
     return age < WEEK_MILLIS
         ? new InterruptionHistory(next, before, age)

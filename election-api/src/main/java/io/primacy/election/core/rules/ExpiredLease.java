@@ -14,11 +14,11 @@ public final class ExpiredLease {
    * The most probable cause.
    *
    * @param last the last confirmed renewal
-   * @param standstill the longest stall of the event loop since then
+   * @param longestStall the longest stall of the event loop since then
    * @param failure why the store did not answer or refused, if that is known
    */
   public static String why(
-      Lease.Renewal last, Moment now, long standstill, Optional<String> failure) {
+      Lease.Renewal last, Moment now, long longestStall, Optional<String> failure) {
     Moment start = last.sent();
     long lease = last.lengthNanos();
     long elapsed = now.nanos() - start.nanos();
@@ -37,9 +37,9 @@ public final class ExpiredLease {
           + millis(ahead)
           + " ahead of the monotonic clock: it was set, or the machine was suspended";
     }
-    if (standstill > disturbance) {
+    if (longestStall > disturbance) {
       return "this process did not run for "
-          + millis(standstill)
+          + millis(longestStall)
           + ". Check its memory and garbage collection, and the load of the machine";
     }
     return "the store confirmed no renewal for "

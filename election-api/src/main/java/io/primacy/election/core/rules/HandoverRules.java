@@ -135,7 +135,7 @@ public record HandoverRules(ElectionRules rules) {
       return ended(request, hasLed ? HandoverOutcome.OVERTAKEN : HandoverOutcome.NOT_LEADER);
     }
     ElectionRecord record = state.record().get();
-    if (wasTakenBack(request, record)) {
+    if (wasCancelled(request, record)) {
       return ended(request, HandoverOutcome.NO_ANSWER);
     }
     String self = rules.self().get().node();
@@ -167,7 +167,7 @@ public record HandoverRules(ElectionRules rules) {
   }
 
   /** Whether the operator has cancelled this request. */
-  private static boolean wasTakenBack(HandoverRequest request, ElectionRecord record) {
+  private static boolean wasCancelled(HandoverRequest request, ElectionRecord record) {
     return request.by().isPresent()
         && record.request().filter(open -> open.id().equals(request.id())).isEmpty();
   }

@@ -112,7 +112,7 @@ public final class Lease {
       }
       long monotonic = until.nanos() - time.nanoTime();
       long wall = TimeUnit.MILLISECONDS.toNanos(until.wallMillis() - time.wallMillis());
-      if (monotonic > 0 && monotonic - wall > TOLERANCE && corrected(until)) {
+      if (monotonic > 0 && monotonic - wall > TOLERANCE && correctForSuspension(until)) {
         continue;
       }
       long left = Math.min(monotonic, wall);
@@ -129,7 +129,7 @@ public final class Lease {
    * Call this when the two clocks disagree. Shortens the lease by the time that the machine was
    * suspended, and restates its end on the wall clock. Returns false if that time is not known.
    */
-  private boolean corrected(Moment until) {
+  private boolean correctForSuspension(Moment until) {
     OptionalLong suspended = until.suspendedUntil(time);
     if (suspended.isEmpty()) {
       return false;

@@ -22,7 +22,7 @@ public record LeaseRules(Timing timing, Optional<Duration> shortest) {
   private static final long NANOS_PER_CANDIDATE = TimeUnit.MILLISECONDS.toNanos(25);
 
   /** The interval is at least this many times as long as a renewal takes. */
-  private static final int PART_OF_INTERVAL = 20;
+  private static final int INTERVAL_PER_LATENCY = 20;
 
   /** A leader renews this often even if its lease is long, so that it sees short interruptions. */
   private static final long USUAL_INTERVAL = TimeUnit.MILLISECONDS.toNanos(250);
@@ -59,7 +59,7 @@ public record LeaseRules(Timing timing, Optional<Duration> shortest) {
     }
     long usual = Math.min(USUAL_INTERVAL, shortest.get().toNanos() / INTERVALS_PER_LEASE);
     long forCandidates = state.candidates() * NANOS_PER_CANDIDATE;
-    long forStore = state.renewalNanos() * PART_OF_INTERVAL;
+    long forStore = state.renewalNanos() * INTERVAL_PER_LATENCY;
     long interval = Math.min(slowest, Math.max(usual, Math.max(forCandidates, forStore)));
     long safe = state.interruptions().lease(shortest.get(), timing.lease()).toMillis();
     long limit = Math.min(longest, TimeUnit.NANOSECONDS.toMillis(interval * INTERVALS_PER_LEASE));

@@ -31,7 +31,7 @@ public record OtherProcess(
     long seenAt,
     long answeredSince) {
 
-  private static final int ALIVE = 2;
+  private static final int RENEWALS_PROVING_ALIVE = 2;
 
   /**
    * Updates what is known about another process after a read of the record.
@@ -64,7 +64,7 @@ public record OtherProcess(
 
   /** Whether two processes are certainly running with the same node name. */
   boolean isAlive() {
-    return lateRenewals >= ALIVE;
+    return lateRenewals >= RENEWALS_PROVING_ALIVE;
   }
 
   /**
@@ -86,7 +86,7 @@ public record OtherProcess(
   }
 
   private OtherProcess renewed(boolean late) {
-    int renewals = Math.min(ALIVE, lateRenewals + (late ? 1 : 0));
+    int renewals = Math.min(RENEWALS_PROVING_ALIVE, lateRenewals + (late ? 1 : 0));
     return new OtherProcess(otherRun, since, true, renewals, last, seenAt, answeredSince);
   }
 

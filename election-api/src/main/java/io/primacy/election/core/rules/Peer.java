@@ -23,7 +23,8 @@ import java.util.concurrent.TimeUnit;
  * @param session the content, if there is any
  * @param versionSince when this version was first seen
  * @param firstIncarnationSince when a record with this first incarnation was first seen
- * @param renewals how often its owner was seen to renew it, capped at about {@link #MANY}
+ * @param renewals how often its owner was seen to renew it, capped at about {@link
+ *     #MAX_COUNTED_RENEWALS}
  * @param lastSign when its owner was last seen to write it
  * @param damaged whether the present content cannot be read; the session is then not closed
  */
@@ -38,7 +39,7 @@ public record Peer(
     boolean damaged) {
 
   /** The count is capped, because it would overflow after some years. */
-  private static final int MANY = 1_000;
+  private static final int MAX_COUNTED_RENEWALS = 1_000;
 
   public static final Peer UNSEEN = new Peer(false, 0, Optional.empty(), 0, 0, 0, 0, false);
 
@@ -84,7 +85,7 @@ public record Peer(
         content,
         now,
         sameFirst ? firstIncarnationSince : now,
-        renewed ? 1 + Math.min(MANY, renewals) : 0,
+        renewed ? 1 + Math.min(MAX_COUNTED_RENEWALS, renewals) : 0,
         open || !seen ? now : lastSign,
         false);
   }

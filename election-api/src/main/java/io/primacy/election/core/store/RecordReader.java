@@ -36,8 +36,8 @@ public abstract class RecordReader {
   @SuppressWarnings("UnusedVariable") // Accessed through HINTED: set by all threads.
   private volatile long hinted = NO_HINT;
 
-  private final Runnable takeHints =
-      this::takeHints; // Allocated up front, so that a hint cannot fail halfway.
+  // Allocated up front, so that a hint cannot fail halfway.
+  private final Runnable takeHints = this::takeHints;
   private List<Runnable> callers = List.of(); // Replaced as a whole.
   private @Nullable Timer retry; // Created when the store does not answer.
   private boolean reading;

@@ -36,7 +36,7 @@ public final class SpiLinkage {
     try {
       backend = provider.open(context);
     } catch (LinkageError e) {
-      Optional<String> mismatch = lacking(provider.getClass(), e);
+      Optional<String> mismatch = missingSpiClass(provider.getClass(), e);
       if (mismatch.isPresent()) {
         throw new BackendException(mismatch.get() + ".", e);
       }
@@ -60,7 +60,7 @@ public final class SpiLinkage {
           .map(needed -> builtForAnother(type, "has no method " + text(needed)))
           .findFirst();
     } catch (LinkageError e) {
-      return lacking(type, e);
+      return missingSpiClass(type, e);
     }
   }
 
@@ -68,7 +68,7 @@ public final class SpiLinkage {
    * A missing class of another library is not a mismatch: the store may work as long as it does not
    * use it.
    */
-  private static Optional<String> lacking(Class<?> type, LinkageError e) {
+  private static Optional<String> missingSpiClass(Class<?> type, LinkageError e) {
     String missing = String.valueOf(e.getMessage()).replace('/', '.');
     return missing.contains("io.primacy.election.")
         ? Optional.of(builtForAnother(type, "needs " + missing))

@@ -12,25 +12,25 @@ import org.jspecify.annotations.Nullable;
  * Sends calls to the backend: answers come back on the event loop, each exactly once and within a
  * time limit, whatever the backend does. Confined to the event loop.
  *
- * <p>If {@link #WINDOW} calls have no answer yet, further ones wait, except urgent ones. If {@link
- * #MOST_WAITING} wait, further ones fail.
+ * <p>If {@link #MAX_IN_FLIGHT} calls have no answer yet, further ones wait, except urgent ones. If
+ * {@link #MAX_WAITING} wait, further ones fail.
  */
 final class StoreCalls {
 
   /**
    * Enough to saturate a connection, but few enough for answers to arrive within the call timeout.
    */
-  static final int WINDOW = 512;
+  static final int MAX_IN_FLIGHT = 512;
 
   /** Enough for a node with 10,000 elections, each with a read and a write. */
-  static final int MOST_WAITING = 100_000;
+  static final int MAX_WAITING = 100_000;
 
   private final EventLoop loop;
   private final EventLoop urgentLoop;
   private final TimeSource time;
   private final long limitNanos;
   private final ArrayDeque<Call<?>> waiting = new ArrayDeque<>();
-  private final ArrayDeque<Call<?>> underWay = new ArrayDeque<>(); // Ordered by deadline.
+  private final ArrayDeque<Call<?>> inFlight = new ArrayDeque<>(); // Ordered by deadline.
   private int calls;
   private boolean limitWatched;
 
@@ -55,11 +55,13 @@ final class StoreCalls {
 
   <T> void submit(boolean urgent, Sending<T> sending, Answered<T> then) {
     Call<T> call = new Call<>(sending, urgent ? urgentLoop : loop, then);
-    if (urgent || calls < WINDOW) {
+    if (urgent || calls < MAX_IN_FLIGHT) {
       send(call);
-    } else if (waiting.size() >= MOST_WAITING) {
+    } else if (waiting.size() >= MAX_WAITING) {
       loop.execute(
-          () -> then.accept(null, BackendException.refused(MOST_WAITING + " calls are already queued")));
+          () ->
+              then.accept(
+                  null, BackendException.refused(MAX_WAITING + " calls are already queued")));
     } else {
       waiting.add(call);
     }
@@ -68,30 +70,30 @@ final class StoreCalls {
   private void send(Call<?> call) {
     calls++;
     call.limit = time.nanoTime() + limitNanos;
-    underWay.add(call);
+    inFlight.add(call);
     call.send();
     watchLimits();
   }
 
   private void sendNext() {
-    while (calls < WINDOW && !waiting.isEmpty()) {
+    while (calls < MAX_IN_FLIGHT && !waiting.isEmpty()) {
       send(waiting.remove());
     }
   }
 
   /* Runs after each answer, so that finished calls do not keep their data in memory. */
   private void forgetAnswered() {
-    while (!underWay.isEmpty() && underWay.peek().answered) {
-      underWay.remove();
+    while (!inFlight.isEmpty() && inFlight.peek().answered) {
+      inFlight.remove();
     }
   }
 
   private void watchLimits() {
-    if (limitWatched || underWay.isEmpty()) {
+    if (limitWatched || inFlight.isEmpty()) {
       return;
     }
     limitWatched = true;
-    long limit = underWay.peek().limit;
+    long limit = inFlight.peek().limit;
     long left = Math.max(0, limit - time.nanoTime());
     loop.schedule(Duration.ofNanos(left), () -> giveUpOverdue(limit));
   }
@@ -103,8 +105,8 @@ final class StoreCalls {
   private void giveUpOverdue(long due) {
     limitWatched = false;
     try {
-      while (!underWay.isEmpty() && due - underWay.peek().limit >= 0) {
-        underWay.remove().giveUp();
+      while (!inFlight.isEmpty() && due - inFlight.peek().limit >= 0) {
+        inFlight.remove().giveUp();
       }
     } finally {
       watchLimits();

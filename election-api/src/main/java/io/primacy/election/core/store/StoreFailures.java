@@ -27,7 +27,7 @@ public final class StoreFailures {
   private static final Duration LOG_AGAIN = Duration.ofHours(1);
 
   /** The most failures to log within that time. An outage affects every record of a node. */
-  private static final int MOST_LOGGED = 100;
+  private static final int MAX_LOGGED = 100;
 
   private static final Pattern NUMBER = Pattern.compile("\\d+");
   private static final Pattern REQUEST = Pattern.compile("^Request '[^']*' failed: ");
@@ -85,11 +85,11 @@ public final class StoreFailures {
 
   void read(RecordKey key) {
     refusedRead = null;
-    latest = unlessOf(key, latest);
-    latestOfSession = unlessOf(key, latestOfSession);
+    latest = clearIfAbout(key, latest);
+    latestOfSession = clearIfAbout(key, latestOfSession);
   }
 
-  private static @Nullable Failure unlessOf(RecordKey key, @Nullable Failure failure) {
+  private static @Nullable Failure clearIfAbout(RecordKey key, @Nullable Failure failure) {
     return failure != null && failure.key.equals(key) ? null : failure;
   }
 
@@ -191,11 +191,12 @@ public final class StoreFailures {
     String record = failure.refused ? "" : failure.key.toString();
     String why = String.valueOf(failure.why).replace(failure.key.toString(), "");
     String cause = record + " " + NUMBER.matcher(why).replaceAll("#");
-    if (logged.size() < MOST_LOGGED && logged.putIfAbsent(cause, now) == null) {
+    if (logged.size() < MAX_LOGGED && logged.putIfAbsent(cause, now) == null) {
       LOG.log(level, failure.toString());
-      if (logged.size() == MOST_LOGGED) {
+      if (logged.size() == MAX_LOGGED) {
         LOG.log(
-            level, "Many records cannot be read or written; further failures are not logged for up to an hour");
+            level,
+            "Many records cannot be read or written; further failures are not logged for up to an hour");
       }
     }
   }

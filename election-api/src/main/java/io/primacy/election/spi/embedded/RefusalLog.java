@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 public final class RefusalLog {
 
   private static final Logger LOG = System.getLogger(RefusalLog.class.getName());
-  private static final int MOST_ADDRESSES = 100;
-  private static final int MOST_REASONS = 5; // For one address.
+  private static final int MAX_ADDRESSES = 100;
+  private static final int MAX_REASONS = 5; // For one address.
   private static final long MINUTE = TimeUnit.MINUTES.toNanos(1);
 
   private final Map<InetAddress, Set<String>> logged = new HashMap<>(); // Guarded by this.
@@ -42,12 +42,12 @@ public final class RefusalLog {
         logged.clear();
       }
       boolean known = logged.containsKey(from);
-      if (!known && logged.size() == MOST_ADDRESSES) {
+      if (!known && logged.size() == MAX_ADDRESSES) {
         suppressed++;
         return;
       }
       Set<String> reasons = logged.computeIfAbsent(from, address -> new HashSet<>());
-      if (reasons.size() == MOST_REASONS || !reasons.add(refusal + reason)) {
+      if (reasons.size() == MAX_REASONS || !reasons.add(refusal + reason)) {
         suppressed++;
         return;
       }

@@ -46,7 +46,7 @@ public final class ApplicationDataSource {
   /*
    * A routing data source picks a target for each thread. Primacy's threads always use the default.
    */
-  private static final String DEFAULT_OF_ROUTES = "getResolvedDefaultDataSource";
+  private static final String DEFAULT_ROUTE_GETTER = "getResolvedDefaultDataSource";
 
   private static final String[] WRAPPED = {
     "getTargetDataSource",
@@ -60,7 +60,7 @@ public final class ApplicationDataSource {
    * The types to try with unwrap if a wrapper has no such getter. The routing data source comes
    * first: asked for a pool, it would return whichever one it picks for the current thread.
    */
-  private static final List<String> KNOWN =
+  private static final List<String> KNOWN_TYPES =
       List.of(
           "org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource",
           "com.zaxxer.hikari.HikariDataSource",
@@ -248,12 +248,12 @@ public final class ApplicationDataSource {
   }
 
   private @Nullable DataSource wrappedBy(DataSource outer) {
-    if (method(outer, DEFAULT_OF_ROUTES) != null) {
-      return property(DataSource.class, outer, DEFAULT_OF_ROUTES);
+    if (method(outer, DEFAULT_ROUTE_GETTER) != null) {
+      return property(DataSource.class, outer, DEFAULT_ROUTE_GETTER);
     }
     DataSource wrapped = property(DataSource.class, outer, WRAPPED);
     wrapped = wrapped == null ? configuredIn(outer) : wrapped;
-    List<String> known = new ArrayList<>(KNOWN);
+    List<String> known = new ArrayList<>(KNOWN_TYPES);
     known.addAll(kind.dataSources);
     for (int i = 0; wrapped == null && i < known.size(); i++) {
       wrapped = unwrap(outer, known.get(i));

@@ -109,10 +109,10 @@ public final class JdbcLogin {
         refusals.add(e);
       }
     }
-    throw mostTelling(refusals);
+    throw mostInformative(refusals);
   }
 
-  static SQLException mostTelling(List<SQLException> refusals) {
+  static SQLException mostInformative(List<SQLException> refusals) {
     return Collections.max(refusals, Comparator.comparing(JdbcLogin::importance));
   }
 

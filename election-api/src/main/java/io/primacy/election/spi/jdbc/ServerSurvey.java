@@ -64,7 +64,7 @@ final class ServerSurvey<C extends Candidate<C>> implements AutoCloseable {
     throwIfAny(Error.class);
     if (writable.isEmpty()) {
       throwIfAny(RuntimeException.class);
-      throw JdbcLogin.mostTelling(failures.stream().map(SQLException.class::cast).toList());
+      throw JdbcLogin.mostInformative(failures.stream().map(SQLException.class::cast).toList());
     }
     // Always taking the fastest member of a cluster would never get past a faulty one.
     List<C> found = new ArrayList<>(writable);

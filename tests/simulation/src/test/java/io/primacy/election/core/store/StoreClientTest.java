@@ -204,12 +204,12 @@ class StoreClientTest {
     twice.action.accept(Optional.empty(), null);
     loop.pass(5000);
     assertEquals(List.of(Optional.of(RECORD)), answers);
-    for (int i = 0; i < StoreCalls.WINDOW + 1; i++) {
+    for (int i = 0; i < StoreCalls.MAX_IN_FLIGHT + 1; i++) {
       backend.onRead = () -> new CompletableFuture<>();
       read();
     }
     loop.pass(1250);
-    assertEquals(1 + StoreCalls.WINDOW, answers.size(), "the window is as wide as before");
+    assertEquals(1 + StoreCalls.MAX_IN_FLIGHT, answers.size(), "the window is as wide as before");
   }
 
   /** A stage that calls back as often as it likes. */
@@ -254,36 +254,37 @@ class StoreClientTest {
 
   @Test
   void noMoreThanAWindowIsUnderWayAndTheRestFollowsInOrder() {
-    for (int i = 0; i < StoreCalls.WINDOW + 3; i++) {
+    for (int i = 0; i < StoreCalls.MAX_IN_FLIGHT + 3; i++) {
       int number = i;
       store.read(KEY, false, found -> answers.add(number));
     }
-    assertEquals(StoreCalls.WINDOW, backend.unansweredReads.size());
+    assertEquals(StoreCalls.MAX_IN_FLIGHT, backend.unansweredReads.size());
     store.read(KEY, true, found -> answers.add("urgent"));
-    assertEquals(StoreCalls.WINDOW + 1, backend.unansweredReads.size());
-    backend.unansweredReads.get(StoreCalls.WINDOW).complete(Optional.empty());
+    assertEquals(StoreCalls.MAX_IN_FLIGHT + 1, backend.unansweredReads.size());
+    backend.unansweredReads.get(StoreCalls.MAX_IN_FLIGHT).complete(Optional.empty());
     backend.unansweredReads.get(0).complete(Optional.empty());
     loop.run();
     assertEquals(List.of("urgent", 0), answers);
-    assertEquals(StoreCalls.WINDOW + 2, backend.unansweredReads.size());
+    assertEquals(StoreCalls.MAX_IN_FLIGHT + 2, backend.unansweredReads.size());
     loop.pass(1250);
-    assertEquals(StoreCalls.WINDOW + 4, backend.unansweredReads.size());
+    assertEquals(StoreCalls.MAX_IN_FLIGHT + 4, backend.unansweredReads.size());
     loop.pass(1250);
-    assertEquals(StoreCalls.WINDOW + 4, answers.size());
+    assertEquals(StoreCalls.MAX_IN_FLIGHT + 4, answers.size());
     assertEquals(
-        List.of(StoreCalls.WINDOW, StoreCalls.WINDOW + 1, StoreCalls.WINDOW + 2),
-        answers.subList(StoreCalls.WINDOW + 1, StoreCalls.WINDOW + 4));
+        List.of(
+            StoreCalls.MAX_IN_FLIGHT, StoreCalls.MAX_IN_FLIGHT + 1, StoreCalls.MAX_IN_FLIGHT + 2),
+        answers.subList(StoreCalls.MAX_IN_FLIGHT + 1, StoreCalls.MAX_IN_FLIGHT + 4));
   }
 
   @Test
   void callsFailWhenTooManyWait() {
-    for (int i = 0; i < StoreCalls.WINDOW + StoreCalls.MOST_WAITING + 1; i++) {
+    for (int i = 0; i < StoreCalls.MAX_IN_FLIGHT + StoreCalls.MAX_WAITING + 1; i++) {
       int number = i;
       store.read(KEY, false, found -> answers.add(number + " " + found));
     }
     loop.run();
     assertEquals(
-        List.of(StoreCalls.WINDOW + StoreCalls.MOST_WAITING + " null"), List.copyOf(answers));
+        List.of(StoreCalls.MAX_IN_FLIGHT + StoreCalls.MAX_WAITING + " null"), List.copyOf(answers));
   }
 
   @Test

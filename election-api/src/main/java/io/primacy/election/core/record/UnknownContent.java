@@ -12,11 +12,11 @@ import java.util.Map;
  * @param values the unknown values in known lines, by the identity of their line, see {@link
  *     ElectionText}
  */
-record Unknown(List<Line> lines, Map<List<Object>, Map<String, String>> values) {
+record UnknownContent(List<Line> lines, Map<List<Object>, Map<String, String>> values) {
 
-  static final Unknown NONE = new Unknown(List.of(), Map.of());
+  static final UnknownContent NONE = new UnknownContent(List.of(), Map.of());
 
-  Unknown {
+  UnknownContent {
     lines = List.copyOf(lines);
     // Not Map.copyOf, which is slow with thousands of keys whose hash codes are consecutive.
     values = values.isEmpty() ? Map.of() : Collections.unmodifiableMap(new HashMap<>(values));
