@@ -105,7 +105,7 @@ final class AtomixBackend implements EmbeddedBackend {
       if (voter == null) {
         backend.records.start();
       } else {
-        var unused = voter.usable().thenRun(backend.records::start);
+        voter.usable().thenRun(backend.records::start);
       }
       return backend;
     } catch (RuntimeException e) {

@@ -194,7 +194,7 @@ final class AtomixVoter implements AutoCloseable {
 
   private void takePart(List<MemberId> members) {
     messages.serve(raft);
-    var unused = raft.getCluster().bootstrap(members);
+    raft.getCluster().bootstrap(members);
   }
 
   private static RaftStorage storage(Settings settings, DataDirectory directory) {

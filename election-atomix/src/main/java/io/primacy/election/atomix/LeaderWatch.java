@@ -57,7 +57,7 @@ final class LeaderWatch {
   private @Nullable Watched watched; // Only on the loop.
   private final AtomicInteger begun = new AtomicInteger();
   private final ElectionStagger stagger;
-  private volatile ThreadFactory threads = Thread::new;
+  private volatile ThreadFactory threads = task -> AtomixThreads.daemon("atomix-dials", task);
   private volatile boolean held;
   private volatile boolean closed;
 
@@ -86,10 +86,9 @@ final class LeaderWatch {
   }
 
   void begin() {
-    var unused =
-        network
-            .messenger()
-            .subscribe(SUBJECT, Function.identity(), LeaderWatch::answer, Function.identity());
+    network
+        .messenger()
+        .subscribe(SUBJECT, Function.identity(), LeaderWatch::answer, Function.identity());
     raft.addLeaderElectionListener(this::leads);
   }
 
@@ -174,15 +173,14 @@ final class LeaderWatch {
         network
             .messenger()
             .send(SUBJECT, question, Function.identity(), Function.identity(), now.leader, limit);
-    var unused =
-        answer.whenComplete(
-            (bytes, error) ->
-                loop.execute(
-                    () -> {
-                      if (now == watched && !closed) {
-                        then.ended(cause(error));
-                      }
-                    }));
+    answer.whenComplete(
+        (bytes, error) ->
+            loop.execute(
+                () -> {
+                  if (now == watched && !closed) {
+                    then.ended(cause(error));
+                  }
+                }));
   }
 
   private static @Nullable Throwable cause(@Nullable Throwable error) {
@@ -214,7 +212,7 @@ final class LeaderWatch {
               loop.schedule(PAUSE, () -> greet(now));
             });
     dialling.setName("atomix-dials-" + now.leader);
-    dialling.setDaemon(true);
+
     try {
       dialling.start();
     } catch (OutOfMemoryError e) { // An error on the loop would end the elections of this process.

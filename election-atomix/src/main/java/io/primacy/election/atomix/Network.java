@@ -67,7 +67,7 @@ final class Network implements AutoCloseable {
     try {
       connections.listen(bind);
     } catch (IOException e) {
-      var unused = connections.close();
+      connections.close();
       throw cannotListen(bind, membership.getLocalMember().address().port(), e);
     }
     return new Network(connections, membership, patience);

@@ -91,17 +91,16 @@ final class Readmission {
           takePart.run();
           awaitEntries(raft);
         };
-    var unused =
-        network
-            .messenger()
-            .subscribe(
-                SUBJECT,
-                bytes -> bytes,
-                question -> {
-                  loop.execute(() -> askEarly(admit));
-                  return reached(raft);
-                },
-                Readmission::bytes);
+    network
+        .messenger()
+        .subscribe(
+            SUBJECT,
+            bytes -> bytes,
+            question -> {
+              loop.execute(() -> askEarly(admit));
+              return reached(raft);
+            },
+            Readmission::bytes);
     String until = file.read().orElse("0 0");
     if (until.isEmpty()) {
       asking = true;
@@ -197,18 +196,17 @@ final class Readmission {
   }
 
   private void ask(MemberId other, Runnable admit) {
-    var unused =
-        network
-            .ask(other, SUBJECT, new byte[0])
-            .thenAccept(
-                bytes -> {
-                  Reached reached = Reached.parse(new String(bytes, StandardCharsets.UTF_8));
-                  loop.execute(
-                      () -> {
-                        answers.put(other, reached);
-                        admitIfAllAnswered(admit);
-                      });
-                });
+    network
+        .ask(other, SUBJECT, new byte[0])
+        .thenAccept(
+            bytes -> {
+              Reached reached = Reached.parse(new String(bytes, StandardCharsets.UTF_8));
+              loop.execute(
+                  () -> {
+                    answers.put(other, reached);
+                    admitIfAllAnswered(admit);
+                  });
+            });
   }
 
   private void admitIfAllAnswered(Runnable admit) {
@@ -224,9 +222,8 @@ final class Readmission {
     if (index == 0) {
       usable.complete(null);
     } else if (!closed) {
-      var unused =
-          CompletableFuture.supplyAsync(() -> mayVote(raft), raft.getThreadContext())
-              .whenComplete((may, error) -> loop.schedule(LOOK_EVERY, () -> awaitEntries(raft)));
+      CompletableFuture.supplyAsync(() -> mayVote(raft), raft.getThreadContext())
+          .whenComplete((may, error) -> loop.schedule(LOOK_EVERY, () -> awaitEntries(raft)));
     }
   }
 

@@ -131,16 +131,15 @@ final class RecordMap implements VoterClient.Listener {
       paths.add(next.next());
     }
     // Also without watched records: the answer shows which events the voters can forget.
-    var unused =
-        client
-            .query(
-                MapOperations.query("getAllPresent", new HashSet<>(paths)),
-                (index, value) -> {
-                  hintChanged(paths, value);
-                  return true;
-                },
-                value -> paths)
-            .whenComplete((answer, error) -> loop.schedule(poll, this::poll));
+    client
+        .query(
+            MapOperations.query("getAllPresent", new HashSet<>(paths)),
+            (index, value) -> {
+              hintChanged(paths, value);
+              return true;
+            },
+            value -> paths)
+        .whenComplete((answer, error) -> loop.schedule(poll, this::poll));
   }
 
   private void hintChanged(List<String> paths, byte @Nullable [] answer) {

@@ -233,7 +233,7 @@ final class SafeMessages extends RaftServerCommunicator {
         () -> {
           thread.execute(
               () -> replaces.set(context.getLogWriter().getLastIndex() > request.prevLogIndex()));
-          var unused = handler.apply(request).whenComplete(answered(answer));
+          handler.apply(request).whenComplete(answered(answer));
           thread.execute(
               () -> {
                 if (replaces.get()) {

@@ -63,12 +63,7 @@ final class SafeRaftContext extends RaftContext {
   private final SnapshotStore snapshots;
   private final Writer writer;
   private final ExecutorService disk =
-      Executors.newSingleThreadExecutor(
-          task -> {
-            Thread thread = new Thread(task, "atomix-disk");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newSingleThreadExecutor(task -> AtomixThreads.daemon("atomix-disk", task));
   private volatile String failure = "";
   private volatile boolean closing;
 
@@ -286,7 +281,7 @@ final class SafeRaftContext extends RaftContext {
       IOException reason =
           new IOException("of entry " + index + " " + missing + " bytes were not stored");
       try {
-        var unused = channel().write(ByteBuffer.allocate(1)); // Fails for the same reason.
+        channel().write(ByteBuffer.allocate(1)); // Fails for the same reason.
       } catch (IOException e) {
         reason = e;
       }

@@ -321,8 +321,7 @@ final class VoterClient {
       return;
     }
     protocol.registerPublishListener(opened.id, event -> receive(opened, event), loop);
-    CompletableFuture<?> unused =
-        command(MapOperations.listen(), answer -> opened).thenRun(this::tellAnythingChanged);
+    command(MapOperations.listen(), answer -> opened).thenRun(this::tellAnythingChanged);
     keepAlive();
     Deque<Waiting> now = new ArrayDeque<>(waiting);
     waiting.clear();
@@ -394,16 +393,13 @@ final class VoterClient {
     session = null;
     if (ended != null) {
       protocol.unregisterPublishListener(ended.id);
-      CompletableFuture<?> unused =
-          protocol.closeSession(
-              voters.get(current),
-              CloseSessionRequest.builder().withSession(ended.id.id()).build());
+      protocol.closeSession(
+          voters.get(current), CloseSessionRequest.builder().withSession(ended.id.id()).build());
     }
   }
 
   private <T> void onLoop(CompletableFuture<T> answer, BiConsumer<T, @Nullable Throwable> then) {
-    CompletableFuture<?> unused =
-        answer.whenComplete((value, error) -> loop.execute(() -> then.accept(value, error)));
+    answer.whenComplete((value, error) -> loop.execute(() -> then.accept(value, error)));
   }
 
   private static boolean isOk(RaftResponse response, @Nullable Throwable error) {

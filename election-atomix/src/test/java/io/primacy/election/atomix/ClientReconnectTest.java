@@ -43,7 +43,7 @@ final class ClientReconnectTest {
   }
 
   private void assertConnectsRarely(ElectionBackend client) {
-    var unused = client.read(TestVoters.key("x"));
+    client.read(TestVoters.key("x"));
     await("it connects").until(() -> refusing.connections() > 0);
     LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(8));
     int before = refusing.connections();

@@ -82,8 +82,8 @@ final class ConnectionsTest {
                   () -> library.sendAndReceive(own, "nothing", new byte[0], LONG).join())
               .getCause());
     } finally {
-      var unused = connections.close();
-      unused = ((ManagedMessagingService) library).stop();
+      connections.close();
+      ((ManagedMessagingService) library).stop();
     }
   }
 
@@ -101,7 +101,7 @@ final class ConnectionsTest {
         assertFalse(client.hears());
       }
     } finally {
-      var unused = connections.close();
+      connections.close();
     }
   }
 

@@ -52,18 +52,17 @@ final class EarlyElectionTest {
 
   private static void follow(RaftContext voter, MemberId leader) {
     Indexed<RaftLogEntry> last = voter.getLogWriter().getLastEntry();
-    var unused =
-        voter
-            .getRaftRole()
-            .onAppend(
-                AppendRequest.builder()
-                    .withTerm(voter.getTerm() + 1)
-                    .withLeader(leader)
-                    .withPrevLogIndex(last.index())
-                    .withPrevLogTerm(last.entry().term())
-                    .withEntries(List.of())
-                    .withCommitIndex(0)
-                    .build());
+    voter
+        .getRaftRole()
+        .onAppend(
+            AppendRequest.builder()
+                .withTerm(voter.getTerm() + 1)
+                .withLeader(leader)
+                .withPrevLogIndex(last.index())
+                .withPrevLogTerm(last.entry().term())
+                .withEntries(List.of())
+                .withCommitIndex(0)
+                .build());
   }
 
   private static boolean isFollower(RaftContext voter) {

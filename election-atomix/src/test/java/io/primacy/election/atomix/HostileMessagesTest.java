@@ -96,16 +96,15 @@ final class HostileMessagesTest {
         } else {
           send(voters, "election-vote", announced());
           send(voters, "election-open", session(announced()));
-          var unused =
-              voters
-                  .voter("n1")
-                  .client()
-                  .command(
-                      PrimitiveOperation.operation(
-                          OperationId.command("putIfAbsentWithTtl"), announced()),
-                      answer -> "")
-                  .handle((answer, error) -> answer)
-                  .get(20, TimeUnit.SECONDS);
+          voters
+              .voter("n1")
+              .client()
+              .command(
+                  PrimitiveOperation.operation(
+                      OperationId.command("putIfAbsentWithTtl"), announced()),
+                  answer -> "")
+              .handle((answer, error) -> answer)
+              .get(20, TimeUnit.SECONDS);
         }
         TestVoters.commit(voters.voter("n1"), "x", 0, "value");
         System.out.println(System.getProperty("created", "serves"));

@@ -119,7 +119,7 @@ final class UnknownCommandTest {
               .withData(new byte[] {0, 0, 0, 4, 1, 2, 3, 4})
               .withComplete(true)
               .build();
-      var unused = from.getProtocol().install(MemberId.from(behind), request);
+      from.getProtocol().install(MemberId.from(behind), request);
 
       await(behind + " has left")
           .until(
@@ -189,7 +189,7 @@ final class UnknownCommandTest {
             .withEntries(new ArrayList<>(List.of(command(leader.getTerm(), LATER))))
             .withCommitIndex(0)
             .build();
-    var unused = leader.getProtocol().append(MemberId.from(to), request);
+    leader.getProtocol().append(MemberId.from(to), request);
   }
 
   private static CommandEntry command(long term, String name) {

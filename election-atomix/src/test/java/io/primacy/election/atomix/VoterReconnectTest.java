@@ -41,7 +41,7 @@ final class VoterReconnectTest {
         ElectionBackend n1 =
             TestVoters.open(
                 "n1", voters.settings("n1"), Duration.ofMillis(2500), Duration.ofSeconds(10))) {
-      var unused = n1.read(TestVoters.key("x"));
+      n1.read(TestVoters.key("x"));
       LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(8));
       int before = refusing.connections();
       LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(10));

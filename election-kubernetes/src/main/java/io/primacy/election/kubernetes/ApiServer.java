@@ -119,7 +119,7 @@ final class ApiServer {
     while (open < MOST_CONNECTIONS && !waiting.isEmpty() && !closed) {
       long pause = notBefore - time.nanoTime();
       if (pause > 0) {
-        Registration unused = loop.schedule(Duration.ofNanos(pause), this::next);
+        loop.schedule(Duration.ofNanos(pause), this::next);
         return;
       }
       Exchange exchange = waiting.remove();
@@ -132,7 +132,7 @@ final class ApiServer {
   }
 
   private void begin(Exchange exchange) {
-    SharedHttpClient.THREADS.execute(
+    KubernetesThreads.SHARED.execute(
         () -> {
           try {
             ServerLink.Prepared prepared = prepare(exchange);
@@ -177,22 +177,21 @@ final class ApiServer {
         send(request, used, head -> new LimitedBody(null));
     exchange.sent = sent;
     exchange.used = used;
-    CompletableFuture<?> unused =
-        sent.whenComplete(
-            (response, failure) ->
-                loop.execute(
-                    () ->
-                        end(
-                            exchange,
-                            () -> {
-                              if (failure == null) {
-                                used.worked();
-                                answered(exchange, response);
-                              } else {
-                                failed(used);
-                                fail(exchange, failure);
-                              }
-                            })));
+    sent.whenComplete(
+        (response, failure) ->
+            loop.execute(
+                () ->
+                    end(
+                        exchange,
+                        () -> {
+                          if (failure == null) {
+                            used.worked();
+                            answered(exchange, response);
+                          } else {
+                            failed(used);
+                            fail(exchange, failure);
+                          }
+                        })));
   }
 
   private CompletableFuture<HttpResponse<byte[]>> send(
@@ -200,7 +199,7 @@ final class ApiServer {
     CompletableFuture<HttpResponse<byte[]>> sent = used.client().sendAsync(request, body);
     Sent one = new Sent(sent);
     underWay.add(one);
-    CompletableFuture<?> unused = sent.whenComplete((answer, failure) -> underWay.remove(one));
+    sent.whenComplete((answer, failure) -> underWay.remove(one));
     if (closed) {
       sent.cancel(true);
     }
@@ -280,7 +279,7 @@ final class ApiServer {
    */
   CompletableFuture<Answer> follow(String path, Consumer<byte[]> line) {
     CompletableFuture<Answer> end = new CompletableFuture<>();
-    SharedHttpClient.THREADS.execute(
+    KubernetesThreads.SHARED.execute(
         () -> {
           try {
             ServerLink.Prepared prepared = link.prepare();
@@ -303,27 +302,25 @@ final class ApiServer {
     }
     CompletableFuture<HttpResponse<byte[]>> sent =
         send(request, used, head -> new LimitedBody(head.statusCode() == 200 ? line : null));
-    CompletableFuture<?> unused =
-        end.whenComplete(
-            (answer, failure) -> {
-              if (end.isCancelled()) {
-                sent.cancel(true);
-              }
-            });
-    unused =
-        sent.whenComplete(
-            (response, failure) ->
-                loop.execute(
-                    () -> {
-                      if (failure == null) {
-                        if (response.statusCode() == 401) {
-                          link.rejected();
-                        }
-                        end.complete(Answer.of(response.statusCode(), response.body(), "", ""));
-                      } else {
-                        end.completeExceptionally(link.problem(failure));
-                      }
-                    }));
+    end.whenComplete(
+        (answer, failure) -> {
+          if (end.isCancelled()) {
+            sent.cancel(true);
+          }
+        });
+    sent.whenComplete(
+        (response, failure) ->
+            loop.execute(
+                () -> {
+                  if (failure == null) {
+                    if (response.statusCode() == 401) {
+                      link.rejected();
+                    }
+                    end.complete(Answer.of(response.statusCode(), response.body(), "", ""));
+                  } else {
+                    end.completeExceptionally(link.problem(failure));
+                  }
+                }));
   }
 
   /** Ends all requests. */

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.primacy.election.spi.ElectionBackend.Hint;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.ReconnectPause;
-import io.primacy.election.spi.Registration;
 import io.primacy.election.spi.TimeSource;
 import io.primacy.election.spi.Watchers;
 import java.io.IOException;
@@ -126,26 +125,25 @@ final class ChangeWatch {
 
   private void list() {
     int era = records.era();
-    CompletableFuture<?> unused =
-        api.send(
-                "GET",
-                records.collection() + selector + "&limit=1",
-                null,
-                time.nanoTime() + callTimeout.toNanos())
-            .whenComplete(
-                (answer, failure) -> {
-                  if (failure != null || era != records.era()) {
-                    again(this::list);
-                  } else if (answer.kind(false) != Answer.Kind.DONE) {
-                    refused(answer);
-                    again(this::list);
-                  } else {
-                    long version = LeaseObject.resourceVersion(answer.body());
-                    records.listed(version);
-                    SharedHttpClient.THREADS.execute(watchers::hintAll);
-                    follow(version, era);
-                  }
-                });
+    api.send(
+            "GET",
+            records.collection() + selector + "&limit=1",
+            null,
+            time.nanoTime() + callTimeout.toNanos())
+        .whenComplete(
+            (answer, failure) -> {
+              if (failure != null || era != records.era()) {
+                again(this::list);
+              } else if (answer.kind(false) != Answer.Kind.DONE) {
+                refused(answer);
+                again(this::list);
+              } else {
+                long version = LeaseObject.resourceVersion(answer.body());
+                records.listed(version);
+                KubernetesThreads.SHARED.execute(watchers::hintAll);
+                follow(version, era);
+              }
+            });
   }
 
   private void follow(long position, int era) {
@@ -166,8 +164,7 @@ final class ChangeWatch {
                 + "&resourceVersion="
                 + position,
             started::line);
-    Registration unused =
-        loop.schedule(Duration.ofSeconds(SECONDS).plus(callTimeout), () -> replace(started));
+    loop.schedule(Duration.ofSeconds(SECONDS).plus(callTimeout), () -> replace(started));
     CompletableFuture<?> ignored =
         started.end.whenComplete((answer, failure) -> ended(started, answer, failure));
   }
@@ -191,7 +188,7 @@ final class ChangeWatch {
   }
 
   private void again(Runnable attempt) {
-    Registration unused = loop.schedule(pause.begin(time.nanoTime(), false), attempt);
+    loop.schedule(pause.begin(time.nanoTime(), false), attempt);
   }
 
   private void refused(Answer answer) {
@@ -217,15 +214,14 @@ final class ChangeWatch {
       replace(current);
     } else if (!isChecked && current != null && current.position < resourceVersion) {
       isChecked = true;
-      Registration unused =
-          loop.schedule(
-              callTimeout,
-              () -> {
-                isChecked = false;
-                if (current.position < resourceVersion) {
-                  replace(current);
-                }
-              });
+      loop.schedule(
+          callTimeout,
+          () -> {
+            isChecked = false;
+            if (current.position < resourceVersion) {
+              replace(current);
+            }
+          });
     }
   }
 }

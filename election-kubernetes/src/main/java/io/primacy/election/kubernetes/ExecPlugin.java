@@ -186,7 +186,7 @@ final class ExecPlugin implements Credentials {
       process.getOutputStream().close();
       // Reading a pipe has no time limit, so another thread does it.
       FutureTask<byte[]> output = new FutureTask<>(() -> output(process));
-      SharedHttpClient.THREADS.execute(output);
+      KubernetesThreads.SHARED.execute(output);
       byte[] printed = output.get(end - System.nanoTime(), TimeUnit.NANOSECONDS);
       if (printed.length > MAX_OUTPUT) {
         throw new IOException(problem("printed more than 1 MiB. Check its arguments."));

@@ -72,7 +72,7 @@ final class KubernetesBackend implements ElectionBackend {
   /* A login program often takes longer than a call may. A node tries again, but a command would fail. */
   private void logIn() {
     try {
-      Optional<String> unused = api.access().credentials().token();
+      api.access().credentials().token();
     } catch (IOException e) {
       // The first call reports it.
     }
@@ -136,17 +136,16 @@ final class KubernetesBackend implements ElectionBackend {
   /* Stages that depend on a failed one wrap its exception. */
   private static <T> CompletableFuture<T> unwrapped(CompletableFuture<T> source) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    CompletableFuture<?> unused =
-        source.whenComplete(
-            (value, failure) -> {
-              if (failure == null) {
-                result.complete(value);
-              } else {
-                boolean isWrapped =
-                    failure instanceof CompletionException && failure.getCause() != null;
-                result.completeExceptionally(isWrapped ? failure.getCause() : failure);
-              }
-            });
+    source.whenComplete(
+        (value, failure) -> {
+          if (failure == null) {
+            result.complete(value);
+          } else {
+            boolean isWrapped =
+                failure instanceof CompletionException && failure.getCause() != null;
+            result.completeExceptionally(isWrapped ? failure.getCause() : failure);
+          }
+        });
     return result;
   }
 

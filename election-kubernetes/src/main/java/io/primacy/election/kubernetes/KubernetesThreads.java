@@ -15,6 +15,10 @@ import java.util.concurrent.TimeUnit;
  */
 final class KubernetesThreads implements Executor {
 
+  /** All stores of this process share it, like their HTTP clients. */
+  static final KubernetesThreads SHARED =
+      new KubernetesThreads(task -> daemon("kubernetes-client", task));
+
   private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
   private final ThreadPoolExecutor pool;
 
@@ -43,5 +47,11 @@ final class KubernetesThreads implements Executor {
     for (Runnable task = waiting.poll(); task != null; task = waiting.poll()) {
       task.run();
     }
+  }
+
+  private static Thread daemon(String name, Runnable task) {
+    Thread thread = new Thread(task, name);
+    thread.setDaemon(true);
+    return thread;
   }
 }

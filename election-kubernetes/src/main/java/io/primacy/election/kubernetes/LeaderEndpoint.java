@@ -118,8 +118,7 @@ final class LeaderEndpoint {
     isOutdated = false;
     timer.close();
     long deadline = context.environment().time().nanoTime() + context.callTimeout().toNanos() * 2;
-    CompletableFuture<?> unused =
-        attempt(MAX_CONFLICTS, deadline).whenCompleteAsync((done, failure) -> ended(failure), loop);
+    attempt(MAX_CONFLICTS, deadline).whenCompleteAsync((done, failure) -> ended(failure), loop);
   }
 
   private CompletableFuture<Boolean> attempt(int conflicts, long deadline) {

@@ -67,7 +67,7 @@ final class LeaseRecords {
                     found ->
                         found.isPresent() || history.knowsAny()
                             ? completedFuture(found)
-                            : requireNamespace(deadline).thenApply(unused -> found)));
+                            : requireNamespace(deadline).thenApply(exists -> found)));
   }
 
   /* Kubernetes reports an object in a missing namespace like any missing object. A node has no right
@@ -272,7 +272,7 @@ final class LeaseRecords {
       long deadline, Supplier<CompletableFuture<T>> request) {
     return completedFuture(history)
         .thenComposeAsync(
-            unused -> {
+            sameHistory -> {
               requireTrusted();
               return freshness.isFresh(time.nanoTime())
                   ? request.get()

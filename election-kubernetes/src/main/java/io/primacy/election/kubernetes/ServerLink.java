@@ -219,16 +219,15 @@ final class ServerLink {
             .connections
             .client()
             .sendAsync(prepared.at("/version").build(), h -> new LimitedBody(null));
-    CompletableFuture<?> unused =
-        sent.whenComplete(
-            (answer, failure) -> {
-              Optional<String> problem =
-                  failure != null
-                      ? Optional.of(describe(route, failure))
-                      : Optional.of("the proxy demands a password")
-                          .filter(any -> answer.statusCode() == 407);
-              results.add(new Probe(route, problem));
-            });
+    sent.whenComplete(
+        (answer, failure) -> {
+          Optional<String> problem =
+              failure != null
+                  ? Optional.of(describe(route, failure))
+                  : Optional.of("the proxy demands a password")
+                      .filter(any -> answer.statusCode() == 407);
+          results.add(new Probe(route, problem));
+        });
     return sent;
   }
 

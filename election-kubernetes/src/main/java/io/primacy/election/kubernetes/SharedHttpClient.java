@@ -20,15 +20,6 @@ import java.util.Optional;
  */
 final class SharedHttpClient {
 
-  /** For what must not block an event loop. */
-  static final KubernetesThreads THREADS =
-      new KubernetesThreads(
-          work -> {
-            Thread thread = new Thread(work, "kubernetes-client");
-            thread.setDaemon(true);
-            return thread;
-          });
-
   private static final List<WeakReference<SharedHttpClient>> SHARED =
       new ArrayList<>(); // Guarded by it.
 
@@ -47,7 +38,7 @@ final class SharedHttpClient {
               // After a lost connection, HTTP/2 of the JDK would send further requests into it.
               .version(HttpClient.Version.HTTP_1_1)
               .sslContext(tls.context())
-              .executor(THREADS);
+              .executor(KubernetesThreads.SHARED);
       proxy.map(ProxySelector::of).ifPresent(builder::proxy);
       this.client = builder.build();
     } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {

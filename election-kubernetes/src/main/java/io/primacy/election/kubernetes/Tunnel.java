@@ -47,7 +47,7 @@ final class Tunnel {
     this.route = route;
     this.tls = tls;
     this.listener = new ServerSocket(0, MAX_SOCKETS, InetAddress.getLoopbackAddress());
-    SharedHttpClient.THREADS.execute(this::accept);
+    KubernetesThreads.SHARED.execute(this::accept);
   }
 
   InetSocketAddress address() {
@@ -72,7 +72,7 @@ final class Tunnel {
       while (true) {
         Socket client = listener.accept();
         if (sockets.size() < MAX_SOCKETS) {
-          SharedHttpClient.THREADS.execute(() -> serve(client));
+          KubernetesThreads.SHARED.execute(() -> serve(client));
         } else {
           close(client);
         }
@@ -105,7 +105,7 @@ final class Tunnel {
       client.setTcpNoDelay(true);
       client.setSoTimeout(0); // The client has time limits, and closes its side.
       server.setSoTimeout(0);
-      SharedHttpClient.THREADS.execute(() -> copy(client, server, wire));
+      KubernetesThreads.SHARED.execute(() -> copy(client, server, wire));
       copy(server, client, client);
     } catch (IOException e) {
       // The client has given up, and reports that itself.

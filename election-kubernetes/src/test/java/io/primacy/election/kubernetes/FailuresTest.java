@@ -234,7 +234,7 @@ final class FailuresTest {
     processes.start();
     Stores.await("answer").until(() -> tryRead().isPresent());
     Queue<Long> hints = new ConcurrentLinkedQueue<>();
-    Registration unused = store.watch(LEDGER, hints::add); // Ends with the store.
+    store.watch(LEDGER, hints::add); // Ends with the store.
     Stores.await("first hint").until(() -> !hints.isEmpty());
     long version = first;
     for (int i = 0; i < 50; i++) { // More versions than a start of the server uses.

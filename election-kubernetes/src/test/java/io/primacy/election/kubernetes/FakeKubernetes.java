@@ -193,7 +193,7 @@ final class FakeKubernetes implements AutoCloseable {
       }
       faults.remove();
       if (fault.executes) {
-        var unused = execute(method, path, body);
+        execute(method, path, body);
       }
       if (!fault.header.isEmpty()) {
         exchange.getResponseHeaders().add("Retry-After", fault.header);

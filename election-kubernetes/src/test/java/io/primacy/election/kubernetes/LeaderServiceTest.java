@@ -89,7 +89,7 @@ final class LeaderServiceTest {
 
   private static Elections node(int pod) {
     Elections node = Elections.open(config("nodes", pod, "payments-leader"));
-    var unused = node.election("ledger").campaign(Candidacy.plain(), Contender.withoutWork());
+    node.election("ledger").campaign(Candidacy.plain(), Contender.withoutWork());
     return node;
   }
 

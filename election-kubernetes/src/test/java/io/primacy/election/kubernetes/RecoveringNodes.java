@@ -49,7 +49,7 @@ final class RecoveringNodes implements AutoCloseable {
 
   /** Campaigns, and returns the token. */
   static long lead(Elections node) throws Exception {
-    var unused = node.election("ledger").campaign(Candidacy.plain(), Contender.withoutWork());
+    node.election("ledger").campaign(Candidacy.plain(), Contender.withoutWork());
     return token(node);
   }
 

@@ -90,7 +90,7 @@ final class RestoredEtcdTest {
     Elections n2 = processes.node("n2", "when-safe");
     Directive drain = Directive.drain("n2", ALICE, 1);
     join(n1.operations().set("ledger", drain));
-    var unused = n2.election("ledger").campaign(Candidacy.plain(), Contender.withoutWork());
+    n2.election("ledger").campaign(Candidacy.plain(), Contender.withoutWork());
     create(JOB, "paid");
     cluster.server().saveSnapshot();
 

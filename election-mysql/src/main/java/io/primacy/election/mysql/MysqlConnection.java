@@ -7,10 +7,11 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * One connection to the primary. Each statement is one transaction, so a client that stops at any
@@ -80,14 +81,18 @@ final class MysqlConnection implements SqlConnection {
     }
   }
 
+  /** The result of a statement whose rows have a name and a value, such as {@code SHOW STATUS}. */
+  Map<String, String> pairs(String sql, Object... parameters) throws SQLException {
+    Map<String, String> found = new TreeMap<>();
+    query(sql, row -> found.put(row.getString(1), String.valueOf(row.getString(2))), parameters);
+    return found;
+  }
+
   /** The settings of the server, in lower case. Those that it does not have are missing. */
   Map<String, String> variables() throws SQLException {
-    Map<String, String> found = new HashMap<>();
-    query(
+    return pairs(
         "SHOW GLOBAL VARIABLES WHERE Variable_name IN (" + parameters(VARIABLES.size()) + ")",
-        row -> found.put(row.getString(1), String.valueOf(row.getString(2))),
         VARIABLES.toArray());
-    return found;
   }
 
   static boolean isReadOnly(Map<String, String> variables) {
@@ -148,18 +153,18 @@ final class MysqlConnection implements SqlConnection {
    * gone.
    */
   boolean hasEarlierStatements() throws SQLException {
-    boolean[] found = new boolean[1];
+    List<Long> earlier = new ArrayList<>();
     long own = number("SELECT CONNECTION_ID()");
     query(
         "SHOW PROCESSLIST",
         row -> {
           String statement = String.valueOf(row.getString("Info"));
-          found[0] |=
-              row.getLong("Id") != own
-                  && (statement.startsWith(comment.strip())
-                      || (statement.startsWith(node) && row.getLong("Time") > 1));
+          if (statement.startsWith(comment.strip())
+              || (statement.startsWith(node) && row.getLong("Time") > 1)) {
+            earlier.add(row.getLong("Id"));
+          }
         });
-    return found[0];
+    return earlier.stream().anyMatch(id -> id != own);
   }
 
   @Override
@@ -192,7 +197,7 @@ final class MysqlConnection implements SqlConnection {
 
   @Override
   public void execute(String sql) throws SQLException {
-    int unused = update(sql, List.of());
+    update(sql, List.of());
   }
 
   /** Executes a statement that changes rows, and returns their number. */

@@ -66,10 +66,9 @@ final class MysqlHistorySql implements HistorySql {
   public void claim() throws SQLException {
     ServerState state = Objects.requireNonNull(last);
     if (!state.trustsStorage() && !state.owner().equals(state.names().get(0))) {
-      int unused =
-          database.update(
-              "UPDATE primacy_server SET history = ? WHERE history = ? AND " + database.here(),
-              List.of(state.names().get(0), state.owner()));
+      database.update(
+          "UPDATE primacy_server SET history = ? WHERE history = ? AND " + database.here(),
+          List.of(state.names().get(0), state.owner()));
     }
   }
 
@@ -103,13 +102,12 @@ final class MysqlHistorySql implements HistorySql {
       throws SQLException {
     List<String> names = new ArrayList<>();
     if (MysqlConnection.isOn(variables, "wsrep_on")) {
-      String[] cluster = {"", ""};
-      database.query(
-          "SHOW GLOBAL STATUS WHERE Variable_name IN"
-              + " ('wsrep_cluster_state_uuid', 'wsrep_cluster_status')",
-          row -> cluster[row.getString(1).endsWith("uuid") ? 0 : 1] = row.getString(2));
-      if (cluster[1].equalsIgnoreCase("Primary")) {
-        names.add("cluster " + cluster[0]);
+      Map<String, String> cluster =
+          database.pairs(
+              "SHOW GLOBAL STATUS WHERE Variable_name IN"
+                  + " ('wsrep_cluster_state_uuid', 'wsrep_cluster_status')");
+      if (cluster.getOrDefault("wsrep_cluster_status", "").equalsIgnoreCase("Primary")) {
+        names.add("cluster " + cluster.getOrDefault("wsrep_cluster_state_uuid", ""));
       }
     }
     String group = variables.getOrDefault("group_replication_group_name", "");

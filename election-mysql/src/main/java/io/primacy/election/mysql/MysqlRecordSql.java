@@ -25,6 +25,9 @@ import java.util.Set;
  */
 final class MysqlRecordSql implements RecordSql {
 
+  /** People can write a record of any size with SQL. This much shows that it is too large. */
+  static final String VALUE = "LEFT(value, " + (StoredRecord.MAX_BYTES + 1) + ")";
+
   static final String VERSION = "origin * " + Origins.PER_ORIGIN + " + writes";
 
   private static final int MAX_ATTEMPTS = 3;
@@ -44,13 +47,24 @@ final class MysqlRecordSql implements RecordSql {
 
   @Override
   public Found read(Collection<String> paths) throws SQLException {
+    return new Found(read(database, database.here(), paths), false);
+  }
+
+  /**
+   * Reads records.
+   *
+   * @param condition in SQL; the read fails if the server does not meet it
+   */
+  static Map<String, StoredRecord> read(
+      MysqlConnection database, String condition, Collection<String> paths) throws SQLException {
     Map<String, StoredRecord> records = new HashMap<>();
-    // People can write a record of any size with SQL.
     select(
+        database,
+        condition,
         paths,
-        "LEFT(r.value, " + (StoredRecord.MAX_BYTES + 1) + ")",
+        VALUE,
         row -> records.put(row.getString(1), new StoredRecord(row.getLong(2), row.getBytes(4))));
-    return new Found(records, false);
+    return records;
   }
 
   @Override
@@ -64,12 +78,22 @@ final class MysqlRecordSql implements RecordSql {
   @Override
   public Map<String, Long> versions(Collection<String> paths) throws SQLException {
     Map<String, Long> versions = new HashMap<>();
-    select(paths, "1", row -> versions.put(row.getString(1), row.getLong(2)));
+    select(
+        database,
+        database.here(),
+        paths,
+        "1",
+        row -> versions.put(row.getString(1), row.getLong(2)));
     return versions;
   }
 
   /* One row at least, so that the condition is always returned. */
-  private void select(Collection<String> paths, String value, SqlConnection.RowReader reader)
+  private static void select(
+      MysqlConnection database,
+      String condition,
+      Collection<String> paths,
+      String value,
+      SqlConnection.RowReader reader)
       throws SQLException {
     database.query(
         "SELECT r.path, r."
@@ -77,7 +101,7 @@ final class MysqlRecordSql implements RecordSql {
             + ", s.here, "
             + value
             + " FROM (SELECT "
-            + database.here()
+            + condition
             + " AS here) s LEFT JOIN primacy_record r ON r.path IN ("
             + MysqlConnection.parameters(paths.size())
             + ")",
@@ -155,7 +179,11 @@ final class MysqlRecordSql implements RecordSql {
       }
       List<String> existing = new ArrayList<>();
       select(
-          missing.stream().map(Write::path).toList(), "1", row -> existing.add(row.getString(1)));
+          database,
+          database.here(),
+          missing.stream().map(Write::path).toList(),
+          "1",
+          row -> existing.add(row.getString(1)));
       missing = missing.stream().filter(write -> !existing.contains(write.path())).toList();
       if (missing.isEmpty()) {
         return Map.of();
@@ -177,8 +205,7 @@ final class MysqlRecordSql implements RecordSql {
       rows.append("(IF(").append(database.here()).append(", ?, NULL), ?, ?)");
       parameters.addAll(List.of(write.path(), writer, write.value()));
     }
-    int unused =
-        changed("INSERT INTO primacy_record (path, writer, value) VALUES " + rows, parameters);
+    changed("INSERT INTO primacy_record (path, writer, value) VALUES " + rows, parameters);
     Map<String, Long> versions = new HashMap<>();
     database.query(
         "SELECT LAST_INSERT_ID(), @@auto_increment_increment",

@@ -25,8 +25,6 @@ final class MysqlRecoverySql implements RecoverySql {
   /* A new record every 333 s, and below 2^53 until the year 2121. */
   private static final long VERSIONS_PER_MILLI = 3000;
 
-  private static final String VALUE = "LEFT(value, " + (StoredRecord.MAX_BYTES + 1) + ")";
-
   private final MysqlConnection database;
   private final Supplier<String> owner;
 
@@ -42,7 +40,7 @@ final class MysqlRecoverySql implements RecoverySql {
   public Row row(String path) throws SQLException {
     List<Row> found = new ArrayList<>();
     database.query(
-        "SELECT writes, " + VALUE + " FROM primacy_record WHERE path = ?",
+        "SELECT writes, " + MysqlRecordSql.VALUE + " FROM primacy_record WHERE path = ?",
         row -> found.add(new Row(row.getLong(1), row.getBytes(2))),
         path);
     return found.isEmpty() ? Row.MISSING : found.get(0);
@@ -81,13 +79,7 @@ final class MysqlRecoverySql implements RecoverySql {
 
   @Override
   public Map<String, StoredRecord> read(Collection<String> paths) throws SQLException {
-    Map<String, StoredRecord> records = new HashMap<>();
-    database.query(
-        "SELECT path, %s, %s FROM primacy_record WHERE path IN (%s)"
-            .formatted(MysqlRecordSql.VERSION, VALUE, MysqlConnection.parameters(paths.size())),
-        row -> records.put(row.getString(1), new StoredRecord(row.getLong(2), row.getBytes(3))),
-        paths.toArray());
-    return records;
+    return MysqlRecordSql.read(database, "TRUE", paths);
   }
 
   @Override

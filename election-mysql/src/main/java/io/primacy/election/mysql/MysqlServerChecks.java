@@ -70,18 +70,17 @@ final class MysqlServerChecks {
     List<String> found = new ArrayList<>();
     Map<String, String> variables = database.variables();
     assumedStorage(variables, durability).ifPresent(found::add);
-    if (!durability.trustsStorage(variables) && replicas(database) > 0) {
+    if (!durability.trustsStorage(variables) && hasReplicas(database)) {
       found.add(
           "MySQL has replicas, and a failover can lose the last commits, also with semi-synchronous"
               + " replication, which ends silently after a timeout. So nodes must recover the store after"
               + " a failover, which takes one lease and can need 'primacy accept'. Group Replication"
               + " avoids that.");
     }
-    boolean[] isEncrypted = new boolean[1];
-    database.query(
-        "SHOW SESSION STATUS LIKE 'Ssl_cipher'",
-        row -> isEncrypted[0] = !String.valueOf(row.getString(2)).isEmpty());
-    if (!(isEncrypted[0] && isVerified(login)) && !LOOPBACK.matcher(login.url()).matches()) {
+    boolean isEncrypted =
+        database.pairs("SHOW SESSION STATUS LIKE 'Ssl_cipher'").values().stream()
+            .anyMatch(cipher -> !cipher.isEmpty());
+    if (!(isEncrypted && isVerified(login)) && !LOOPBACK.matcher(login.url()).matches()) {
       found.add(
           "The connection to MySQL does not check the certificate of the server: an attacker in the"
               + " network can pretend to be the database. Add sslMode=verify-full (MariaDB"
@@ -100,16 +99,16 @@ final class MysqlServerChecks {
   }
 
   /* Without the right PROCESS, only MariaDB shows them. */
-  private static int replicas(MysqlConnection database) throws SQLException {
-    int[] count = new int[1];
+  private static boolean hasReplicas(MysqlConnection database) throws SQLException {
+    List<Integer> counts = new ArrayList<>();
     database.query(
         "SHOW GLOBAL STATUS WHERE Variable_name IN ('Slaves_connected',"
             + " 'Rpl_semi_sync_source_clients', 'Rpl_semi_sync_master_clients')",
-        row -> count[0] += row.getInt(2));
+        row -> counts.add(row.getInt(2)));
+    List<String> commands = new ArrayList<>();
     database.query(
-        "SHOW PROCESSLIST",
-        row ->
-            count[0] += String.valueOf(row.getString("Command")).startsWith("Binlog Dump") ? 1 : 0);
-    return count[0];
+        "SHOW PROCESSLIST", row -> commands.add(String.valueOf(row.getString("Command"))));
+    return counts.stream().anyMatch(count -> count > 0)
+        || commands.stream().anyMatch(command -> command.startsWith("Binlog Dump"));
   }
 }

@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /** Logs in to servers of MySQL or MariaDB, and asks what distinguishes them. */
 final class MysqlServerSql implements ServerSql<MysqlConnection> {
@@ -73,7 +72,12 @@ final class MysqlServerSql implements ServerSql<MysqlConnection> {
   @Override
   public ServerIdentity identify(MysqlConnection database) throws SQLException {
     Map<String, String> variables = database.variables();
-    List<String> names = MysqlHistorySql.names(database, variables);
+    return identify(database, variables, MysqlHistorySql.names(database, variables));
+  }
+
+  private ServerIdentity identify(
+      MysqlConnection database, Map<String, String> variables, List<String> names)
+      throws SQLException {
     String name = names.get(0);
     String address = address(database.login());
     boolean isReadOnly = MysqlConnection.isReadOnly(variables);
@@ -106,23 +110,20 @@ final class MysqlServerSql implements ServerSql<MysqlConnection> {
     Map<String, String> variables = database.variables();
     List<String> names = MysqlHistorySql.names(database, variables);
     boolean isManaged = durability.trustsStorage(variables); // The tables name no server then.
-    boolean isInCluster = names.size() > 1;
+
     return new WritableServer<>(
         database,
         Drivers.address(server),
-        isInCluster ? names.get(0) : names.get(0) + installation(database),
+        identify(database, variables, names).id(),
         ownsTables(database, names, isManaged),
         Optional.empty());
   }
 
   /* Unrelated MariaDB servers share the server_id 1, and a cloned MySQL keeps its server_uuid. */
   private static Map<String, String> installation(MysqlConnection database) throws SQLException {
-    Map<String, String> found = new TreeMap<>();
-    database.query(
+    return database.pairs(
         "SHOW GLOBAL VARIABLES WHERE Variable_name IN"
-            + " ('hostname', 'port', 'datadir', 'server_id', 'server_uid')",
-        row -> found.put(row.getString(1), String.valueOf(row.getString(2))));
-    return found;
+            + " ('hostname', 'port', 'datadir', 'server_id', 'server_uid')");
   }
 
   private static boolean ownsTables(MysqlConnection database, List<String> names, boolean isManaged)

@@ -20,15 +20,13 @@ final class Origins {
    * the last origin there, until a statement opens the table, as this one does.
    */
   static long counter(MysqlConnection database) throws SQLException {
-    String[] definition = {""};
+    String definition;
     try {
-      database.query(
-          "SHOW CREATE TABLE primacy_record",
-          row -> definition[0] = String.valueOf(row.getString(2)));
+      definition = String.join("", database.pairs("SHOW CREATE TABLE primacy_record").values());
     } catch (SQLException e) {
       throw MysqlTables.explain(e, database);
     }
-    Matcher counter = COUNTER.matcher(definition[0]);
+    Matcher counter = COUNTER.matcher(definition);
     return counter.find() ? Long.parseLong(counter.group(1)) : 1;
   }
 }

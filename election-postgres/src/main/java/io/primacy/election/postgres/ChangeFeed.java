@@ -17,9 +17,9 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,7 +63,7 @@ final class ChangeFeed {
       RequestMonitor requests,
       SessionRenewals renewals,
       Watchers watchers,
-      Function<Runnable, Thread> threads) {
+      ThreadFactory threads) {
     this.source = source;
     this.requests = requests;
     this.renewals = renewals;
@@ -76,7 +76,7 @@ final class ChangeFeed {
     this.compareSessionsEvery =
         Collections.min(List.of(lease.dividedBy(16), callTimeout.dividedBy(2)));
     this.isClientOnly = context.clientOnly();
-    this.thread = threads.apply(this::work);
+    this.thread = threads.newThread(this::work);
     thread.start();
   }
 

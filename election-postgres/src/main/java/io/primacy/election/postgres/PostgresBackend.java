@@ -31,7 +31,7 @@ import java.util.function.UnaryOperator;
 final class PostgresBackend implements ElectionBackend {
 
   private final String namespace;
-  private final EventLoop loop;
+
   private final Calls calls;
   private final Watchers watchers = new Watchers();
   private final ConnectionSource source;
@@ -55,12 +55,11 @@ final class PostgresBackend implements ElectionBackend {
     this.namespace = context.namespace();
     this.source = source;
     this.schemas = schemas;
+    EventLoop loop = context.environment().newLoop("postgres-calls-" + context.node());
+    PostgresThreads threads = new PostgresThreads(context.node(), loop);
     this.schemaLookup =
-        schemaQuery.map(
-            query ->
-                new SchemaLookup(
-                    query, work -> newThread("postgres-schema-" + context.node(), work)));
-    this.loop = context.environment().newLoop("postgres-calls-" + context.node());
+        schemaQuery.map(query -> new SchemaLookup(query, threads.forPurpose("schema")));
+
     this.calls = new Calls(context.callTimeout(), loop, status::text);
     this.requests = new RequestMonitor(status, context.callTimeout());
     SessionRenewals renewals = new SessionRenewals(context);
@@ -74,25 +73,7 @@ final class PostgresBackend implements ElectionBackend {
             .recoveredBy(connector.recovery(source.primary("recovery")));
     this.changes =
         new ChangeFeed(
-            context,
-            source,
-            requests,
-            renewals,
-            watchers,
-            work -> newThread("postgres-changes-" + context.node(), work));
-  }
-
-  /* An error, for example a lack of memory, must not end a thread unseen. */
-  private Thread newThread(String name, Runnable work) {
-    Thread thread = new Thread(work, name);
-    thread.setDaemon(true);
-    thread.setUncaughtExceptionHandler(
-        (ended, failure) ->
-            loop.execute(
-                () -> {
-                  throw new AssertionError(name + " has ended", failure);
-                }));
-    return thread;
+            context, source, requests, renewals, watchers, threads.forPurpose("changes"));
   }
 
   /* Between two attempts to connect, calls fail at once after a refusal: none could succeed. */

@@ -73,7 +73,7 @@ final class PostgresConnection implements SqlConnection {
    * commits that wait for a standby. The server ends the session of a client that is gone.
    */
   void prepareSession(Duration callTimeout) throws SQLException {
-    long[] process = new long[1];
+    List<Integer> processes = new ArrayList<>();
     query(
         "SELECT pid, usesysid, "
             + ApplicationSchema.COLUMNS
@@ -86,12 +86,12 @@ final class PostgresConnection implements SqlConnection {
           if (row.getString(7).equals("on")) {
             throw new SQLException("default_transaction_read_only is on", ONLY_READS);
           }
-          process[0] = row.getLong(1);
+          processes.add(row.getInt(1));
           role = row.getLong(2);
           schemasAtLogin =
               ApplicationSchema.possible(row.getString(3), row.getString(4), row.getString(5));
         });
-    if (process[0] != connection.unwrap(PGConnection.class).getBackendPID()) {
+    if (!processes.contains(connection.unwrap(PGConnection.class).getBackendPID())) {
       throw BackendException.refused(
           "The URL leads to a connection pooler such as PgBouncer. Let Primacy connect to"
               + " PostgreSQL itself: it keeps two connections, and must know which server commits"
@@ -208,9 +208,9 @@ final class PostgresConnection implements SqlConnection {
    * deletes all records also deletes the channel, and then there is another one.
    */
   void listen() throws SQLException {
-    String[] found = {""};
+    String found = "";
     try {
-      query(CHANNEL, row -> found[0] = row.getString(1));
+      found = text(CHANNEL);
     } catch (SQLException e) {
       if (!UNDEFINED_TABLE.equals(e.getSQLState())
           && !INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
@@ -218,9 +218,9 @@ final class PostgresConnection implements SqlConnection {
       }
       // There is nothing to listen to. Requests create the tables, or report what is missing.
     }
-    if (!found[0].equals(channel)) {
-      execute("UNLISTEN *" + (found[0].isEmpty() ? "" : "; LISTEN " + found[0]));
-      channel = found[0];
+    if (!found.equals(channel)) {
+      execute("UNLISTEN *" + (found.isEmpty() ? "" : "; LISTEN " + found));
+      channel = found;
     }
   }
 

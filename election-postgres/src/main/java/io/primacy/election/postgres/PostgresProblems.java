@@ -103,37 +103,30 @@ final class PostgresProblems {
   static List<String> durability(PostgresConnection database, boolean isManaged)
       throws SQLException {
     List<String> found = new ArrayList<>();
-    String[] setting = {""}; // Not examined if the storage replicates commits.
-    database.query(
-        "SELECT current_setting('fsync') = 'off' OR current_setting('full_page_writes') = 'off',"
-            + " (SELECT reset_val FROM pg_settings WHERE name = 'synchronous_commit'),"
-            + " current_setting('synchronous_standby_names'),"
-            + STANDBYS
-            + ", current_setting('server_version_num')::int",
-        row -> {
-          if (row.getBoolean(1)) {
-            found.add(
-                "PostgreSQL runs with fsync or full_page_writes off: if its machine crashes, it"
-                    + " loses commits, and two nodes can lead. Turn both on.");
-          }
-          String names = row.getString(3);
-          String forApplication = row.getString(2);
-          if (forApplication.equals("off")
-              || (forApplication.equals("local") && !names.isBlank())) {
-            found.add(
-                "The default of synchronous_commit is "
-                    + forApplication
-                    + ": a failure of the primary can lose the last commits of the application."
-                    + " Those of Primacy are safe, because it uses its own setting. Set"
-                    + " synchronous_commit = on.");
-          }
-          if (!isManaged) {
-            replication(names, row.getInt(4)).ifPresent(found::add);
-            version(names, row.getInt(5)).ifPresent(found::add);
-            setting[0] = names;
-          }
-        });
-    FalseStandbys.problem(setting[0], FalseStandbys.names(database)).ifPresent(found::add);
+    ServerSettings server = ServerSettings.read(database);
+
+    if (server.skipsSync()) {
+      found.add(
+          "PostgreSQL runs with fsync or full_page_writes off: if its machine crashes, it"
+              + " loses commits, and two nodes can lead. Turn both on.");
+    }
+    String names = server.standbyNames();
+    String forApplication = server.synchronousCommit();
+    if (forApplication.equals("off") || (forApplication.equals("local") && !names.isBlank())) {
+      found.add(
+          "The default of synchronous_commit is "
+              + forApplication
+              + ": a failure of the primary can lose the last commits of the application."
+              + " Those of Primacy are safe, because it uses its own setting. Set"
+              + " synchronous_commit = on.");
+    }
+    if (!isManaged) {
+      replication(names, server.standbys()).ifPresent(found::add);
+      version(names, server.version()).ifPresent(found::add);
+    }
+    // Standbys do not matter if the storage replicates commits.
+    FalseStandbys.problem(isManaged ? "" : names, FalseStandbys.names(database))
+        .ifPresent(found::add);
     if (ServerKey.isMissing(database)) {
       found.add(ServerKey.problem(database.schema()));
     }
@@ -186,5 +179,28 @@ final class PostgresProblems {
         : Optional.of(
             "PostgreSQL %1$d.%2$d can confirm commits without its synchronous standby shortly after it has started, and a failover can lose them. Update it to %1$d.%3$d or later."
                 .formatted(major, minor, last + 1));
+  }
+
+  private record ServerSettings(
+      boolean skipsSync, String synchronousCommit, String standbyNames, int standbys, int version) {
+
+    static ServerSettings read(PostgresConnection database) throws SQLException {
+      List<ServerSettings> found = new ArrayList<>();
+      database.query(
+          "SELECT current_setting('fsync') = 'off' OR current_setting('full_page_writes') = 'off',"
+              + " (SELECT reset_val FROM pg_settings WHERE name = 'synchronous_commit'),"
+              + " current_setting('synchronous_standby_names'),"
+              + STANDBYS
+              + ", current_setting('server_version_num')::int",
+          row ->
+              found.add(
+                  new ServerSettings(
+                      row.getBoolean(1),
+                      row.getString(2),
+                      row.getString(3),
+                      row.getInt(4),
+                      row.getInt(5))));
+      return found.get(0);
+    }
   }
 }

@@ -28,15 +28,20 @@ final class PostgresRecordSql implements RecordSql {
   private static final Base64.Decoder FROM_BASE64 = Base64.getMimeDecoder();
 
   /*
-   * Prepared, so that requests are short and are not planned each time. People can write a record of
-   * any size with SQL; the server sends only as much as shows that it is too large.
+   * The list of paths follows. People can write a record of any size with SQL; the server sends
+   * only as much as shows that it is too large.
    */
+  private static final String READ =
+      "SELECT path p, version v, encode(substr(value, 1, "
+          + (StoredRecord.MAX_BYTES + 1)
+          + "), 'base64') b, current_setting('synchronous_standby_names') <> '' r"
+          + " FROM %1$s.record WHERE path = ANY";
+
+  /* Prepared, so that requests are short and are not planned each time. */
   private static final String STATEMENTS =
       """
       PREPARE read_records(text[]) AS
-        SELECT path p, version v, encode(substr(value, 1, %2$d), 'base64') b,
-          current_setting('synchronous_standby_names') <> '' r
-        FROM %1$s.record WHERE path = ANY($1);
+        %2$s($1);
       PREPARE replace_records(text[], int8[], text[]) AS
         WITH locked AS MATERIALIZED (
           SELECT i.* FROM unnest($1, $2, $3) WITH ORDINALITY AS i(path, expected, value, number)
@@ -82,7 +87,7 @@ final class PostgresRecordSql implements RecordSql {
       String schema = database.schema();
       database.execute(
           STATEMENTS.formatted(
-              schema, StoredRecord.MAX_BYTES + 1, PostgresConnection.CHANNEL.formatted(schema)));
+              schema, READ.formatted(schema), PostgresConnection.CHANNEL.formatted(schema)));
       arePrepared = true;
     }
   }
@@ -90,10 +95,21 @@ final class PostgresRecordSql implements RecordSql {
   @Override
   public Found read(Collection<String> paths) throws SQLException {
     prepareStatements();
+    return read(database, "EXECUTE read_records(?)", paths);
+  }
+
+  /** Reads records on a connection that has no prepared statements. */
+  static Found readUnprepared(PostgresConnection database, Collection<String> paths)
+      throws SQLException {
+    return read(database, READ + "(?)", paths);
+  }
+
+  private static Found read(PostgresConnection database, String sql, Collection<String> paths)
+      throws SQLException {
     Map<String, StoredRecord> records = new HashMap<>();
     Set<Boolean> replicated = new HashSet<>();
     database.query(
-        "EXECUTE read_records(?)",
+        sql,
         row -> {
           records.put(
               row.getString(1),

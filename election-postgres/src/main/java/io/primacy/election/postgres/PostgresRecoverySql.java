@@ -24,11 +24,6 @@ final class PostgresRecoverySql implements RecoverySql {
   /* 100,000 writes a second, and below 2^53 for 2,800 years. */
   private static final long VERSIONS_PER_MILLI = 100;
 
-  private static final String SELECT =
-      "SELECT path, version, substr(value, 1, "
-          + (StoredRecord.MAX_BYTES + 1)
-          + ") FROM %s.record WHERE path = ANY(?)";
-
   private static final String REWRITE =
       """
       WITH input AS MATERIALIZED (
@@ -75,9 +70,11 @@ final class PostgresRecoverySql implements RecoverySql {
   public Row row(String path) throws SQLException {
     List<Row> found = new ArrayList<>();
     database.query(
-        SELECT,
-        row -> found.add(new Row(row.getLong(2), row.getBytes(3))),
-        (Object) new String[] {path});
+        "SELECT version, substr(value, 1, "
+            + (StoredRecord.MAX_BYTES + 1)
+            + ") FROM %s.record WHERE path = ?",
+        row -> found.add(new Row(row.getLong(1), row.getBytes(2))),
+        path);
     return found.isEmpty() ? Row.MISSING : found.get(0);
   }
 
@@ -100,12 +97,7 @@ final class PostgresRecoverySql implements RecoverySql {
 
   @Override
   public Map<String, StoredRecord> read(Collection<String> paths) throws SQLException {
-    Map<String, StoredRecord> records = new HashMap<>();
-    database.query(
-        SELECT,
-        row -> records.put(row.getString(1), new StoredRecord(row.getLong(2), row.getBytes(3))),
-        (Object) paths.toArray(String[]::new));
-    return records;
+    return PostgresRecordSql.readUnprepared(database, paths).records();
   }
 
   @Override

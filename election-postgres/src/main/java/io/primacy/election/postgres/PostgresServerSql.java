@@ -139,10 +139,10 @@ final class PostgresServerSql implements ServerSql<PostgresConnection> {
   }
 
   private static Lineage lineage(PostgresConnection database) throws SQLException {
-    Lineage[] found = new Lineage[1];
+    List<Lineage> found = new ArrayList<>();
     database.query(
-        LINEAGE, row -> found[0] = new Lineage(row.getLong(1), row.getLong(2), row.getBoolean(3)));
-    return found[0];
+        LINEAGE, row -> found.add(new Lineage(row.getLong(1), row.getLong(2), row.getBoolean(3))));
+    return found.get(0);
   }
 
   private static boolean ownsTables(PostgresConnection database, Optional<Lineage> lineage)

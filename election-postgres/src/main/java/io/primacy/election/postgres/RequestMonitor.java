@@ -5,8 +5,8 @@ import io.primacy.election.spi.BackendException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class RequestMonitor {
 
-  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final long RETRY_MILLIS = 200;
 
   private final StoreStatus status;
   private final Duration callTimeout;
-  private volatile boolean closed;
+  private final CountDownLatch closed = new CountDownLatch(1);
   private volatile @Nullable PostgresConnection database;
 
   RequestMonitor(StoreStatus status, Duration callTimeout) {
@@ -44,16 +44,24 @@ final class RequestMonitor {
     long end = System.nanoTime() + callTimeout.toNanos();
     while (fresh.hasEarlierStatements(callTimeout.dividedBy(2))) {
       status.report(PostgresProblems.WAITS_FOR_STANDBY);
-      if (closed || System.nanoTime() - end > 0) {
+      if (System.nanoTime() - end > 0 || closesBeforeRetry()) {
         throw new BackendException(PostgresProblems.WAITS_FOR_STANDBY);
       }
-      LockSupport.parkNanos(RETRY_NANOS);
     }
     // From now on, a statement is given up only if abortIfLost finds that it is lost.
     fresh.limitAnswers(Duration.ZERO);
     database = fresh;
-    if (closed) {
+    if (closed.getCount() == 0) {
       fresh.abort();
+    }
+  }
+
+  private boolean closesBeforeRetry() {
+    try {
+      return closed.await(RETRY_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return true;
     }
   }
 
@@ -85,7 +93,7 @@ final class RequestMonitor {
 
   /** Ends the connection, and every later one. */
   void close() {
-    closed = true;
+    closed.countDown();
     PostgresConnection open = database;
     if (open != null) {
       open.abort();

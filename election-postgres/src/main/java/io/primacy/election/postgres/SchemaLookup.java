@@ -4,8 +4,8 @@ import io.primacy.election.jdbc.Backoff;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
 
 /**
  * Asks the application's database once for the schema of the application, on a thread of its own.
@@ -32,9 +32,9 @@ final class SchemaLookup implements AutoCloseable {
   private volatile boolean needed;
   private volatile boolean closed;
 
-  SchemaLookup(Query query, Function<Runnable, Thread> threads) {
+  SchemaLookup(Query query, ThreadFactory threads) {
     this.query = query;
-    this.thread = threads.apply(this::work);
+    this.thread = threads.newThread(this::work);
     thread.start();
   }
 

@@ -135,7 +135,7 @@ final class ApplicationSchemaTest {
                 .set("election.postgres.url", Nodes.url(server))
                 .set("election.postgres.user", role)
                 .build());
-    var unused = node.election("ledger").campaign(Candidacy.plain(), Contender.withoutWork());
+    node.election("ledger").campaign(Candidacy.plain(), Contender.withoutWork());
     return node;
   }
 

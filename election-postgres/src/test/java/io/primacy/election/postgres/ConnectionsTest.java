@@ -194,20 +194,19 @@ final class ConnectionsTest {
         ElectionsConfig.builder().node("n1").provider(new PostgresProvider(application)).build();
     BlockingQueue<Leadership> granted = new LinkedBlockingQueue<>();
     try (Elections elections = Elections.open(config)) {
-      var unused =
-          elections
-              .election("ledger")
-              .campaign(
-                  Candidacy.plain(),
-                  new Contender() {
-                    @Override
-                    public void granted(Leadership leadership) {
-                      granted.add(leadership);
-                    }
+      elections
+          .election("ledger")
+          .campaign(
+              Candidacy.plain(),
+              new Contender() {
+                @Override
+                public void granted(Leadership leadership) {
+                  granted.add(leadership);
+                }
 
-                    @Override
-                    public void revoked(Leadership leadership, EndReason reason) {}
-                  });
+                @Override
+                public void revoked(Leadership leadership, EndReason reason) {}
+              });
       Leadership leadership = granted.poll(120, TimeUnit.SECONDS);
       assertTrue(leadership != null && leadership.isHeld());
     }

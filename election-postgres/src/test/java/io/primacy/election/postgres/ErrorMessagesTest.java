@@ -86,7 +86,7 @@ final class ErrorMessagesTest {
     try (ElectionBackend backend = Nodes.connected("n1", Nodes.url(server), settings);
         ElectionBackend other = Nodes.connected("n2", Nodes.url(server), settings)) {
       BlockingQueue<Long> hints = new LinkedBlockingQueue<>();
-      var unused = other.watch(new RecordKey("elections", "ledger"), hints::add);
+      other.watch(new RecordKey("elections", "ledger"), hints::add);
       long version = committed(write(backend, "ledger", 0, "1"));
       assertEquals("1", read(other, "ledger"));
       long last = committed(write(backend, "ledger", version, "2"));
@@ -246,7 +246,7 @@ final class ErrorMessagesTest {
                   "SELECT pg_notify('other', i || repeat('x', 7000)) FROM generate_series(1,"
                       + " 100) i"));
       BlockingQueue<Long> hints = new LinkedBlockingQueue<>();
-      var unused = backend.watch(new RecordKey("elections", "queue"), hints::add);
+      backend.watch(new RecordKey("elections", "queue"), hints::add);
       String connection =
           "SELECT pid FROM pg_stat_activity WHERE application_name LIKE 'primacy n1.% requests %'";
       String before = sql(server, connection);
@@ -271,12 +271,11 @@ final class ErrorMessagesTest {
                         ? new ReportingLoop(loop, seen)
                         : method.invoke(Environment.system(), arguments));
     try (ElectionBackend backend = Nodes.open("n1", environment, Nodes.url(server))) {
-      var unused =
-          backend.watch(
-              new RecordKey("elections", "any"),
-              version -> {
-                throw new OutOfMemoryError("for this test");
-              });
+      backend.watch(
+          new RecordKey("elections", "any"),
+          version -> {
+            throw new OutOfMemoryError("for this test");
+          });
       Throwable failure = seen.poll(120, TimeUnit.SECONDS);
       assertTrue(failure instanceof Error, () -> "found " + failure);
       assertEquals("for this test", failure.getCause().getMessage());

@@ -73,7 +73,7 @@ final class FailoverTest {
               .build();
       this.elections = Elections.open(config);
       history.add(name, ELECTION, Event.Kind.CAMPAIGNED, Event.NONE, "");
-      var unused = elections.election(ELECTION).campaign(Candidacy.plain(), this);
+      elections.election(ELECTION).campaign(Candidacy.plain(), this);
     }
 
     @Override

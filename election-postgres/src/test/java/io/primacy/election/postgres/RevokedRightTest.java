@@ -62,7 +62,7 @@ final class RevokedRightTest {
   }
 
   private static void campaign(Elections elections) throws Exception {
-    var unused = elections.election("ledger").campaign(Candidacy.plain(), NOTHING);
+    elections.election("ledger").campaign(Candidacy.plain(), NOTHING);
     await("a session").until(() -> elections.session().state() == SessionView.State.OPEN);
   }
 

@@ -68,12 +68,8 @@ final class ClientListener implements AutoCloseable {
     this.voter = voter;
     this.guard = guard;
     this.accepting =
-        new Thread(
-            () -> {
-              var unused = guard.checkAll(listening, listening::accept, this::greet);
-            },
-            "raft-clients");
-    accepting.setDaemon(true);
+        RaftThreads.daemon(
+            "raft-clients", () -> guard.checkAll(listening, listening::accept, this::greet));
   }
 
   /**
@@ -427,17 +423,16 @@ final class ClientListener implements AutoCloseable {
       take(path.length() + MEMORY_OF_A_CALL);
       CompletableFuture<ReplicatedRecords.Reading> reading = voter.read(path, floor);
       keep(reading, path.length() + MEMORY_OF_A_CALL);
-      var unused =
-          reading.thenAccept(
-              found ->
-                  wire.send(
-                      Frame.encode(
-                          Frame.Kind.READING,
-                          out -> {
-                            out.writeLong(call);
-                            out.writeLong(found.counter());
-                            Frame.writeRecord(out, found.record());
-                          })));
+      reading.thenAccept(
+          found ->
+              wire.send(
+                  Frame.encode(
+                      Frame.Kind.READING,
+                      out -> {
+                        out.writeLong(call);
+                        out.writeLong(found.counter());
+                        Frame.writeRecord(out, found.record());
+                      })));
     }
 
     private void write(RequestId id, String path, long expected, byte[] value) throws IOException {
@@ -453,14 +448,13 @@ final class ClientListener implements AutoCloseable {
       CompletableFuture<WriteResult> write =
           voter.writeForClient(Command.write(id, path, expected, value).by(author));
       keep(write, path.length() + value.length + MEMORY_OF_A_CALL);
-      var unused =
-          write.whenComplete(
-              (applied, error) -> {
-                if (applied != null && applied.changed()) {
-                  audit.changed(path, applied.version(), value);
-                }
-                tellOutcome(id, applied, error);
-              });
+      write.whenComplete(
+          (applied, error) -> {
+            if (applied != null && applied.changed()) {
+              audit.changed(path, applied.version(), value);
+            }
+            tellOutcome(id, applied, error);
+          });
     }
 
     private void tellOutcome(
@@ -534,14 +528,13 @@ final class ClientListener implements AutoCloseable {
           eldest = calls.values().iterator().next();
         }
       }
-      var unused =
-          call.whenComplete(
-              (value, error) -> {
-                synchronized (calls) {
-                  calls.remove(number);
-                }
-                memory.give(taken);
-              });
+      call.whenComplete(
+          (value, error) -> {
+            synchronized (calls) {
+              calls.remove(number);
+            }
+            memory.give(taken);
+          });
       if (eldest != null) {
         eldest.cancel(false);
       }

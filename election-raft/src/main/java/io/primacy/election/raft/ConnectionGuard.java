@@ -107,7 +107,7 @@ final class ConnectionGuard {
   private void pauseAfter(Throwable failure) {
     try {
       LOG.log(Level.DEBUG, "A connection was not accepted: " + failure);
-      var unused = closed.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+      closed.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException | Error e) {
@@ -130,10 +130,8 @@ final class ConnectionGuard {
     }
     boolean started = false;
     try {
-      Thread thread =
-          new Thread(() -> greet(socket, greeting), "raft-greets-" + from.getHostAddress());
-      thread.setDaemon(true);
-      thread.start();
+      RaftThreads.daemon("raft-greets-" + from.getHostAddress(), () -> greet(socket, greeting))
+          .start();
       started = true;
     } catch (OutOfMemoryError e) { // The accepting thread must continue.
       refuse(socket, "no thread can be created");

@@ -101,7 +101,7 @@ final class PendingWrites {
         write.state = State.QUEUED;
       }
     }
-    var unused = write.answer.whenComplete((applied, error) -> forget(id, write));
+    write.answer.whenComplete((applied, error) -> forget(id, write));
     if (ofClient) {
       release();
     } else {
@@ -275,7 +275,7 @@ final class PendingWrites {
       queued.set(false);
       long number = sent + 1;
       sent = number;
-      var unused = submit.test(Command.barrier(new RequestId(run, -number)));
+      submit.test(Command.barrier(new RequestId(run, -number)));
     }
 
     /** The number of the last barrier. Exact on the sending loop. */

@@ -132,7 +132,7 @@ final class RaftBackend implements EmbeddedBackend {
     tls.flatMap(used -> used.files().expiryWarning()).ifPresent(warnings::add);
     if (context.clientOnly() && RaftSettings.isNodeVoter(context)) {
       try {
-        var unused = RaftTls.of(context.settings(), RaftTls.Role.VOTER);
+        RaftTls.of(context.settings(), RaftTls.Role.VOTER); // Fails as the start of the node would.
       } catch (BackendException e) {
         warnings.add(
             e.getMessage()

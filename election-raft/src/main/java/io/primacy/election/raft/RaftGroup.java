@@ -78,8 +78,7 @@ final class RaftGroup {
     this.guard = guard;
     this.tls = tls;
     this.leaderMayHaveChanged = leaderMayHaveChanged;
-    this.joining = new Thread(this::keepJoined, "raft-join-" + stack.self().id());
-    this.joining.setDaemon(true);
+    this.joining = RaftThreads.daemon("raft-join-" + stack.self().id(), this::keepJoined);
   }
 
   void start() {
@@ -211,13 +210,12 @@ final class RaftGroup {
   }
 
   private static void append(SafeRaft raft, byte[] command) {
-    var unused =
-        raft.setAsync(command, 0, command.length, Options.create(true))
-            .exceptionally(
-                error -> {
-                  LOG.log(Level.DEBUG, "A command was not committed by this leader: " + error);
-                  return null;
-                });
+    raft.setAsync(command, 0, command.length, Options.create(true))
+        .exceptionally(
+            error -> {
+              LOG.log(Level.DEBUG, "A command was not committed by this leader: " + error);
+              return null;
+            });
   }
 
   /* Joins the others, and joins again if this voter runs twice. */
@@ -317,8 +315,7 @@ final class RaftGroup {
 
   private void pause() {
     try {
-      var unused =
-          closed.await(Math.max(20, stack.silence().toMillis() / 8), TimeUnit.MILLISECONDS);
+      closed.await(Math.max(20, stack.silence().toMillis() / 8), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       // Closing; the loop ends.
     }

@@ -103,7 +103,7 @@ final class RemoteStore implements RecordStore {
         send(wire, call, read);
       }
     }
-    var unused = answer.whenComplete((value, error) -> forget(call));
+    answer.whenComplete((value, error) -> forget(call));
     return answer;
   }
 
@@ -132,7 +132,7 @@ final class RemoteStore implements RecordStore {
         wire.send(frame);
       }
     }
-    var unused = write.answer.whenComplete((applied, error) -> forget(id));
+    write.answer.whenComplete((applied, error) -> forget(id));
     return write.answer;
   }
 
@@ -354,8 +354,7 @@ final class RemoteStore implements RecordStore {
       this.pause = new ReconnectPause(interval.dividedBy(2));
       this.leaseEnd = time.nanoTime();
       this.store = store;
-      this.thread = new Thread(this::keepConnected, "raft-dial");
-      thread.setDaemon(true);
+      this.thread = RaftThreads.daemon("raft-dial", this::keepConnected);
     }
 
     void start() {
@@ -477,7 +476,7 @@ final class RemoteStore implements RecordStore {
     /* On the loop. Asks the voter for its state, and closes the connection if it is silent. */
     private void tick() {
       if (closed.getCount() > 0) {
-        var unused = loop.schedule(interval, this::tick); // First, as an error ends this.
+        loop.schedule(interval, this::tick); // First, as an error ends this.
       }
       Wire now = wire;
       if (now != null) {
@@ -501,7 +500,7 @@ final class RemoteStore implements RecordStore {
       long now = time.nanoTime();
       Duration length = pause.begin(now, leaseEnd - now > 0);
       try {
-        var unused = closed.await(length.toMillis(), TimeUnit.MILLISECONDS);
+        closed.await(length.toMillis(), TimeUnit.MILLISECONDS);
       } catch (InterruptedException e) {
         // Closing; the loop ends.
       }

@@ -82,7 +82,7 @@ final class VerifyByPort extends VERIFY_SUSPECT2 {
         log.debug("%s: the ports of %s are closed", local_addr, suspect);
       } else {
         long left = TimeUnit.MILLISECONDS.toNanos(timeout) - (System.nanoTime() - begun);
-        var unused = stopped.await(left, TimeUnit.NANOSECONDS);
+        stopped.await(left, TimeUnit.NANOSECONDS);
       }
     } catch (InterruptedException e) {
       return; // The channel is closed.

@@ -211,7 +211,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
     }
     growing.addAndGet(growth);
     CompletableFuture<WriteResult> result = writes.write(write, ofClient);
-    var unused = result.whenComplete((applied, error) -> growing.addAndGet(-growth));
+    result.whenComplete((applied, error) -> growing.addAndGet(-growth));
     return result;
   }
 
@@ -326,7 +326,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
 
   /* On the loop. A later barrier shows which writes were lost. */
   private void tend() {
-    var unused = loop.schedule(silence.dividedBy(2), this::tend); // First, as an error ends this.
+    loop.schedule(silence.dividedBy(2), this::tend); // First, as an error ends this.
     sending.execute(group::tend);
     if (group.isStuck() && setOpen(false)) { // It would answer with old records.
       LOG.log(Level.WARNING, "No reads are answered at the moment: " + group.found());
@@ -352,7 +352,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
       barriers.newLeader();
       begin = now.isPresent();
     }
-    var unused = setOpen(false);
+    setOpen(false);
     if (begin) {
       barriers.send();
       writes.sendWaiting();
@@ -428,7 +428,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
       synchronized (lock) {
         if (!mayAnswer(read)) {
           waiting.add(read);
-          var unused = answer.whenComplete((value, error) -> forget(read));
+          answer.whenComplete((value, error) -> forget(read));
           return answer;
         }
       }

@@ -77,8 +77,7 @@ final class Wire {
     connection.setTcpNoDelay(true);
     this.in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
     this.sink = new BufferedOutputStream(socket.getOutputStream());
-    this.writer = new Thread(this::write, name + "-out");
-    writer.setDaemon(true);
+    this.writer = RaftThreads.daemon(name + "-out", this::write);
   }
 
   void start() {

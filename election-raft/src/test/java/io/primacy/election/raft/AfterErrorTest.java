@@ -59,7 +59,7 @@ final class AfterErrorTest {
               });
       var before = voters.channel(voter);
 
-      var unused = TestVoters.write(voters.voter(voter), "x", version, "second");
+      TestVoters.write(voters.voter(voter), "x", version, "second");
 
       await("it takes part with another channel")
           .until(() -> TestVoters.isOpen(voters.voter(voter)) && voters.channel(voter) != before);

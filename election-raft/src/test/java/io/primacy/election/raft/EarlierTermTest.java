@@ -69,14 +69,14 @@ final class EarlierTermTest {
       throws Exception {
     TestVoters.isolate(voters.channel(leader));
     long before = voters.raft(leader).lastAppended();
-    var unused = voters.set(leader, entry);
+    voters.set(leader, entry);
     await(leader + " has it in its log").until(() -> voters.raft(leader).lastAppended() > before);
   }
 
   private static void appendAlone(TestVoters voters, String leader, String value) {
     voters.isolate(leader);
     long before = voters.raft(leader).lastAppended();
-    var unused = voters.voter(leader).write(TestVoters.key("x"), 0, TestVoters.bytes(value));
+    voters.voter(leader).write(TestVoters.key("x"), 0, TestVoters.bytes(value));
     await(leader + " has it in its log").until(() -> voters.raft(leader).lastAppended() > before);
   }
 

@@ -105,7 +105,7 @@ final class HostileClientsTest {
       socket.setSoTimeout(10_000);
       try {
         greet(socket);
-        var unused = socket.getInputStream().read(); // The voter has accepted the client.
+        socket.getInputStream().read(); // The voter has accepted the client.
         socket.getOutputStream().write(most);
       } catch (SocketTimeoutException e) {
         break;

@@ -43,7 +43,7 @@ final class PendingWritesTest {
   @Test
   void oneThatMayStillArriveIsNotSentAgain() {
     barriers.send();
-    var unused = write();
+    write();
 
     writes.sendLost(1);
 
@@ -52,7 +52,7 @@ final class PendingWritesTest {
 
   @Test
   void oneThatWasSentAgainIsNotLostBeforeTheNextBarrierSaysSo() {
-    var unused = write();
+    write();
     barriers.send();
     writes.sendLost(1);
     received.clear();
@@ -92,7 +92,7 @@ final class PendingWritesTest {
   @Test
   void oneThatFoundNoLeaderIsSentOnceThereIsOne() {
     reachable = false;
-    var unused = write();
+    write();
     writes.sendLost(1);
     writes.sendWaiting();
     assertEquals(List.of(), received);
@@ -136,7 +136,7 @@ final class PendingWritesTest {
     }
     assertEquals(5, received.size());
 
-    var unused = write();
+    write();
     assertEquals(FIRST, received.get(5), "a write of this process does not wait for them");
 
     answers.get(9).cancel(false);

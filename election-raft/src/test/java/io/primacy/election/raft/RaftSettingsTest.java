@@ -35,9 +35,8 @@ final class RaftSettingsTest {
     String raw = "n1=127.0.0.1:7800,n2=127.0.0.1:7802,w=127.0.0.1:7801";
     List<String> problems = new ArrayList<>();
 
-    var unused =
-        Settings.check(
-            "election.raft.", new RaftProvider().settings(), Map.of("members", raw), problems);
+    Settings.check(
+        "election.raft.", new RaftProvider().settings(), Map.of("members", raw), problems);
 
     assertEquals(
         List.of(

@@ -93,7 +93,7 @@ final class SingleVoterTest {
       assertEquals(0, raft.commitIndex());
 
       byte[] command = Command.barrier(new RequestId(1, 2)).encode(Formats.NEWEST);
-      var unused = raft.setAsync(command, 0, command.length);
+      raft.setAsync(command, 0, command.length);
       await("the leader's own entry is in the log").until(() -> raft.lastAppended() == 4);
       acknowledge(raft, 4);
       assertEquals(4, raft.commitIndex());
@@ -237,7 +237,7 @@ final class SingleVoterTest {
       synchronized (raft.gate()) {
         raft.up(nothingOf(raft, channel.getAddress()));
         await("the library handles a message").until(SingleVoterTest::aRunnerWaits);
-        var unused = raft.setAsync(command, 0, command.length);
+        raft.setAsync(command, 0, command.length);
         raft.up(entryOfTheNextLeader(raft));
       }
 
@@ -277,7 +277,7 @@ final class SingleVoterTest {
       byte[] command = Command.barrier(new RequestId(1, 1)).encode(Formats.NEWEST);
 
       // Longer than its bytes, so the log throws an exception.
-      var unused = raft.setAsync(command, 0, command.length + 1);
+      raft.setAsync(command, 0, command.length + 1);
 
       await("it is sent").until(() -> !sent.headers(AppendEntriesRequest.class).isEmpty());
       // Otherwise the next command gets the same index and term, and voters keep different ones.
@@ -295,7 +295,7 @@ final class SingleVoterTest {
       SafeRaft raft = channel.getProtocolStack().findProtocol(SafeRaft.class);
       raft.setLeaderAndTerm(channel.getAddress(), 2);
       byte[] command = Command.barrier(new RequestId(1, 1)).encode(Formats.NEWEST);
-      var unused = raft.setAsync(command, 0, command.length);
+      raft.setAsync(command, 0, command.length);
       await("a command is in the log").until(() -> raft.lastAppended() == 11);
       Sent sent = Sent.by(channel);
 

@@ -85,14 +85,13 @@ final class NamespaceAccess {
     connection.whenConnected(
         call,
         session -> {
-          var unused =
-              check(session.zooKeeper(), ownSession, call, false)
-                  .thenCompose(
-                      findings ->
-                          findings.isEmpty()
-                              ? checkRoot(session.zooKeeper())
-                              : completedFuture(findings))
-                  .handle((findings, failure) -> complete(call, findings, failure));
+          check(session.zooKeeper(), ownSession, call, false)
+              .thenCompose(
+                  findings ->
+                      findings.isEmpty()
+                          ? checkRoot(session.zooKeeper())
+                          : completedFuture(findings))
+              .handle((findings, failure) -> complete(call, findings, failure));
         });
   }
 

@@ -34,19 +34,17 @@ final class RecordListing {
 
   /** Completes a call with the paths below the root. */
   void begin(CompletableFuture<Optional<Set<String>>> call) {
-    var unused =
-        visit(List.of(), call)
-            .whenComplete(
-                (done, failure) -> {
-                  if (failure == null && found.isEmpty() && refusal != null) {
-                    call.completeExceptionally(refusal);
-                  } else if (failure == null) {
-                    call.complete(Optional.of(Set.copyOf(found)));
-                  } else {
-                    call.completeExceptionally(
-                        Objects.requireNonNullElse(failure.getCause(), failure));
-                  }
-                });
+    visit(List.of(), call)
+        .whenComplete(
+            (done, failure) -> {
+              if (failure == null && found.isEmpty() && refusal != null) {
+                call.completeExceptionally(refusal);
+              } else if (failure == null) {
+                call.complete(Optional.of(Set.copyOf(found)));
+              } else {
+                call.completeExceptionally(Objects.requireNonNullElse(failure.getCause(), failure));
+              }
+            });
   }
 
   private CompletableFuture<Void> visit(List<String> names, CompletableFuture<?> call) {

@@ -121,7 +121,7 @@ final class RecordWatches {
   }
 
   private void watchPostponedLater(int looks) {
-    var unused = loop.schedule(LOOK_EVERY, () -> watchPostponed(looks - 1));
+    loop.schedule(LOOK_EVERY, () -> watchPostponed(looks - 1));
   }
 
   private void watchPostponed(int looksLeft) {
@@ -196,12 +196,12 @@ final class RecordWatches {
       }
       if (!record.retries) {
         record.retries = true;
-        var unused = loop.schedule(record.pause, () -> retry(record));
+        loop.schedule(record.pause, () -> retry(record));
         Duration twice = record.pause.multipliedBy(2);
         record.pause = twice.compareTo(LONGEST_PAUSE) < 0 ? twice : LONGEST_PAUSE;
       }
     }
-    var unused = errors.refused("watch", record.path, code);
+    errors.refused("watch", record.path, code);
   }
 
   /*

@@ -56,7 +56,7 @@ record TlsProbe(Settings settings, ZKClientConfig config, Duration limit) {
       socket.setSoTimeout(millis);
       socket.startHandshake();
       // With TLS 1.3, a server refuses the certificate of a client after the handshake.
-      var unused = socket.getInputStream().read();
+      socket.getInputStream().read();
       return Optional.empty();
     } catch (SSLException e) {
       return Optional.of(reason(e));

@@ -85,7 +85,7 @@ final class ZnodeReader {
       }
       versions.put(
           path, new CachedVersion(seen.version(), seen.dataVersion(), seen.markId(), false));
-      return seen.readable() ? Size.FITS : Size.DOUBTFUL;
+      return seen.readable() ? Size.FITS : Size.MAY_BE_TOO_LARGE;
     }
   }
 
@@ -93,7 +93,7 @@ final class ZnodeReader {
   private enum Size {
     UNKNOWN,
     FITS,
-    DOUBTFUL
+    MAY_BE_TOO_LARGE
   }
 
   /** What a write needs to replace this version, if it is the last one seen. */
@@ -159,7 +159,8 @@ final class ZnodeReader {
 
     private void read(ZookeeperSession session) {
       Size size = beginToRead(path);
-      if (size != Size.DOUBTFUL && session.readShared(path, answerFrom(session), this::refused)) {
+      if (size != Size.MAY_BE_TOO_LARGE
+          && session.readShared(path, answerFrom(session), this::refused)) {
         return;
       }
       if (size == Size.FITS) {
@@ -179,7 +180,7 @@ final class ZnodeReader {
       }
       int length = stat.get().getDataLength();
       if (length <= session.largestAnswer() - ZookeeperSession.METADATA) {
-        var unused = beginToRead(path);
+        beginToRead(path);
         session.read(path, answerFrom(session), this::refused);
       } else if (length > Layout.Content.LARGEST) {
         found(stat.get(), Layout.Content.unread(length), false);
@@ -210,7 +211,7 @@ final class ZnodeReader {
       if (!ZookeeperErrors.isTemporary(code)) {
         failed.accept(errors.refused("read", path, code));
       } else if (!call.isDone()) {
-        var unused = loop.schedule(PAUSE, this::send);
+        loop.schedule(PAUSE, this::send);
       }
     }
 

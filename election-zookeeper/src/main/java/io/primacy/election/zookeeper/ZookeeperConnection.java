@@ -131,7 +131,7 @@ final class ZookeeperConnection {
                 Math.toIntExact(Math.max(1, context.callTimeout().toMillis() / 4)))
             .runSafeService(loop);
     this.curator = builder.build();
-    var unused = loop.schedule(connectionTimeout, this::warnIfNeverConnected);
+    loop.schedule(connectionTimeout, this::warnIfNeverConnected);
   }
 
   void start() {
@@ -160,7 +160,7 @@ final class ZookeeperConnection {
     }
     retryAuthentication();
     probeTls();
-    var unused = loop.schedule(lease.dividedBy(4), () -> watchClient(broken));
+    loop.schedule(lease.dividedBy(4), () -> watchClient(broken));
   }
 
   /* On a thread of its own, because it waits for the servers. */
@@ -174,9 +174,7 @@ final class ZookeeperConnection {
       nextTlsProbeAt = now + TLS_PROBE_INTERVAL.toNanos();
     }
     TlsProbe probe = tlsProbe.get();
-    Thread thread = new Thread(() -> noteTlsProblem(probe.run()), "zookeeper-tls");
-    thread.setDaemon(true);
-    thread.start();
+    ZookeeperThreads.daemon("zookeeper-tls", () -> noteTlsProblem(probe.run())).start();
   }
 
   private void noteTlsProblem(Optional<String> found) {
@@ -226,7 +224,7 @@ final class ZookeeperConnection {
       if (!usable) {
         Runnable again = () -> whenConnected(call, action);
         waiting.add(again);
-        var unused = call.whenComplete((result, error) -> stopWaiting(again));
+        call.whenComplete((result, error) -> stopWaiting(again));
         return;
       }
       now = requireNonNull(session);
@@ -297,7 +295,7 @@ final class ZookeeperConnection {
         return;
       }
     }
-    var unused = loop.schedule(CLOSING_CHECK, this::endSleepOfClient);
+    loop.schedule(CLOSING_CHECK, this::endSleepOfClient);
   }
 
   private void stateChanged(ZookeeperSession source, WatchedEvent event) {
@@ -463,28 +461,6 @@ final class ZookeeperConnection {
     }
   }
 
-  /*
-   * A client starts two threads. If the second one cannot be created, the first one keeps a session
-   * alive that cannot be closed.
-   */
-  private static void requireTwoThreads() {
-    CountDownLatch tried = new CountDownLatch(1);
-    new Thread(() -> awaitUninterrupted(tried), "zookeeper-probe").start();
-    try {
-      new Thread(() -> {}, "zookeeper-probe").start();
-    } finally {
-      tried.countDown();
-    }
-  }
-
-  private static void awaitUninterrupted(CountDownLatch latch) {
-    try {
-      latch.await();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
   private Duration sinceLost() {
     return Duration.ofNanos(time.nanoTime() - lostAt);
   }
@@ -512,7 +488,7 @@ final class ZookeeperConnection {
       SessionWatcher watcher = new SessionWatcher(curator, known);
       ZooKeeper zooKeeper;
       try {
-        requireTwoThreads();
+        ZookeeperThreads.requireTwoThreads();
         zooKeeper = new ZooKeeper(connect, timeout, watcher, readOnly, known, config);
         authenticate(zooKeeper);
       } catch (Exception | OutOfMemoryError e) {
@@ -615,7 +591,7 @@ final class ZookeeperConnection {
       connection = Thread.currentThread();
       Duration pause = attempts.begin(size(), time.nanoTime());
       try {
-        var unused = closing.await(pause.toMillis(), TimeUnit.MILLISECONDS);
+        closing.await(pause.toMillis(), TimeUnit.MILLISECONDS);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt(); // The client is closed.
       }

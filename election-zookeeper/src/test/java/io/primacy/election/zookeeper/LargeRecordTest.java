@@ -62,7 +62,7 @@ final class LargeRecordTest {
       // Reads at the same time, also while the client notices that its connection has ended.
       long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
       while (System.nanoTime() - end < 0) {
-        var unused = node.read(Nodes.key("ledger"));
+        node.read(Nodes.key("ledger"));
         LockSupport.parkNanos(100_000);
       }
       await("the large record").until(() -> isLarge(node));

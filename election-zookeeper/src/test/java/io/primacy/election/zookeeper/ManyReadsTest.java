@@ -110,9 +110,9 @@ final class ManyReadsTest {
       long version = committed(write(other, "e" + LAST, 0, "theirs"));
       AtomicInteger hints = new AtomicInteger();
       for (int i = 0; i < LAST; i++) {
-        var unused = node.watch(Nodes.key("e" + i), changed -> {});
+        node.watch(Nodes.key("e" + i), changed -> {});
       }
-      var unused = node.watch(Nodes.key("e" + LAST), changed -> hints.incrementAndGet());
+      node.watch(Nodes.key("e" + LAST), changed -> hints.incrementAndGet());
 
       Nodes.read(node, "e" + LAST);
       committed(write(node, "e" + LAST, version, "ours"));

@@ -21,7 +21,7 @@ final class RefusedConnectionsTest {
   void aNodeWithoutALeaseTriesAgainOnlyEveryFewSeconds() throws Exception {
     try (ServerSocket server = refuse();
         ZookeeperBackend node = Nodes.open("127.0.0.1:" + server.getLocalPort())) {
-      var unused = node.read(Nodes.key("ledger"));
+      node.read(Nodes.key("ledger"));
       LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(7));
       int before = connections.get();
       LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(12));

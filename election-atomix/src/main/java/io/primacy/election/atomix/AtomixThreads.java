@@ -1,0 +1,22 @@
+package io.primacy.election.atomix;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.concurrent.ThreadFactory;
+
+/** Creates the threads of this store, except those that Atomix creates itself. */
+final class AtomixThreads {
+
+  private AtomixThreads() {}
+
+  /** Creates a daemon thread without starting it. */
+  static Thread daemon(String name, Runnable task) {
+    Thread thread = new Thread(task, name);
+    thread.setDaemon(true);
+    return thread;
+  }
+
+  /** For a pool of daemon threads, which are numbered. Netty logs the failures of their tasks. */
+  static ThreadFactory pool(String name) {
+    return new DefaultThreadFactory(name, true);
+  }
+}

@@ -1,0 +1,28 @@
+package io.primacy.election.postgres;
+
+import io.primacy.election.spi.EventLoop;
+import java.util.concurrent.ThreadFactory;
+
+/**
+ * Creates the threads of one backend. An error that ends one, for example a lack of memory, is
+ * thrown again on the backend's event loop, so that it cannot go unnoticed.
+ */
+record PostgresThreads(String node, EventLoop loop) {
+
+  /** Creates daemon threads named {@code postgres-PURPOSE-NODE}. */
+  ThreadFactory forPurpose(String purpose) {
+    return task -> {
+      Thread thread = new Thread(task, "postgres-" + purpose + "-" + node);
+      thread.setDaemon(true);
+      thread.setUncaughtExceptionHandler(this::report);
+      return thread;
+    };
+  }
+
+  private void report(Thread thread, Throwable failure) {
+    loop.execute(
+        () -> {
+          throw new AssertionError(thread.getName() + " has ended", failure);
+        });
+  }
+}
