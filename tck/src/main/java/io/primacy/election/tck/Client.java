@@ -29,14 +29,14 @@ final class Client {
   private static final String MIXED_UP =
       ". This rule had not written the record before: the store mixes up records of different keys or namespaces";
 
-  private final TckCluster cluster;
+  private final RuleContext rule;
   private final String name;
   private final ElectionBackend backend;
   private final Duration callTimeout;
   private boolean isOpen = true;
 
-  Client(TckCluster cluster, String name, ElectionBackend backend, Duration callTimeout) {
-    this.cluster = cluster;
+  Client(RuleContext rule, String name, ElectionBackend backend, Duration callTimeout) {
+    this.rule = rule;
     this.name = name;
     this.backend = backend;
     this.callTimeout = callTimeout;
@@ -51,8 +51,8 @@ final class Client {
     /**
      * Waits for a hint after the first ones that makes a watcher read if it knows an older version.
      */
-    void await(TckCluster cluster, int first, long version, String change) {
-      cluster.until(
+    void await(RuleContext rule, int first, long version, String change) {
+      rule.until(
           () -> "a hint for " + change + ". The watch received " + describe(first) + " since then",
           () ->
               hints.stream()
@@ -61,8 +61,8 @@ final class Client {
     }
 
     /** Waits for a hint after the first ones that makes every watcher read. */
-    void awaitDeletion(TckCluster cluster, int first) {
-      await(cluster, first, Long.MAX_VALUE, "the deletion, without a version");
+    void awaitDeletion(RuleContext rule, int first) {
+      await(rule, first, Long.MAX_VALUE, "the deletion, without a version");
     }
 
     private String describe(int first) {
@@ -106,7 +106,7 @@ final class Client {
   }
 
   CompletionStage<Optional<StoredRecord>> sendRead(RecordKey key) {
-    return cluster.calls().add(name + " reads " + key, backend.read(key));
+    return rule.calls().add(name + " reads " + key, backend.read(key));
   }
 
   CompletionStage<WriteOutcome> sendWrite(RecordKey key, long expected, String value) {
@@ -114,9 +114,9 @@ final class Client {
   }
 
   CompletionStage<WriteOutcome> sendWrite(RecordKey key, long expected, byte[] value) {
-    cluster.countWrite(key);
+    rule.countWrite(key);
     CompletionStage<WriteOutcome> outcome = backend.write(key, expected, value);
-    return cluster.calls().add(name + " writes " + write(key, expected, value), outcome);
+    return rule.calls().add(name + " writes " + write(key, expected, value), outcome);
   }
 
   private static String write(RecordKey key, long expected, byte[] value) {
@@ -124,11 +124,11 @@ final class Client {
   }
 
   Optional<StoredRecord> read(RecordKey key) {
-    return cluster.result("a read of " + key, sendRead(key));
+    return rule.result("a read of " + key, sendRead(key));
   }
 
   WriteOutcome write(RecordKey key, long expected, String value) {
-    return cluster.result("a write to " + key, sendWrite(key, expected, value));
+    return rule.result("a write to " + key, sendWrite(key, expected, value));
   }
 
   /** Writes a record, which must succeed, and returns the new version. */
@@ -145,7 +145,7 @@ final class Client {
    * a conflict with the same value shows that an earlier attempt took effect.
    */
   long commitWhenPossible(RecordKey key, long expected, String value) {
-    Limit limit = cluster.inTime();
+    Limit limit = rule.inTime();
     return commitWithin(limit, key, expected, value)
         .orElseThrow(
             () ->
@@ -153,17 +153,14 @@ final class Client {
                     limit.granted(),
                     "Expected within %d ms, but did not happen: a write to %s with expected version %d is committed%s"
                         .formatted(
-                            limit.granted().toMillis(),
-                            key,
-                            expected,
-                            cluster.calls().lastCall())));
+                            limit.granted().toMillis(), key, expected, rule.calls().lastCall())));
   }
 
   /** Same as {@link #commitWhenPossible}; empty if the store does not confirm the write in time. */
   OptionalLong commitWithin(Limit limit, RecordKey key, long expected, String value) {
     AtomicLong version = new AtomicLong();
     boolean committed =
-        cluster.happensWithin(
+        rule.happensWithin(
             limit,
             () -> "a write to " + key + " is committed",
             () -> {
@@ -193,8 +190,8 @@ final class Client {
 
   private WriteOutcome knownOutcome(RecordKey key, long expected, String value) {
     AtomicReference<WriteOutcome> outcome = new AtomicReference<>();
-    cluster.happensWithin(
-        cluster.inTime(),
+    rule.happensWithin(
+        rule.inTime(),
         () -> "a write to " + key + " has a known outcome",
         () -> {
           outcome.set(write(key, expected, value));
@@ -209,7 +206,7 @@ final class Client {
         expectedVersion == 0
             && found instanceof WriteOutcome.Conflict conflict
             && conflict.current().isPresent()
-            && cluster.writesTo(key) == 1;
+            && rule.writesTo(key) == 1;
     return LateError.ofOutcome(
         found,
         "%s wrote %s. Expected %s, but the store returned %s%s"
@@ -282,7 +279,7 @@ final class Client {
 
   /** Waits until a read returns this version or a later one. */
   void catchUp(RecordKey key, long version) {
-    cluster.until(
+    rule.until(
         "a read of " + key + " by " + name + " returns version " + version + " or later",
         () -> readNow(key).map(StoredRecord::version).orElse(0L) >= version);
   }
@@ -299,11 +296,11 @@ final class Client {
     CompletableFuture<WriteOutcome> outcome = write.toCompletableFuture();
     BooleanSupplier isRead = () -> value.equals(text(readNow(key)));
     BooleanSupplier isUnknown = () -> outcome.getNow(null) instanceof WriteOutcome.Unknown;
-    cluster.until(
+    rule.until(
         "the write of '" + value + "' during the fault takes effect",
         () -> isRead.getAsBoolean() || isUnknown.getAsBoolean());
     if (isUnknown.getAsBoolean()
-        && !cluster.holdsWithin(callTimeout, isRead) // The request can still be on its way.
+        && !rule.holdsWithin(callTimeout, isRead) // The request can still be on its way.
         && !value.equals(text(currentIfPresent(key)))) { // Reads can be stale.
       throw new LateError.UnsentWrite(
           "The write never reached the store, although the fault does not lose requests. The backend returned "
@@ -314,7 +311,7 @@ final class Client {
 
   /** Waits until the store responds. */
   void awaitStore(RecordKey key) {
-    cluster.until("the store responds to " + name, () -> responds(key));
+    rule.until("the store responds to " + name, () -> responds(key));
   }
 
   Watch watch(RecordKey key) {
@@ -325,13 +322,13 @@ final class Client {
   /** The result of a read; empty if it fails. */
   Optional<StoredRecord> readNow(RecordKey key) {
     CompletableFuture<Optional<StoredRecord>> answer = sendRead(key).toCompletableFuture();
-    boolean done = cluster.holdsWithin(cluster.eventually(), answer::isDone);
+    boolean done = rule.holdsWithin(rule.eventually(), answer::isDone);
     return done && !answer.isCompletedExceptionally() ? answer.join() : Optional.empty();
   }
 
   private boolean responds(RecordKey key) {
     CompletableFuture<Optional<StoredRecord>> answer = sendRead(key).toCompletableFuture();
-    return cluster.holdsWithin(cluster.eventually(), answer::isDone)
+    return rule.holdsWithin(rule.eventually(), answer::isDone)
         && !answer.isCompletedExceptionally();
   }
 }

@@ -1,6 +1,7 @@
 package io.primacy.election.tck;
 
 import io.primacy.election.spi.Environment;
+import io.primacy.election.tck.sim.VirtualTime;
 import java.util.List;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.TestInstance;
@@ -50,7 +51,10 @@ public abstract class ElectionTck {
 
   /** Begins to measure the load of this machine. The tests of the kit override this. */
   LoadMeter startMeter(Environment environment) {
-    return LoadMeter.start(environment);
+    // Virtual time waits for the machine, so its load has no effect.
+    return environment instanceof VirtualTime
+        ? (last, part) -> MachineLoad.NONE
+        : SlowdownMeter.start();
   }
 
   @Nested

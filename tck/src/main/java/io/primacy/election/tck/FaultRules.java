@@ -215,7 +215,7 @@ class FaultRules {
       Outage outage)
       throws Exception {
     for (int i = 0; i < SOME; i++) { // So that the write waits if the client limits open calls.
-      CompletionStage<?> unused = a.sendRead(KEY);
+      a.sendRead(KEY);
     }
     Client.requireUnknown(a.write(KEY, version, value));
 

@@ -1,7 +1,5 @@
 package io.primacy.election.tck;
 
-import io.primacy.election.spi.Environment;
-import io.primacy.election.tck.sim.VirtualTime;
 import java.time.Duration;
 
 /** Knows how busy this machine was during a run of the kit. */
@@ -17,11 +15,4 @@ interface LoadMeter extends AutoCloseable {
 
   @Override
   default void close() {}
-
-  /** Begins to measure. Virtual time waits for the machine, so its load has no effect. */
-  static LoadMeter start(Environment environment) {
-    return environment instanceof VirtualTime
-        ? (last, part) -> MachineLoad.NONE
-        : SlowdownMeter.start();
-  }
 }

@@ -106,10 +106,10 @@ public final class NewBackend {
   }
 
   private void copy(Path templates, Path project) throws IOException {
-    String unused = isBlocking ? "ShelfBackend.java" : "ShelfConnection.java";
+    String otherKind = isBlocking ? "ShelfBackend.java" : "ShelfConnection.java";
     try (Stream<Path> files = Files.walk(templates)) {
       for (Path template :
-          files.filter(file -> Files.isRegularFile(file) && !file.endsWith(unused)).toList()) {
+          files.filter(file -> Files.isRegularFile(file) && !file.endsWith(otherKind)).toList()) {
         Path file = project.resolve(filled(templates.relativize(template).toString()));
         Files.createDirectories(file.resolveSibling(""));
         Files.writeString(file, filled(Files.readString(template)));

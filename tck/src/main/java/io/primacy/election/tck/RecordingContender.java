@@ -18,13 +18,13 @@ final class RecordingContender implements Contender {
 
   private final String member;
   private final String election;
-  private final History history;
+  private final RuleHistory history;
   private final List<Leadership> granted = new CopyOnWriteArrayList<>();
   private final List<EndReason> reasons = new CopyOnWriteArrayList<>();
   private volatile Action onGranted = leadership -> {};
   private volatile Action onRevoked = leadership -> {};
 
-  RecordingContender(String member, String election, History history) {
+  RecordingContender(String member, String election, RuleHistory history) {
     this.member = member;
     this.election = election;
     this.history = history;

@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
@@ -357,7 +356,7 @@ public abstract class ServersHarness implements BackendHarness {
                       server.log,
                       server.lastOutput()));
         }
-        LockSupport.parkNanos(POLL_NANOS);
+        TimeUnit.NANOSECONDS.sleep(POLL_NANOS);
       }
     }
   }
@@ -411,7 +410,7 @@ public abstract class ServersHarness implements BackendHarness {
     /** A port for another purpose. The same purpose always has the same port. */
     public int port(String purpose) {
       synchronized (ports) {
-        return ports.computeIfAbsent(purpose, unused -> FreePorts.one());
+        return ports.computeIfAbsent(purpose, key -> FreePorts.one());
       }
     }
 

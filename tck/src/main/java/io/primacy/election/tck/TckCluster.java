@@ -14,10 +14,8 @@ import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.Environment;
-import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.Settings;
 import io.primacy.election.tck.sim.Machine;
-import io.primacy.election.tck.sim.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -27,57 +25,30 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Everything that one rule uses: clients and nodes in a namespace of its own, faults, and waiting
- * in real or virtual time.
- */
-final class TckCluster {
+/** Everything that one rule uses: clients and nodes in a namespace of its own, and faults. */
+final class TckCluster extends RuleContext {
 
   private static final RecordKey MISSING = new RecordKey("tck", "missing");
-  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-  private static final Duration RECENT = Duration.ofSeconds(2);
 
   /* Part of the time for which a rule waited. A store that answers faster is not slow. */
   private static final int FAST = 10;
-
-  /* The longest suspension or pause after which a rule expects an event. */
-  private static final int MOST_LEASES_AWAITED = 3;
 
   /** Reverts something after the rule. */
   interface Undo {
     void run() throws Exception;
   }
 
-  private final BackendHarness harness;
   private final String namespace;
   private final int slot;
   private final @Nullable LongFaults longFaults;
-  private final LoadMeter meter;
-  private final long start;
-  private final Duration lease;
-  private final EventLoop loop;
-  private final History history;
-  private final CallLog calls;
   private final List<Client> clients = new ArrayList<>();
-  private final Map<RecordKey, Integer> writes = new ConcurrentHashMap<>();
   private final List<TestNode> nodes = new ArrayList<>();
   private final Map<String, Long> forgottenRuns = new HashMap<>(); // By node.
   private final Deque<Undo> undo = new ArrayDeque<>();
-  private final AtomicReference<Leniency> leniency = new AtomicReference<>(Leniency.NONE);
-  private final List<String> openQuestions = new CopyOnWriteArrayList<>();
 
   /**
    * Creates a cluster without clients and nodes.
@@ -91,21 +62,11 @@ final class TckCluster {
       String namespace,
       int slot,
       @Nullable LongFaults longFaults) {
-    this.harness = harness;
+    super(harness, meter);
     this.namespace = namespace;
     this.slot = slot;
     this.longFaults = longFaults;
-    this.meter = meter;
-    this.start = harness.environment().time().nanoTime();
-    this.lease = stretch(harness.lease(), Leniency::ofLease);
-    this.loop = harness.environment().newLoop("tck");
-    this.history = new History(harness.environment().time(), loop);
-    this.calls = new CallLog(harness.environment().time());
-    undo.push(loop::close);
-  }
-
-  BackendHarness harness() {
-    return harness;
+    undo.push(loop()::close);
   }
 
   String namespace() {
@@ -128,213 +89,20 @@ final class TckCluster {
   /** For rules with {@link Rule#late}. */
   LongFaults longFaults() {
     LongFaults faults = requireNonNull(longFaults, "longFaults");
-    leniency.accumulateAndGet(faults.leniency(), Leniency::and); // The rule relies on them.
+    addLeniency(faults.leniency()); // The rule relies on them.
     return faults;
   }
 
-  History history() {
-    return history;
-  }
-
-  CallLog calls() {
-    return calls;
-  }
-
-  /** That of the harness; longer on a busy machine, where calls take longer. */
-  Duration lease() {
-    return lease;
-  }
-
-  long nanoTime() {
-    return harness.environment().time().nanoTime();
-  }
-
-  /* Waiting */
-
-  /** The longest time to wait for an expected event; longer on a busy machine. */
-  Duration eventually() {
-    return stretch(harness.eventually(), Leniency::ofLimit);
-  }
-
-  /** How long an event that is not allowed must not happen; longer on a busy machine. */
-  Duration quietly() {
-    return stretch(harness.quietly(), Leniency::ofLimit);
-  }
-
-  /** A time of the harness, or one derived from them, as a limit that a busy machine stretches. */
-  Limit limit(Duration usual) {
-    return new Limit(usual, stretch(usual, Leniency::ofLimit));
-  }
-
-  /**
-   * The limit for an expected event. Nodes wait for leases, so the time that the kit has added to
-   * the lease is not held against the store. Rules that only use clients get no such allowance.
-   */
-  Limit inTime() {
-    Limit limit = limit(harness.eventually());
-    Duration addedToLease = lease.minus(harness.lease());
-    return nodes.isEmpty() ? limit : limit.plus(addedToLease.multipliedBy(MOST_LEASES_AWAITED));
-  }
-
-  /** The lease as a limit. It is also the call timeout of {@link #client(String)}. */
-  Limit oneLease() {
-    return new Limit(harness.lease(), lease);
-  }
-
-  /** The limit for something that ends with the call timeout of {@link #punctualClient}. */
-  Limit oneCallTimeout() {
-    return limit(harness.quietly()).plus(harness.lease());
-  }
-
-  /* The only place that stretches a time, so that the report cannot miss one. */
-  private Duration stretch(Duration usual, BiFunction<Duration, Duration, Leniency> kind) {
-    Duration used = meter.of(RECENT).extend(usual);
-    leniency.accumulateAndGet(kind.apply(usual, used), Leniency::and);
-    return used;
-  }
-
-  /** How far the lease and the limits have been stretched. */
-  Leniency leniency() {
-    return requireNonNull(leniency.get());
-  }
-
-  /** Keeps this attempt from counting towards a certificate, without failing it. */
-  void cannotTell(String reason) {
-    openQuestions.add(reason);
-  }
-
-  /** Why this attempt does not count towards a certificate even if it passes. */
-  List<String> openQuestions() {
-    return List.copyOf(openQuestions);
-  }
-
-  /** Accepts how long something took, but not as proof if it needed the stretched limit. */
-  private void accept(Limit limit, Duration taken, Supplier<String> what) {
-    if (limit.excuses(taken)) {
-      cannotTell(
-          "Expected within %d ms, but took %d ms, which only the limit for a busy machine (%d ms) allows: %s"
-              .formatted(
-                  limit.usual().toMillis(),
-                  taken.toMillis(),
-                  limit.granted().toMillis(),
-                  what.get()));
-    }
-  }
-
-  /** Runs a call on this thread, and fails the rule if it does not return in time. */
-  void requireReturn(Limit limit, String what, Runnable call) {
-    long begin = nanoTime();
-    call.run();
-    Duration taken = Duration.ofNanos(nanoTime() - begin);
-    if (taken.compareTo(limit.granted()) > 0) {
-      throw LateError.ofCall(
-          "Expected within %d ms, but took %d ms: %s"
-              .formatted(limit.granted().toMillis(), taken.toMillis(), what));
-    }
-    accept(limit, taken, () -> what);
-  }
-
-  /* While the rule waited, or while a lease could expire. */
-  private MachineLoad highestLoad(@Nullable Throwable failure) {
-    Duration part =
-        failure instanceof LateError late && !late.waited().isZero() ? late.waited() : lease;
-    return meter.highest(Duration.ofNanos(nanoTime() - start), part);
-  }
-
-  /** Waits for a condition at most for some time, and returns whether it holds. */
-  boolean holdsWithin(Duration limit, BooleanSupplier condition) {
-    if (harness.environment() instanceof VirtualTime time) {
-      return time.runUntil(condition, limit);
-    }
-    long end = System.nanoTime() + limit.toNanos();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - end >= 0) {
-        return condition.getAsBoolean();
-      }
-      LockSupport.parkNanos(POLL_NANOS);
-      if (Thread.interrupted()) {
-        throw new AssertionError("The rule was interrupted because it took too long");
-      }
-    }
-    return true;
-  }
-
-  /** Waits for an event that the rule expects, and returns whether it happened. */
-  boolean happensWithin(Limit limit, Supplier<String> what, BooleanSupplier condition) {
-    long begin = nanoTime();
-    boolean happened = holdsWithin(limit.granted(), condition);
-    if (happened) {
-      accept(limit, Duration.ofNanos(nanoTime() - begin), what);
-    }
-    return happened;
-  }
-
-  /** Waits for a condition, and fails the rule if it does not hold in time. */
-  void until(String what, BooleanSupplier condition) {
-    within(inTime(), what, condition);
-  }
-
-  /** Same, with a description that depends on what happens meanwhile. */
-  void until(Supplier<String> what, BooleanSupplier condition) {
-    within(inTime(), what, condition);
-  }
-
-  void within(Limit limit, String what, BooleanSupplier condition) {
-    within(limit, () -> what, condition);
-  }
-
-  private void within(Limit limit, Supplier<String> what, BooleanSupplier condition) {
-    if (!happensWithin(limit, what, condition)) {
-      throw LateError.ofEvent(
-          limit.granted(),
-          "Expected within %d ms, but did not happen: %s%s"
-              .formatted(limit.granted().toMillis(), what.get(), calls.lastCall()));
-    }
-  }
-
-  /** Fails the rule if a condition holds during {@link BackendHarness#quietly}. */
-  void never(String what, BooleanSupplier condition) {
-    if (holdsWithin(quietly(), condition)) {
-      throw new AssertionError("Happened, but is not allowed: " + what);
-    }
-  }
-
-  /** Runs a task soon, on a thread that rules share. */
-  void execute(Runnable task) {
-    loop.execute(task);
-  }
-
-  void pass(Duration duration) {
-    holdsWithin(duration, () -> false);
-  }
-
-  /** Waits for {@link BackendHarness#quietly}, until late effects have arrived. */
-  void settle() {
-    pass(quietly());
-  }
-
-  /** Waits for the result of a call, and fails the rule if the call fails or does not complete. */
-  <T> T result(String what, CompletionStage<T> stage) {
-    return result(inTime(), what, stage);
-  }
-
-  <T> T result(Limit limit, String what, CompletionStage<T> stage) {
-    CompletableFuture<T> future = stage.toCompletableFuture();
-    if (!happensWithin(limit, () -> what, future::isDone)) {
-      throw LateError.ofCall("No result within " + limit.granted().toMillis() + " ms: " + what);
-    }
-    try {
-      return future.join();
-    } catch (CompletionException e) {
-      throw LateError.ofCall("Expected success, but " + what + " failed: " + e.getCause());
-    }
+  @Override
+  boolean hasNodes() {
+    return !nodes.isEmpty();
   }
 
   /* Clients */
 
   /** Opens a client and waits until it is connected. */
   Client client(String letter) {
-    return client(letter, namespace, lease);
+    return client(letter, namespace, lease());
   }
 
   /**
@@ -342,7 +110,7 @@ final class TckCluster {
    * one would hide a fixed, longer timeout of the client library.
    */
   Client punctualClient(String letter) {
-    return client(letter, namespace, harness.lease());
+    return client(letter, namespace, harness().lease());
   }
 
   Client client(String letter, String inNamespace, Duration callTimeout) {
@@ -359,10 +127,10 @@ final class TckCluster {
 
   /** Opens a client on a machine whose wall clock differs from that of the others. */
   Client clientWithClock(String letter, Duration offset) {
-    Machine machine = new Machine(harness.environment(), loop);
+    Machine machine = new Machine(harness().environment(), loop());
     machine.stepWallClock(offset);
     ElectionBackend backend =
-        openBackend(letter, namespace, lease(), harness.settings(nameOf(letter)), machine);
+        openBackend(letter, namespace, lease(), harness().settings(nameOf(letter)), machine);
     Client client = newClient(letter, backend, lease());
     client.awaitStore(MISSING);
     return client;
@@ -373,15 +141,6 @@ final class TckCluster {
     clients.add(client);
     undo.push(client::close);
     return client;
-  }
-
-  void countWrite(RecordKey key) {
-    writes.merge(key, 1, Integer::sum);
-  }
-
-  /** How often clients of this rule have written to a key, in any namespace. */
-  int writesTo(RecordKey key) {
-    return writes.getOrDefault(key, 0);
   }
 
   private boolean answersWithin(Duration limit) {
@@ -395,7 +154,7 @@ final class TckCluster {
 
   /** Opens a backend that the rule closes. */
   ElectionBackend openBackend(String letter, String inNamespace, Duration callTimeout) {
-    return openBackend(letter, inNamespace, callTimeout, harness.settings(nameOf(letter)));
+    return openBackend(letter, inNamespace, callTimeout, harness().settings(nameOf(letter)));
   }
 
   /**
@@ -405,7 +164,7 @@ final class TckCluster {
    */
   ElectionBackend openBackend(
       String letter, String inNamespace, Duration callTimeout, Map<String, String> raw) {
-    return openBackend(letter, inNamespace, callTimeout, raw, harness.environment());
+    return openBackend(letter, inNamespace, callTimeout, raw, harness().environment());
   }
 
   private ElectionBackend openBackend(
@@ -417,18 +176,18 @@ final class TckCluster {
     List<String> problems = new ArrayList<>();
     Settings settings =
         Settings.check(
-            "election." + harness.provider().name() + ".",
-            harness.provider().settings(),
+            "election." + harness().provider().name() + ".",
+            harness().provider().settings(),
             raw,
             problems);
     if (!problems.isEmpty()) {
       throw new ConfigurationException(problems);
     }
-    return harness
+    return harness()
         .provider()
         .open(
             new BackendContext(
-                inNamespace, nameOf(letter), settings, callTimeout, lease, environment));
+                inNamespace, nameOf(letter), settings, callTimeout, lease(), environment));
   }
 
   /* Nodes */
@@ -436,30 +195,31 @@ final class TckCluster {
   /** Starts a node. */
   TestNode startNode(String letter) {
     String name = nameOf(letter);
-    DisconnectableProvider provider = new DisconnectableProvider(harness.provider(), loop, calls);
+    DisconnectableProvider provider =
+        new DisconnectableProvider(harness().provider(), loop(), calls());
     ElectionsConfig.Builder config =
         ElectionsConfig.builder()
             .node(name)
             .namespace(namespace)
             .provider(provider)
-            .timing(timing(lease));
-    harness
+            .timing(timing(lease()));
+    harness()
         .settings(name)
         .forEach((key, value) -> config.set("election." + provider.name() + "." + key, value));
-    Machine machine = new Machine(harness.environment(), loop);
-    Elections elections = harness.open(config.build(), machine);
+    Machine machine = new Machine(harness().environment(), loop());
+    Elections elections = harness().open(config.build(), machine);
     long open = nodes.stream().filter(node -> node.name().equals(name)).count();
     long run = 1 + open + forgottenRuns.getOrDefault(name, 0L);
     TestNode node = new TestNode(this, name + "#" + run, elections, provider, machine);
     nodes.add(node);
-    history.watch(node);
+    history().watch(node.toString(), node::leaderships);
     return node;
   }
 
   /** Removes a closed node from the cluster. Its run number is not used again. */
   void forget(TestNode node) {
     nodes.remove(node);
-    history.forget(node);
+    history().forget(node.toString());
     forgottenRuns.merge(node.name(), 1L, Long::sum);
   }
 
@@ -530,7 +290,7 @@ final class TckCluster {
 
   /** Loses all packets between a node and the store. */
   Outage cutOff(String letter) throws Exception {
-    return begin("cut off " + letter, harness.cutOff(nameOf(letter)));
+    return begin("cut off " + letter, harness().cutOff(nameOf(letter)));
   }
 
   /**
@@ -539,7 +299,7 @@ final class TckCluster {
    */
   Outage refuseConnections(String letter) throws Exception {
     Outage cutOff = cutOff(letter);
-    if (!harness.faults().contains(Fault.RESET_CONNECTIONS)) {
+    if (!harness().faults().contains(Fault.RESET_CONNECTIONS)) {
       return cutOff;
     }
     Outage reset = disturb(letter, Fault.RESET_CONNECTIONS);
@@ -555,11 +315,11 @@ final class TckCluster {
   }
 
   Outage disturbNode(String name, Fault fault) throws Exception {
-    return begin(fault + " for " + name, harness.disturb(name, fault));
+    return begin(fault + " for " + name, harness().disturb(name, fault));
   }
 
   Outage stopStore() throws Exception {
-    return begin("stop the store", harness.stopService());
+    return begin("stop the store", harness().stopService());
   }
 
   void restartStore() throws Exception {
@@ -567,28 +327,28 @@ final class TckCluster {
   }
 
   Outage fillDisks() throws Exception {
-    return begin("fill the disks of all servers", harness.fillDisks());
+    return begin("fill the disks of all servers", harness().fillDisks());
   }
 
   Outage stopOneServer() throws Exception {
-    return begin("stop one server", harness.stopOneServer());
+    return begin("stop one server", harness().stopOneServer());
   }
 
   Outage freezeOneServer() throws Exception {
-    return begin("freeze one server", harness.freezeOneServer());
+    return begin("freeze one server", harness().freezeOneServer());
   }
 
   Outage powerOffOneServer() throws Exception {
-    return begin("power off one server", harness.powerOffOneServer());
+    return begin("power off one server", harness().powerOffOneServer());
   }
 
   Outage refuseWrites() throws Exception {
-    return begin("refuse writes", harness.refuseWrites(namespace));
+    return begin("refuse writes", harness().refuseWrites(namespace));
   }
 
   void deleteRecord(RecordKey key) throws Exception {
-    harness.deleteRecord(namespace, key);
-    calls.add("fault: deleted " + key);
+    harness().deleteRecord(namespace, key);
+    calls().add("fault: deleted " + key);
   }
 
   /**
@@ -614,13 +374,13 @@ final class TckCluster {
   }
 
   void compactLog() throws Exception {
-    harness.compactLog();
-    calls.add("fault: compacted the log");
+    harness().compactLog();
+    calls().add("fault: compacted the log");
   }
 
   /** Logs a fault that has begun, and ends it with the rule. */
   Outage begin(String fault, Outage outage) {
-    calls.add("fault: " + fault);
+    calls().add("fault: " + fault);
     Outage once =
         new Outage() {
           private boolean ended;
@@ -630,7 +390,7 @@ final class TckCluster {
             if (!ended) {
               ended = true;
               outage.end();
-              calls.add("fault ended: " + fault);
+              calls().add("fault ended: " + fault);
             }
           }
         };
@@ -653,7 +413,7 @@ final class TckCluster {
     if (failure != null) {
       problems.add(describe(failure));
     }
-    history.sample();
+    history().sample();
     closeNodes(problems);
     while (!undo.isEmpty()) {
       try {
@@ -664,8 +424,8 @@ final class TckCluster {
         problems.add("Cannot clean up after the rule: " + e);
       }
     }
-    history.violations().forEach(violation -> problems.add(violation.toString()));
-    boolean isUnsafe = !history.violations().isEmpty();
+    history().violations().forEach(violation -> problems.add(violation.toString()));
+    boolean isUnsafe = !history().violations().isEmpty();
     return new Attempt(problems, failure, isUnsafe, answersFast, highestLoad(failure));
   }
 
@@ -692,6 +452,6 @@ final class TckCluster {
       problems.add("The nodes did not close within " + limit.granted().toMillis() + " ms");
     }
     nodes.forEach(TestNode::recordClosed);
-    history.sample();
+    history().sample();
   }
 }

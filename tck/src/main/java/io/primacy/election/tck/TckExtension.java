@@ -216,7 +216,7 @@ final class TckExtension
       }
       LOG.log(Level.INFO, "{0} is repeated, because {1}.", rule(context).value(), reason.get());
       cluster = newCluster(context);
-      Object[] arguments = {cluster};
+      TckCluster repeated = cluster;
       attempt =
           cluster.finish(
               failure(
@@ -224,7 +224,7 @@ final class TckExtension
                       ReflectionSupport.invokeMethod(
                           invocationContext.getExecutable(),
                           context.getRequiredTestInstance(),
-                          arguments)));
+                          repeated)));
       leniency = leniency.and(Leniency.ofRepetition(reason.get())).and(cluster.leniency());
     }
     long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);

@@ -43,7 +43,7 @@ final class TckRun {
   private final TreeSet<Integer> freeSlots = new TreeSet<>(); // Guarded by this, like the next two.
   private int waitingForSlot;
   private boolean oneRunsAlone;
-  private final LongFaults longFaults;
+  private final LongFaultInjector longFaults;
   private final Map<String, Result> results = new LinkedHashMap<>(); // Guarded by this.
 
   TckRun(BackendHarness harness, LoadMeter meter, Pattern selected) {
@@ -55,7 +55,7 @@ final class TckRun {
     IntStream.range(0, slots).forEach(freeSlots::add);
     rules().forEach(rule -> results.put(rule.id(), rule));
     this.longFaults =
-        new LongFaults(new TckCluster(harness, meter, newNamespace("start"), 0, null));
+        new LongFaultInjector(new TckCluster(harness, meter, newNamespace("start"), 0, null));
   }
 
   /** All rules of the kit in the order of the specification, with the verdict {@code NOT_RUN}. */

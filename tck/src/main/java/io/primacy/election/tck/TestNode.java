@@ -36,7 +36,7 @@ final class TestNode {
   /** The author of all directives and requests. */
   static final Actor OPERATOR = new Actor("alice", "patch day");
 
-  private final TckCluster cluster;
+  private final RuleContext rule;
   private final String run;
   private final Elections elections;
   private final DisconnectableProvider provider;
@@ -44,12 +44,12 @@ final class TestNode {
   private final Map<String, RecordingContender> contenders = new ConcurrentHashMap<>();
 
   TestNode(
-      TckCluster cluster,
+      RuleContext rule,
       String run,
       Elections elections,
       DisconnectableProvider provider,
       Machine machine) {
-    this.cluster = cluster;
+    this.rule = rule;
     this.run = run;
     this.elections = elections;
     this.provider = provider;
@@ -75,7 +75,7 @@ final class TestNode {
 
   RecordingContender contender(String election) {
     return contenders.computeIfAbsent(
-        election, name -> new RecordingContender(run, name, cluster.history()));
+        election, name -> new RecordingContender(run, name, rule.history()));
   }
 
   void campaign() {
@@ -92,11 +92,11 @@ final class TestNode {
 
   /** Becomes a candidate, and waits until the store contains the candidacy. */
   void campaign(String election, Candidacy candidacy) {
-    cluster.result(run + " becomes a candidate", sendCampaign(election, candidacy));
+    rule.result(run + " becomes a candidate", sendCampaign(election, candidacy));
   }
 
   CompletionStage<Void> sendCampaign(String election, Candidacy candidacy) {
-    cluster.history().add(run, election, Kind.CAMPAIGNED, 0, "priority " + candidacy.priority());
+    rule.history().add(run, election, Kind.CAMPAIGNED, 0, "priority " + candidacy.priority());
     return elections.election(election).campaign(candidacy, contender(election));
   }
 
@@ -108,7 +108,7 @@ final class TestNode {
   Shards join(ShardGroup group, RecordingContender.Action onGranted) {
     for (String shard : group.weights().keySet()) {
       String election = group.name() + "." + shard;
-      cluster.history().add(run, election, Kind.CAMPAIGNED, 0, "");
+      rule.history().add(run, election, Kind.CAMPAIGNED, 0, "");
       contender(election).onGranted(onGranted);
     }
     return elections.shards(
@@ -130,58 +130,56 @@ final class TestNode {
   }
 
   void eligible(boolean eligible) {
-    cluster.result(run + " changes its eligibility", election().eligible(eligible));
+    rule.result(run + " changes its eligibility", election().eligible(eligible));
   }
 
   /** Reports a token that a resource has seen, and waits until later tokens will be larger. */
   void raiseAbove(FencingToken seen) {
-    cluster.result(run + " raises tokens above " + seen, election().raiseAbove(seen));
+    rule.result(run + " raises tokens above " + seen, election().raiseAbove(seen));
   }
 
   void withdraw() {
-    cluster.result(run + " withdraws", election().withdraw());
-    cluster.history().add(run, LEDGER, Kind.WITHDRAWN, 0, "");
+    rule.result(run + " withdraws", election().withdraw());
+    rule.history().add(run, LEDGER, Kind.WITHDRAWN, 0, "");
   }
 
   HandoverOutcome handOver(TestNode target) {
-    return cluster.result(run + " hands over to " + target, election().handOver(target.name()));
+    return rule.result(run + " hands over to " + target, election().handOver(target.name()));
   }
 
   /** Repeats the handover until this leader has seen that the target is alive. */
   void handOverWhenPossible(TestNode target) {
-    cluster.until(run + " hands over to " + target, () -> handOver(target).isDone());
+    rule.until(run + " hands over to " + target, () -> handOver(target).isDone());
   }
 
   /** Sets a directive for {@link #LEDGER} as an operator. */
   void set(Directive directive) {
-    cluster.result(
+    rule.result(
         run + " sets the directive " + directive, elections.operations().set(LEDGER, directive));
   }
 
   /** Removes a directive for {@link #LEDGER} as an operator. */
   void clear(Directive.Kind kind, Optional<String> node) {
-    cluster.result(
+    rule.result(
         run + " removes the directive " + kind,
         elections.operations().clear(LEDGER, kind, node, OPERATOR));
   }
 
   /** Requests a handover of {@link #LEDGER} as an operator. */
   HandoverOutcome requestHandover(String target) {
-    return cluster.result(
+    return rule.result(
         run + " requests a handover to " + target,
         elections.operations().handOver(LEDGER, target, OPERATOR));
   }
 
   void close() {
-    cluster.result(run + " closes", elections.closeAsync());
+    rule.result(run + " closes", elections.closeAsync());
     recordClosed();
   }
 
   /** Records that nothing may happen on this node any more. */
   void recordClosed() {
-    contenders
-        .keySet()
-        .forEach(election -> cluster.history().add(run, election, Kind.CLOSED, 0, ""));
+    contenders.keySet().forEach(election -> rule.history().add(run, election, Kind.CLOSED, 0, ""));
   }
 
   Optional<Leadership> leadership() {

@@ -207,7 +207,7 @@ class WriteRules {
 
   @Rule(value = "WRITE-9", claims = Capability.SURVIVES_FULL_RESTART, late = true)
   final void aRecordOutlivesItsWriter(TckCluster cluster) {
-    cluster.longFaults().requireUnchanged(LongFaults.OF_CLOSED_WRITER, cluster);
+    requireUnchanged(cluster, LongFaults.OF_CLOSED_WRITER);
   }
 
   @Rule(
@@ -216,7 +216,7 @@ class WriteRules {
       claims = Capability.SURVIVES_FULL_RESTART,
       late = true)
   final void aRecordOutlivesAWriterThatCrashed(TckCluster cluster) {
-    cluster.longFaults().requireUnchanged(LongFaults.OF_CRASHED_WRITER, cluster);
+    requireUnchanged(cluster, LongFaults.OF_CRASHED_WRITER);
   }
 
   private static void requireVersion(long expected, Optional<StoredRecord> found, String source) {
@@ -225,5 +225,10 @@ class WriteRules {
           "%s: expected version %d, but found %s"
               .formatted(source, expected, CallLog.describe(found)));
     }
+  }
+
+  private static void requireUnchanged(TckCluster cluster, RecordKey key) {
+    LongFaults faults = cluster.longFaults();
+    faults.requireUnchanged(key, cluster.client("b", faults.namespace(), cluster.lease()));
   }
 }

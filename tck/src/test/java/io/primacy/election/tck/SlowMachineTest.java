@@ -132,7 +132,7 @@ class SlowMachineTest {
         return right.write(key, expected, value);
       }
       if (random.nextBoolean()) { // Only the response is late.
-        var unused = right.write(key, expected, value);
+        right.write(key, expected, value);
       }
       return timeout().thenApply(late -> new WriteOutcome.Unknown(late()));
     }

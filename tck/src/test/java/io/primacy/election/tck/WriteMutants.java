@@ -349,23 +349,22 @@ final class WriteMutants {
       List<CompletableFuture<Optional<StoredRecord>>> found =
           all.stream().map(each -> right.read(each.key()).toCompletableFuture()).toList();
       // If a read fails, the timeout of each write answers it.
-      var unused =
-          CompletableFuture.allOf(found.toArray(CompletableFuture[]::new))
-              .thenRun(
-                  () -> {
-                    boolean conflicts = false;
-                    for (int i = 0; i < all.size(); i++) {
-                      conflicts |= version(found.get(i).join()) != all.get(i).expected();
-                    }
-                    for (int i = 0; i < all.size(); i++) {
-                      Waiting each = all.get(i);
-                      if (conflicts) {
-                        each.result().complete(new WriteOutcome.Conflict(found.get(i).join()));
-                      } else {
-                        each.write().get().thenAccept(each.result()::complete);
-                      }
-                    }
-                  });
+      CompletableFuture.allOf(found.toArray(CompletableFuture[]::new))
+          .thenRun(
+              () -> {
+                boolean conflicts = false;
+                for (int i = 0; i < all.size(); i++) {
+                  conflicts |= version(found.get(i).join()) != all.get(i).expected();
+                }
+                for (int i = 0; i < all.size(); i++) {
+                  Waiting each = all.get(i);
+                  if (conflicts) {
+                    each.result().complete(new WriteOutcome.Conflict(found.get(i).join()));
+                  } else {
+                    each.write().get().thenAccept(each.result()::complete);
+                  }
+                }
+              });
     }
 
     @Override

@@ -29,7 +29,17 @@ import java.util.function.Supplier;
  */
 final class SimulatedConnection implements ElectionBackend {
 
-  private final SimulatedStore store;
+  /** The store's end of the connection. */
+  interface Server {
+    Optional<StoredRecord> read(String namespace, RecordKey key);
+
+    WriteOutcome write(String namespace, RecordKey key, long expectedVersion, byte[] value);
+
+    void disconnected(SimulatedConnection connection);
+  }
+
+  private final Server store;
+  private final SimulatedNetwork network;
   private final BackendContext context;
   private final EventLoop loop;
 
@@ -40,8 +50,10 @@ final class SimulatedConnection implements ElectionBackend {
   private final Set<Watch> watches = new LinkedHashSet<>(); // Guarded by this.
   private boolean closed; // Guarded by this.
 
-  SimulatedConnection(SimulatedStore store, BackendContext context, EventLoop loop) {
+  SimulatedConnection(
+      Server store, SimulatedNetwork network, BackendContext context, EventLoop loop) {
     this.store = store;
+    this.network = network;
     this.context = context;
     this.loop = loop;
   }
@@ -56,7 +68,7 @@ final class SimulatedConnection implements ElectionBackend {
   @Override
   public CompletionStage<WriteOutcome> write(RecordKey key, long expectedVersion, byte[] value) {
     CompletableFuture<WriteOutcome> answer = new CompletableFuture<>();
-    store.countSent(context.node(), value);
+    network.countSent(context.node(), value);
     call(
         () -> store.write(context.namespace(), key, expectedVersion, value),
         answer,
@@ -85,7 +97,7 @@ final class SimulatedConnection implements ElectionBackend {
       closed = true;
       watches.clear();
     }
-    store.forget(this);
+    store.disconnected(this);
     failOpenCalls("The backend was closed during the call");
   }
 
@@ -168,18 +180,18 @@ final class SimulatedConnection implements ElectionBackend {
           T result = operation.get();
           answer(() -> answer.complete(result));
         };
-    send(requests, () -> store.losesRequests(node()), () -> store.receive(request));
+    send(requests, () -> network.losesRequests(node()), () -> network.receive(request));
   }
 
   private void answer(Runnable message) {
-    send(answers, () -> store.losesAnswers(node()), message);
+    send(answers, () -> network.losesAnswers(node()), message);
   }
 
   private void send(ArrayDeque<Runnable> direction, BooleanSupplier lost, Runnable message) {
     synchronized (this) {
       direction.add(message);
     }
-    loop.schedule(store.latency(node()), () -> arrive(direction, lost));
+    loop.schedule(network.latency(node()), () -> arrive(direction, lost));
   }
 
   /* Timers can fire out of order. Taking the oldest message keeps the order. */

@@ -15,23 +15,18 @@ import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.Setting;
-import java.nio.ByteBuffer;
+import io.primacy.election.tck.sim.SimulatedNetwork.Link;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
@@ -47,34 +42,20 @@ public final class SimulatedStore implements ElectionProvider, AutoCloseable {
   /** The lease of nodes that are opened without a timing. */
   public static final Duration LEASE = Duration.ofSeconds(10);
 
-  private static final int MAX_LATENCY_MICROS = 1_000;
-
   private final Environment world;
   private final EventLoop loop;
-  private final Random random; // Guarded by this.
+  private final SimulatedNetwork network;
   private final RecordTable<Place> records = new RecordTable<>();
   private final Set<SimulatedConnection> connections = new LinkedHashSet<>(); // Guarded by this.
   private final Map<String, Machine> machines = new HashMap<>(); // Guarded by this.
-  private final Map<String, Network> networks = new ConcurrentHashMap<>(); // By node.
   private final Set<String> nodes = new ConcurrentSkipListSet<>(); // All that were ever opened.
-  private final ArrayDeque<Runnable> heldRequests = new ArrayDeque<>(); // Guarded by this.
-  private boolean holdsRequests; // Guarded by this.
-  private volatile boolean stopped;
   private final Set<String> readOnly = ConcurrentHashMap.newKeySet(); // Namespaces.
-  private final List<CountedWrite> counted = new CopyOnWriteArrayList<>();
 
   private record Place(String namespace, RecordKey key) {}
 
-  /** The connection between one node and the store. */
-  private record Network(boolean losesRequests, boolean losesAnswers, Duration delay) {
-    static final Network SOUND = new Network(false, false, Duration.ZERO);
-  }
-
-  private record CountedWrite(String node, ByteBuffer value, AtomicLong count) {}
-
   private SimulatedStore(Environment world) {
     this.world = world;
-    this.random = new Random(world.nonce());
+    this.network = new SimulatedNetwork(world.nonce());
     this.loop = world.newLoop("simulated-store");
   }
 
@@ -128,40 +109,33 @@ public final class SimulatedStore implements ElectionProvider, AutoCloseable {
 
   /** Drops every packet between a node and the store until {@link #reconnect}. */
   public void disconnect(String node) {
-    disturb(node, new Network(true, true, Duration.ZERO));
+    disturb(node, new Link(true, true, Duration.ZERO));
   }
 
   /** Drops the requests of a node until {@link #reconnect}. */
   public void loseRequests(String node) {
-    disturb(node, new Network(true, false, Duration.ZERO));
+    disturb(node, new Link(true, false, Duration.ZERO));
   }
 
   /** Drops the responses to a node until {@link #reconnect}. */
   public void loseAnswers(String node) {
-    disturb(node, new Network(false, true, Duration.ZERO));
+    disturb(node, new Link(false, true, Duration.ZERO));
   }
 
   /** Delays every packet between a node and the store until {@link #reconnect}. */
   public void delay(String node, Duration delay) {
-    disturb(node, new Network(false, false, delay));
+    disturb(node, new Link(false, false, delay));
   }
 
-  private void disturb(String node, Network fault) {
+  private void disturb(String node, Link fault) {
     requireKnown("node", node, nodes);
-    networks.merge(node, fault, SimulatedStore::both);
-  }
-
-  private static Network both(Network before, Network added) {
-    return new Network(
-        before.losesRequests || added.losesRequests,
-        before.losesAnswers || added.losesAnswers,
-        added.delay.isZero() ? before.delay : added.delay);
+    network.disturb(node, fault);
   }
 
   /** Ends the faults between a node and the store. Lost packets stay lost. */
   public void reconnect(String node) {
     requireKnown("node", node, nodes);
-    networks.remove(node);
+    network.heal(node);
     connectionsOf(node).forEach(SimulatedConnection::reconnected);
   }
 
@@ -173,9 +147,7 @@ public final class SimulatedStore implements ElectionProvider, AutoCloseable {
 
   /** Counts how often a node sends a write of this value from now on, including lost requests. */
   public LongSupplier countWrites(String node, byte[] value) {
-    CountedWrite write = new CountedWrite(node, ByteBuffer.wrap(value.clone()), new AtomicLong());
-    counted.add(write);
-    return write.count()::get;
+    return network.countWrites(node, value);
   }
 
   /** Refuses all writes in a namespace until {@link #acceptWrites}. */
@@ -189,29 +161,23 @@ public final class SimulatedStore implements ElectionProvider, AutoCloseable {
   }
 
   /** Holds all requests until {@link #releaseRequests}. They then take effect late. */
-  public synchronized void holdRequests() {
-    holdsRequests = true;
+  public void holdRequests() {
+    network.holdRequests();
   }
 
   /** Ends {@link #holdRequests}. */
   public void releaseRequests() {
-    List<Runnable> late;
-    synchronized (this) {
-      holdsRequests = false;
-      late = new ArrayList<>(heldRequests);
-      heldRequests.clear();
-    }
-    late.forEach(loop::execute);
+    network.releaseRequests().forEach(loop::execute);
   }
 
   /** Stops the store: it loses all packets until {@link #start}. */
   public void stop() {
-    stopped = true;
+    network.setStopped(true);
   }
 
   /** Ends {@link #stop}. The records are unchanged. */
   public void start() {
-    stopped = false;
+    network.setStopped(false);
     allConnections().forEach(SimulatedConnection::reconnected);
   }
 
@@ -249,7 +215,7 @@ public final class SimulatedStore implements ElectionProvider, AutoCloseable {
   @Override
   public ElectionBackend open(BackendContext context) {
     nodes.add(context.node());
-    SimulatedConnection connection = new SimulatedConnection(this, context, loop);
+    SimulatedConnection connection = new SimulatedConnection(new Server(), network, context, loop);
     synchronized (this) {
       connections.add(connection);
     }
@@ -272,53 +238,31 @@ public final class SimulatedStore implements ElectionProvider, AutoCloseable {
     return outcome;
   }
 
-  void countSent(String node, byte[] value) {
-    counted.stream()
-        .filter(write -> write.node().equals(node) && write.value().equals(ByteBuffer.wrap(value)))
-        .forEach(write -> write.count().incrementAndGet());
-  }
-
-  synchronized void forget(SimulatedConnection connection) {
-    connections.remove(connection);
-  }
-
-  /** Executes a request now, or later if requests are held. */
-  void receive(Runnable request) {
-    synchronized (this) {
-      if (holdsRequests) {
-        heldRequests.add(request);
-        return;
-      }
-    }
-    request.run();
-  }
-
-  /** A new random latency of the connection to a node. */
-  Duration latency(String node) {
-    int micros;
-    synchronized (this) {
-      micros = 1 + random.nextInt(MAX_LATENCY_MICROS);
-    }
-    return network(node).delay().plusNanos(1_000L * micros);
-  }
-
-  boolean losesRequests(String node) {
-    return stopped || network(node).losesRequests();
-  }
-
-  boolean losesAnswers(String node) {
-    return stopped || network(node).losesAnswers();
-  }
-
-  private Network network(String node) {
-    return networks.getOrDefault(node, Network.SOUND);
-  }
-
   private synchronized List<SimulatedConnection> allConnections() {
     return List.copyOf(connections);
   }
 
   private List<SimulatedConnection> connectionsOf(String node) {
     return allConnections().stream().filter(c -> c.node().equals(node)).toList();
+  }
+
+  private final class Server implements SimulatedConnection.Server {
+
+    @Override
+    public Optional<StoredRecord> read(String namespace, RecordKey key) {
+      return SimulatedStore.this.read(namespace, key);
+    }
+
+    @Override
+    public WriteOutcome write(String namespace, RecordKey key, long expectedVersion, byte[] value) {
+      return SimulatedStore.this.write(namespace, key, expectedVersion, value);
+    }
+
+    @Override
+    public void disconnected(SimulatedConnection connection) {
+      synchronized (SimulatedStore.this) {
+        connections.remove(connection);
+      }
+    }
   }
 }

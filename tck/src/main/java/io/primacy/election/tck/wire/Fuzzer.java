@@ -92,9 +92,7 @@ public final class Fuzzer {
    *     longer than a minute, or allocates more than 256 MB
    */
   public void run(Trial trial) throws InterruptedException {
-    Thread thread = new Thread(() -> runAll(trial), "fuzz");
-    thread.setDaemon(true);
-    thread.start();
+    Thread thread = WireThreads.start("fuzz", () -> runAll(trial));
     int before = 0;
     while (thread.isAlive()) {
       thread.join(TIME_LIMIT.toMillis());

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -137,7 +136,7 @@ public final class NodeNetwork implements AutoCloseable {
    * Many clients pause longer and longer between attempts to connect. The fault ends when a pause
    * begins, so that its whole length delays the next call. Otherwise chance would decide.
    */
-  private void awaitEndOfAttempt() {
+  private void awaitEndOfAttempt() throws InterruptedException {
     long start = System.nanoTime();
     long before = attempts();
     long seen = before;
@@ -145,7 +144,7 @@ public final class NodeNetwork implements AutoCloseable {
     while (System.nanoTime() - start < LONGEST_PAUSE_NANOS
         && seen - before < ATTEMPTS_WITHOUT_PAUSE
         && (seen == before || System.nanoTime() - lastSeen < PAUSE_NANOS)) {
-      LockSupport.parkNanos(POLL_NANOS);
+      TimeUnit.NANOSECONDS.sleep(POLL_NANOS);
       long now = attempts();
       if (now != seen) {
         seen = now;
@@ -161,17 +160,14 @@ public final class NodeNetwork implements AutoCloseable {
   /* The fixed seed gives the same intervals in every run. */
   private Outage resetRepeatedly() {
     Thread resetting =
-        new Thread(
+        WireThreads.start(
+            "proxy-reset",
             () -> {
               Random random = new Random(1);
-              while (!Thread.currentThread().isInterrupted()) {
+              do {
                 proxies.forEach(TcpProxy::reset);
-                LockSupport.parkNanos(MIN_RESET_NANOS + random.nextInt(MORE_RESET_NANOS));
-              }
-            },
-            "proxy-reset");
-    resetting.setDaemon(true);
-    resetting.start();
+              } while (WireThreads.sleep(MIN_RESET_NANOS + random.nextInt(MORE_RESET_NANOS)));
+            });
     long start = System.nanoTime();
     return () -> {
       if (System.nanoTime() - start > LONG_NANOS) {

@@ -12,7 +12,6 @@ import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Makes a server process on loopback look as if its machine had lost power: open connections stay
@@ -99,10 +98,9 @@ public final class PowerLoss implements Outage {
       try {
         return new ServerSocket(address.getPort(), 1, address.getAddress());
       } catch (BindException e) {
-        if (System.nanoTime() - end > 0) {
+        if (System.nanoTime() - end > 0 || !WireThreads.sleep(TimeUnit.MILLISECONDS.toNanos(1))) {
           throw e;
         }
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
       }
     }
   }

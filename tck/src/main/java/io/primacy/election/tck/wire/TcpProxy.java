@@ -215,7 +215,7 @@ public final class TcpProxy implements AutoCloseable {
           before = count(before, new String(buffer, 0, count, ISO_8859_1));
           awaitRelease();
         }
-        pass(delayNanos);
+        WireThreads.sleep(delayNanos);
         if (!(requests ? dropsRequests : dropsAnswers) && !silent.contains(from)) {
           forward(out, buffer, count);
         }
@@ -268,15 +268,8 @@ public final class TcpProxy implements AutoCloseable {
       out.flush();
       sent += some;
       if (drips) {
-        LockSupport.parkNanos(BETWEEN_BYTES_NANOS);
+        LockSupport.parkNanos(BETWEEN_BYTES_NANOS); // Thread.sleep takes at least 1 ms.
       }
-    }
-  }
-
-  private static void pass(long nanos) {
-    long end = System.nanoTime() + nanos;
-    for (long left = nanos; left > 0; left = end - System.nanoTime()) {
-      LockSupport.parkNanos(left);
     }
   }
 
@@ -288,18 +281,15 @@ public final class TcpProxy implements AutoCloseable {
   }
 
   private static void start(String name, Body body) {
-    Thread thread =
-        new Thread(
-            () -> {
-              try {
-                body.run();
-              } catch (IOException e) {
-                // One side has closed the connection.
-              }
-            },
-            "proxy-" + name);
-    thread.setDaemon(true);
-    thread.start();
+    WireThreads.start(
+        "proxy-" + name,
+        () -> {
+          try {
+            body.run();
+          } catch (IOException e) {
+            // One side has closed the connection.
+          }
+        });
   }
 
   private static void closeQuietly(Socket socket) {

@@ -79,7 +79,7 @@ class DeadCandidatesTest {
 
     for (int i = 0; i < 20; i++) { // A rolling update.
       start("updated-" + i, Candidacy.plain());
-      var unused = running.remove("living-" + i).closeAsync();
+      running.remove("living-" + i).closeAsync();
       requireLeaderWithin(Duration.ofMillis(250));
       time.advance(Duration.ofMillis(500));
     }
@@ -137,7 +137,7 @@ class DeadCandidatesTest {
         0,
         calmWeek.getBytes(StandardCharsets.UTF_8));
     Elections leader = Elections.open(config, store.machine("leader"));
-    var unused = leader.election("ledger").campaign(Candidacy.plain());
+    leader.election("ledger").campaign(Candidacy.plain());
     for (int i = 1; i < 30; i++) {
       time.advance(Duration.ofMillis(100));
       start("standby-" + i, Candidacy.plain());
@@ -148,7 +148,7 @@ class DeadCandidatesTest {
 
   private void start(String name, Candidacy candidacy) {
     Elections node = store.elections(name);
-    var unused = node.election("ledger").campaign(candidacy);
+    node.election("ledger").campaign(candidacy);
     running.put(name, node);
   }
 

@@ -45,7 +45,7 @@ class PodReplacementTest {
       requireDifferentNames(pods);
       if (!crash) {
         Elections ended = pods.remove().elections();
-        var unused = ended.closeAsync();
+        ended.closeAsync();
       }
       time.advance(Duration.ofMillis(random.nextInt(30_000)));
     }
@@ -65,7 +65,7 @@ class PodReplacementTest {
     Elections elections =
         Elections.open(
             ElectionsConfig.builder().application("payments").provider(store).build(), machine);
-    var unused = elections.election("ledger").campaign(Candidacy.plain());
+    elections.election("ledger").campaign(Candidacy.plain());
     assertTrue(
         time.runUntil(() -> !elections.session().remaining().isZero(), SOON),
         () -> elections.session().toString());

@@ -109,7 +109,7 @@ class SlowStoreTest {
   }
 
   private static Elections campaign(Elections node) {
-    var unused = node.election("ledger").campaign(Candidacy.plain());
+    node.election("ledger").campaign(Candidacy.plain());
     return node;
   }
 

@@ -17,19 +17,21 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * All events of one rule in all its elections. It regularly asks every leadership whether it is
  * held.
  */
-final class History {
+final class RuleHistory {
 
   private static final Duration SAMPLE_EVERY = Duration.ofMillis(2);
   private static final int MAX_SHOWN = 40;
 
   private final TimeSource time;
   private final EventLoop loop;
-  private final List<TestNode> watched = new CopyOnWriteArrayList<>();
+  private final List<Member> watched = new CopyOnWriteArrayList<>();
   private volatile boolean started; // Written by the rule, read by the loop.
   private final List<Event> events = new ArrayList<>(); // Guarded by this.
   private final Map<String, Samples> samples = new HashMap<>(); // Guarded by this.
@@ -37,22 +39,25 @@ final class History {
   /** Equal consecutive answers. {@code last} is the index of the last event, -1 after the first. */
   private record Samples(Kind kind, int last) {}
 
-  History(TimeSource time, EventLoop loop) {
+  /** A run of a node, and the leaderships that it has been granted. */
+  private record Member(String name, Supplier<Stream<Leadership>> leaderships) {}
+
+  RuleHistory(TimeSource time, EventLoop loop) {
     this.time = time;
     this.loop = loop;
   }
 
   /** Starts to ask the leaderships of a node. */
-  void watch(TestNode node) {
-    watched.add(node);
+  void watch(String member, Supplier<Stream<Leadership>> leaderships) {
+    watched.add(new Member(member, leaderships));
     if (!started) {
       started = true;
       scheduleSample();
     }
   }
 
-  void forget(TestNode node) {
-    watched.remove(node);
+  void forget(String member) {
+    watched.removeIf(each -> each.name().equals(member));
   }
 
   private void scheduleSample() {
@@ -66,16 +71,17 @@ final class History {
 
   /** Asks every leadership once, now. */
   void sample() {
-    watched.forEach(node -> node.leaderships().forEach(leadership -> sample(node, leadership)));
+    for (Member member : watched) {
+      member.leaderships().get().forEach(leadership -> sample(member.name(), leadership));
+    }
   }
 
-  private void sample(TestNode node, Leadership leadership) {
+  private void sample(String member, Leadership leadership) {
     long begin = time.nanoTime();
     Kind kind = leadership.isHeld() ? Kind.HELD : Kind.NOT_HELD;
     long token = leadership.token().value();
     String election = leadership.election();
-    addSample(
-        new Event(begin, time.nanoTime(), node.toString(), election, kind, token, Event.NONE, ""));
+    addSample(new Event(begin, time.nanoTime(), member, election, kind, token, Event.NONE, ""));
   }
 
   /* Keeps the first and the last of equal consecutive answers. */

@@ -1,0 +1,279 @@
+package io.primacy.election.tck;
+
+import static java.util.Objects.requireNonNull;
+
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.EventLoop;
+import io.primacy.election.tck.sim.VirtualTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a rule shares with its clients and nodes: the time limits, waiting in real or virtual time,
+ * and the logs of calls and events.
+ */
+abstract class RuleContext {
+
+  private static final long POLL_MILLIS = 1;
+  private static final Duration RECENT = Duration.ofSeconds(2);
+
+  /* The longest suspension or pause after which a rule expects an event. */
+  private static final int MOST_LEASES_AWAITED = 3;
+
+  private final BackendHarness harness;
+  private final LoadMeter meter;
+  private final long start;
+  private final Duration lease;
+  private final EventLoop loop;
+  private final RuleHistory history;
+  private final CallLog calls;
+  private final Map<RecordKey, Integer> writes = new ConcurrentHashMap<>();
+  private final AtomicReference<Leniency> leniency = new AtomicReference<>(Leniency.NONE);
+  private final List<String> openQuestions = new CopyOnWriteArrayList<>();
+
+  RuleContext(BackendHarness harness, LoadMeter meter) {
+    this.harness = harness;
+    this.meter = meter;
+    this.start = harness.environment().time().nanoTime();
+    this.lease = stretch(harness.lease(), Leniency::ofLease);
+    this.loop = harness.environment().newLoop("tck");
+    this.history = new RuleHistory(harness.environment().time(), loop);
+    this.calls = new CallLog(harness.environment().time());
+  }
+
+  /** Whether the rule has started nodes, and so may wait for leases. */
+  abstract boolean hasNodes();
+
+  BackendHarness harness() {
+    return harness;
+  }
+
+  void countWrite(RecordKey key) {
+    writes.merge(key, 1, Integer::sum);
+  }
+
+  /** How often clients of this rule have written to a key, in any namespace. */
+  int writesTo(RecordKey key) {
+    return writes.getOrDefault(key, 0);
+  }
+
+  EventLoop loop() {
+    return loop;
+  }
+
+  RuleHistory history() {
+    return history;
+  }
+
+  CallLog calls() {
+    return calls;
+  }
+
+  /** That of the harness; longer on a busy machine, where calls take longer. */
+  Duration lease() {
+    return lease;
+  }
+
+  long nanoTime() {
+    return harness.environment().time().nanoTime();
+  }
+
+  /* Waiting */
+
+  /** The longest time to wait for an expected event; longer on a busy machine. */
+  Duration eventually() {
+    return stretch(harness.eventually(), Leniency::ofLimit);
+  }
+
+  /** How long an event that is not allowed must not happen; longer on a busy machine. */
+  Duration quietly() {
+    return stretch(harness.quietly(), Leniency::ofLimit);
+  }
+
+  /** A time of the harness, or one derived from them, as a limit that a busy machine stretches. */
+  Limit limit(Duration usual) {
+    return new Limit(usual, stretch(usual, Leniency::ofLimit));
+  }
+
+  /**
+   * The limit for an expected event. Nodes wait for leases, so the time that the kit has added to
+   * the lease is not held against the store. Rules that only use clients get no such allowance.
+   */
+  Limit inTime() {
+    Limit limit = limit(harness.eventually());
+    Duration addedToLease = lease.minus(harness.lease());
+    return hasNodes() ? limit.plus(addedToLease.multipliedBy(MOST_LEASES_AWAITED)) : limit;
+  }
+
+  /** The lease as a limit. It is also the call timeout of {@link TckCluster#client(String)}. */
+  Limit oneLease() {
+    return new Limit(harness.lease(), lease);
+  }
+
+  /**
+   * The limit for something that ends with the call timeout of {@link TckCluster#punctualClient}.
+   */
+  Limit oneCallTimeout() {
+    return limit(harness.quietly()).plus(harness.lease());
+  }
+
+  /* The only place that stretches a time, so that the report cannot miss one. */
+  private Duration stretch(Duration usual, BiFunction<Duration, Duration, Leniency> kind) {
+    Duration used = meter.of(RECENT).extend(usual);
+    addLeniency(kind.apply(usual, used));
+    return used;
+  }
+
+  final void addLeniency(Leniency more) {
+    leniency.accumulateAndGet(more, Leniency::and);
+  }
+
+  /** How far the lease and the limits have been stretched. */
+  Leniency leniency() {
+    return requireNonNull(leniency.get());
+  }
+
+  /** Keeps this attempt from counting towards a certificate, without failing it. */
+  void cannotTell(String reason) {
+    openQuestions.add(reason);
+  }
+
+  /** Why this attempt does not count towards a certificate even if it passes. */
+  List<String> openQuestions() {
+    return List.copyOf(openQuestions);
+  }
+
+  /** Accepts how long something took, but not as proof if it needed the stretched limit. */
+  private void accept(Limit limit, Duration taken, Supplier<String> what) {
+    if (limit.excuses(taken)) {
+      cannotTell(
+          "Expected within %d ms, but took %d ms, which only the limit for a busy machine (%d ms) allows: %s"
+              .formatted(
+                  limit.usual().toMillis(),
+                  taken.toMillis(),
+                  limit.granted().toMillis(),
+                  what.get()));
+    }
+  }
+
+  /** Runs a call on this thread, and fails the rule if it does not return in time. */
+  void requireReturn(Limit limit, String what, Runnable call) {
+    long begin = nanoTime();
+    call.run();
+    Duration taken = Duration.ofNanos(nanoTime() - begin);
+    if (taken.compareTo(limit.granted()) > 0) {
+      throw LateError.ofCall(
+          "Expected within %d ms, but took %d ms: %s"
+              .formatted(limit.granted().toMillis(), taken.toMillis(), what));
+    }
+    accept(limit, taken, () -> what);
+  }
+
+  /* While the rule waited, or while a lease could expire. */
+  MachineLoad highestLoad(@Nullable Throwable failure) {
+    Duration part =
+        failure instanceof LateError late && !late.waited().isZero() ? late.waited() : lease;
+    return meter.highest(Duration.ofNanos(nanoTime() - start), part);
+  }
+
+  /** Waits for a condition at most for some time, and returns whether it holds. */
+  boolean holdsWithin(Duration limit, BooleanSupplier condition) {
+    if (harness.environment() instanceof VirtualTime time) {
+      return time.runUntil(condition, limit);
+    }
+    long end = System.nanoTime() + limit.toNanos();
+    while (!condition.getAsBoolean()) {
+      if (System.nanoTime() - end >= 0) {
+        return condition.getAsBoolean();
+      }
+      try {
+        Thread.sleep(POLL_MILLIS);
+      } catch (InterruptedException e) {
+        throw new AssertionError("The rule was interrupted because it took too long", e);
+      }
+    }
+    return true;
+  }
+
+  /** Waits for an event that the rule expects, and returns whether it happened. */
+  boolean happensWithin(Limit limit, Supplier<String> what, BooleanSupplier condition) {
+    long begin = nanoTime();
+    boolean happened = holdsWithin(limit.granted(), condition);
+    if (happened) {
+      accept(limit, Duration.ofNanos(nanoTime() - begin), what);
+    }
+    return happened;
+  }
+
+  /** Waits for a condition, and fails the rule if it does not hold in time. */
+  void until(String what, BooleanSupplier condition) {
+    within(inTime(), what, condition);
+  }
+
+  /** Same, with a description that depends on what happens meanwhile. */
+  void until(Supplier<String> what, BooleanSupplier condition) {
+    within(inTime(), what, condition);
+  }
+
+  void within(Limit limit, String what, BooleanSupplier condition) {
+    within(limit, () -> what, condition);
+  }
+
+  private void within(Limit limit, Supplier<String> what, BooleanSupplier condition) {
+    if (!happensWithin(limit, what, condition)) {
+      throw LateError.ofEvent(
+          limit.granted(),
+          "Expected within %d ms, but did not happen: %s%s"
+              .formatted(limit.granted().toMillis(), what.get(), calls.lastCall()));
+    }
+  }
+
+  /** Fails the rule if a condition holds during {@link BackendHarness#quietly}. */
+  void never(String what, BooleanSupplier condition) {
+    if (holdsWithin(quietly(), condition)) {
+      throw new AssertionError("Happened, but is not allowed: " + what);
+    }
+  }
+
+  /** Runs a task soon, on a thread that rules share. */
+  void execute(Runnable task) {
+    loop.execute(task);
+  }
+
+  void pass(Duration duration) {
+    holdsWithin(duration, () -> false);
+  }
+
+  /** Waits for {@link BackendHarness#quietly}, until late effects have arrived. */
+  void settle() {
+    pass(quietly());
+  }
+
+  /** Waits for the result of a call, and fails the rule if the call fails or does not complete. */
+  <T> T result(String what, CompletionStage<T> stage) {
+    return result(inTime(), what, stage);
+  }
+
+  <T> T result(Limit limit, String what, CompletionStage<T> stage) {
+    CompletableFuture<T> future = stage.toCompletableFuture();
+    if (!happensWithin(limit, () -> what, future::isDone)) {
+      throw LateError.ofCall("No result within " + limit.granted().toMillis() + " ms: " + what);
+    }
+    try {
+      return future.join();
+    } catch (CompletionException e) {
+      throw LateError.ofCall("Expected success, but " + what + " failed: " + e.getCause());
+    }
+  }
+}

@@ -1,0 +1,27 @@
+package io.primacy.election.tck.wire;
+
+import java.util.concurrent.TimeUnit;
+
+/** Creates the threads of proxies and fuzzers. None of them keeps a JVM with tests alive. */
+final class WireThreads {
+
+  private WireThreads() {}
+
+  static Thread start(String name, Runnable task) {
+    Thread thread = new Thread(task, name);
+    thread.setDaemon(true);
+    thread.start();
+    return thread;
+  }
+
+  /** Sleeps. After an interrupt it returns false at once, and the thread stays interrupted. */
+  static boolean sleep(long nanos) {
+    try {
+      TimeUnit.NANOSECONDS.sleep(nanos);
+      return true;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+}
