@@ -34,9 +34,6 @@ final class HtmlReport {
     <header><h1>Two nodes and one ledger</h1>%s</header>
     <p class="lead">%s</p>
     <figure>
-    <ul class="legend"><li><i class="node0"></i>n1 leads</li><li><i class="node1"></i>n2 leads</li>\
-    <li><i class="running"></i>runs</li><li><i class="frozen"></i>frozen</li>\
-    <li><i class="gap"></i>no leader</li><li><i class="refused"></i>append refused</li></ul>
     %s</figure>
     <table>
     <thead><tr><th></th><th>Scenario</th><th class="n">Without a leader</th><th>Tokens</th>\

@@ -8,7 +8,7 @@ import java.util.List;
 
 /** The scenarios of the demo in their order: what is done, and what must hold afterwards. */
 enum Scenario {
-  FIRST_ELECTION("First election", "first", "Both nodes start.") {
+  FIRST_ELECTION("First election", "Both nodes start.") {
     @Override
     void play(DemoCluster demo) throws InterruptedException {
       demo.nodes().forEach(ClusterProcess::start);
@@ -29,7 +29,6 @@ enum Scenario {
 
   POWER_FAILURE(
       "Power failure of the leader",
-      "power failure",
       "The leader is killed, and its ports do not answer any more.") {
     @Override
     void play(DemoCluster demo) throws InterruptedException {
@@ -49,7 +48,7 @@ enum Scenario {
     }
   },
 
-  RESTART("Restart after the power failure", "restart", "The killed node starts again.") {
+  RESTART("Restart after the power failure", "The killed node starts again.") {
     @Override
     void play(DemoCluster demo) throws InterruptedException {
       ClusterProcess killed = demo.other(demo.leader());
@@ -69,9 +68,7 @@ enum Scenario {
   },
 
   FREEZE(
-      "Frozen leader",
-      "freeze",
-      "The leader is suspended until the other node leads. Then it continues.") {
+      "Frozen leader", "The leader is suspended until the other node leads. Then it continues.") {
     @Override
     void play(DemoCluster demo) throws InterruptedException {
       ClusterProcess leader = demo.leader();
@@ -94,7 +91,7 @@ enum Scenario {
     }
   },
 
-  TERMINATE("Orderly stop of the leader", "stop", "The leader receives SIGTERM.") {
+  TERMINATE("Orderly stop of the leader", "The leader receives SIGTERM.") {
     @Override
     void play(DemoCluster demo) throws InterruptedException {
       ClusterProcess leader = demo.leader();
@@ -111,7 +108,6 @@ enum Scenario {
 
   FAILBACK(
       "Failback to a preferred node",
-      "failback",
       "The stopped node starts again. The operator makes it the preferred node.") {
     @Override
     void play(DemoCluster demo) throws InterruptedException {
@@ -132,7 +128,6 @@ enum Scenario {
 
   HANDOVER(
       "Handover to a named node",
-      "handover",
       "The operator removes the preference and names the other node as the leader.") {
     @Override
     void play(DemoCluster demo) throws InterruptedException {
@@ -158,7 +153,6 @@ enum Scenario {
 
   ROLLING_RESTART(
       "Rolling restart",
-      "rolling restart",
       "Both nodes are drained and restarted with a supervisor, first the one that does not lead.") {
     @Override
     void play(DemoCluster demo) throws InterruptedException {
@@ -186,7 +180,6 @@ enum Scenario {
 
   SUPERVISED_KILL(
       "Crash of a supervised leader",
-      "supervised",
       "The leader is killed. Its supervisor closes its session and starts it again.") {
     @Override
     void play(DemoCluster demo) throws InterruptedException {
@@ -211,12 +204,10 @@ enum Scenario {
   };
 
   private final String title;
-  private final String shortTitle;
   private final String description;
 
-  Scenario(String title, String shortTitle, String description) {
+  Scenario(String title, String description) {
     this.title = title;
-    this.shortTitle = shortTitle;
     this.description = description;
   }
 
@@ -227,11 +218,6 @@ enum Scenario {
 
   String title() {
     return title;
-  }
-
-  /** The title for the picture, where space is limited. */
-  String shortTitle() {
-    return shortTitle;
   }
 
   /** What is done, in a sentence. */

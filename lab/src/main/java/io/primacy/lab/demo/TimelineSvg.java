@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,15 +26,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class TimelineSvg {
 
-  private static final int WIDTH = 1200;
-  private static final int LEFT = 84;
+  /** Close to the width of a page on GitHub, so that the text keeps its size there. */
+  private static final int WIDTH = 920;
+
+  private static final int MARGIN = 14;
+  private static final int LEFT = 72;
   private static final int RIGHT = 24;
-  private static final int FIRST_LANE = 66;
-  private static final int LANE_HEIGHT = 84;
+  private static final int BELOW_LEGEND = 80;
+  private static final int FIRST_LANE = BELOW_LEGEND + 56;
+  private static final int LANE_HEIGHT = 96;
   private static final int BAR = 34;
   private static final int LEDGER_HEIGHT = 30;
-  private static final int BELOW_LEDGER = 74;
-  private static final double CHARACTER_WIDTH = 7.5;
+  private static final int ROW = 19;
+  private static final int KEY_COLUMNS = 3;
+  private static final int MOST_TICKS = 12;
+  private static final double CHARACTER_WIDTH = 8;
 
   /** A period of time. */
   record Span(Duration begin, Duration end) {}
@@ -41,11 +48,28 @@ final class TimelineSvg {
   /** The accepted appends with one token. */
   record Term(long token, Span span, int appends) {}
 
+  /** A row of labels, filled from left to right. It has no room for one that would overlap. */
+  private static final class LabelRow {
+
+    private double free;
+
+    /** Reserves the place for a label around this point, unless it is taken. */
+    boolean reserve(double middle, String label) {
+      double half = width(label) / 2;
+      if (middle - half < free) {
+        return false;
+      }
+      free = middle + half + 4;
+      return true;
+    }
+  }
+
   private final DemoResult result;
   private final List<Accepted> accepted;
   private final List<Refused> refused;
   private final List<String> nodes;
   private final int ledgerTop;
+  private final int axisTop;
   private final StringBuilder svg = new StringBuilder();
 
   private TimelineSvg(DemoResult result) {
@@ -58,7 +82,8 @@ final class TimelineSvg {
             .distinct()
             .sorted()
             .toList();
-    this.ledgerTop = FIRST_LANE + nodes.size() * LANE_HEIGHT;
+    this.ledgerTop = FIRST_LANE + nodes.size() * LANE_HEIGHT - 12;
+    this.axisTop = ledgerTop + LEDGER_HEIGHT + 16 + 2 * ROW;
   }
 
   static String of(DemoResult result) {
@@ -66,14 +91,18 @@ final class TimelineSvg {
   }
 
   private String draw() {
+    int keyTop = axisTop + 50;
+    int keyRows = (result.scenarios().size() + KEY_COLUMNS - 1) / KEY_COLUMNS;
     add(
         "<svg viewBox='0 0 %d %d' role='img' aria-label='Leaders over time'>",
-        WIDTH, ledgerTop + LEDGER_HEIGHT + BELOW_LEDGER);
+        WIDTH, keyTop + keyRows * ROW);
     add(
         "<defs><pattern id='ice' width='7' height='7' patternUnits='userSpaceOnUse'"
             + " patternTransform='rotate(45)'><rect class='ice' width='3' height='7'/></pattern>"
             + "</defs>");
-    result.scenarios().forEach(this::scenario);
+    legend();
+    LabelRow numbers = new LabelRow();
+    result.scenarios().forEach(scenario -> scenario(scenario, numbers));
     axis();
     for (Refused attempt : refused) { // Behind the lanes.
       int from = FIRST_LANE + nodes.indexOf(attempt.entry().node()) * LANE_HEIGHT + BAR / 2;
@@ -83,37 +112,85 @@ final class TimelineSvg {
       lane(nodes.get(i), i);
     }
     ledger();
-    result.scenarios().forEach(scenario -> scenario.events().changes().forEach(this::gap));
+    List<LabelRow> gaps = List.of(new LabelRow(), new LabelRow());
+    result.scenarios().stream()
+        .flatMap(scenario -> scenario.events().changes().stream())
+        .forEach(change -> gap(change, gaps));
+    key(keyTop, keyRows);
     add("</svg>");
     return svg.toString();
   }
 
-  private void scenario(ScenarioResult played) {
+  private void legend() {
+    String lease = DemoCluster.TIMING.lease().toSeconds() + " s";
+    text(
+        "heading",
+        MARGIN,
+        30,
+        "Two nodes take turns writing to one ledger, with a lease of " + lease);
+    double x = MARGIN;
+    for (int i = 0; i < nodes.size(); i++) {
+      x = legendEntry(x, "term node" + i, 12, nodes.get(i) + " leads");
+    }
+    x = legendEntry(x, "running", 4, "standby");
+    x = legendEntry(x, "frozen", 12, "frozen");
+    x = legendEntry(x, "gap", 12, "no leader");
+    x = legendEntry(x, "late", 12, "write refused");
+    legendEntry(x, "operator", 12, "operator's command");
+  }
+
+  /* Returns where the next entry begins. */
+  private double legendEntry(double x, String style, int height, String meaning) {
+    int middle = 56;
+    boolean dot = style.equals("late") || style.equals("operator");
+    int width = dot ? height : 20;
+    add(
+        "<rect class='%s' x='%.1f' y='%d' width='%d' height='%d' rx='%d'/>",
+        style, x, middle - height / 2, width, height, dot ? height / 2 : 2);
+    text("note", x + width + 6, middle + 5, meaning);
+    return x + width + width(meaning) + 22;
+  }
+
+  /* The names of the scenarios, because many are too short for a name above their band. */
+  private void key(int top, int rows) {
+    for (int i = 0; i < result.scenarios().size(); i++) {
+      Scenario scenario = result.scenarios().get(i).scenario();
+      int x = LEFT + i / rows * ((WIDTH - LEFT - RIGHT) / KEY_COLUMNS);
+      int y = top + i % rows * ROW;
+      text("number", x + 4, y, Integer.toString(scenario.number()));
+      text("note", x + 18, y, scenario.title());
+    }
+  }
+
+  private void scenario(ScenarioResult played, LabelRow numbers) {
     double begin = x(played.begin());
     double width = x(played.end()) - begin;
     int number = played.scenario().number();
-    String title = played.scenario().shortTitle();
     add(
-        "<rect class='scenario %s' x='%.1f' y='0' width='%.1f' height='%d'/>",
-        number % 2 == 1 ? "odd" : "even", begin, width, ledgerTop + LEDGER_HEIGHT + 16);
-    text("number", begin + 8, 20, Integer.toString(number));
-    text("title", begin + 8, 38, title.length() * CHARACTER_WIDTH < width ? title : "");
+        "<rect class='scenario %s' x='%.1f' y='%d' width='%.1f' height='%d'/>",
+        number % 2 == 1 ? "odd" : "even", begin, BELOW_LEGEND, width, axisTop - BELOW_LEGEND);
+    String label = Integer.toString(number);
+    if (numbers.reserve(begin + width / 2, label)) {
+      text("number", begin + width / 2, BELOW_LEGEND + 18, label);
+    }
   }
 
   private void axis() {
-    int y = ledgerTop + LEDGER_HEIGHT + 16;
-    add("<line class='axis' x1='%d' y1='%d' x2='%d' y2='%d'/>", LEFT, y, WIDTH - RIGHT, y);
-    for (long second = 0; second <= result.duration().toSeconds(); second++) {
+    add(
+        "<line class='axis' x1='%d' y1='%d' x2='%d' y2='%d'/>",
+        LEFT, axisTop, WIDTH - RIGHT, axisTop);
+    long seconds = result.duration().toSeconds();
+    long step = 5 * (seconds / (5 * MOST_TICKS) + 1);
+    for (long second = 0; second <= seconds; second += step) {
       double x = x(Duration.ofSeconds(second));
-      boolean named = second % 2 == 0;
-      line("axis", x, y, y + (named ? 6 : 3));
-      text("tick", x, y + 20, named ? second + " s" : "");
+      line("axis", x, axisTop, axisTop + 6);
+      text("tick", x, axisTop + 20, second + " s");
     }
   }
 
   private void lane(String node, int index) {
     int middle = FIRST_LANE + index * LANE_HEIGHT + BAR / 2;
-    text("lane", 8, middle + 6, node);
+    text("lane", MARGIN, middle + 6, node);
     add(
         "<line class='down' x1='%d' y1='%d' x2='%d' y2='%d'/>",
         LEFT, middle, WIDTH - RIGHT, middle);
@@ -133,46 +210,46 @@ final class TimelineSvg {
       bar("term node" + index, term.span(), middle - BAR / 2, BAR, title);
       double begin = x(term.span().begin());
       double width = x(term.span().end()) - begin;
-      text("token", begin + width / 2, middle + 5, (width > 72 ? "token " : "") + term.token());
+      Stream.of("token " + term.token(), Long.toString(term.token()))
+          .filter(label -> width(label) + 8 < width)
+          .findFirst()
+          .ifPresent(label -> text("token", begin + width / 2, middle + 5, label));
     }
     // Actions are below the bar, commands of the operator above it.
-    double free = 0;
+    LabelRow actions = new LabelRow();
     int bottom = middle + BAR / 2 + 6;
     for (ProcessEvent change : changes) {
       String label = change.action().label();
       if (!label.isEmpty()) {
         String style = change.action().name().toLowerCase(Locale.ROOT);
-        free = mark("action " + style, change, change.detail(), label, bottom, bottom + 18, free);
+        mark("action " + style, change, change.detail(), label, bottom, bottom + 18, actions);
         line("action " + style, x(change.at()), middle - BAR / 2 - 4, bottom);
       }
     }
-    free = 0;
+    LabelRow commands = new LabelRow();
     int top = middle - BAR / 2 - 6;
     for (CommandStarted command :
         Timeline.only(result.events(), CommandStarted.class)
             .filter(command -> command.node().equals(node))
             .toList()) {
-      free = mark("command", command, command.command(), command.name(), top, top - 6, free);
-      line("command", x(command.at()), top, middle + BAR / 2);
+      mark("command", command, command.command(), command.name(), top, top - 8, commands);
+      line("command", x(command.at()), top, top + 12);
     }
   }
 
-  /* A dot with a label, unless the previous label covers that place. Returns where this one ends. */
-  private double mark(
-      String style, Event event, String detail, String label, int y, int labelY, double free) {
+  /* A dot with a label, unless the previous label covers that place. */
+  private void mark(
+      String style, Event event, String detail, String label, int y, int labelY, LabelRow row) {
     double x = x(event.at());
-    double half = label.length() * CHARACTER_WIDTH / 2;
-    boolean fits = x - half >= free;
     add(
         "<g class='%s'><title>%s at %s</title><circle cx='%.1f' cy='%d' r='4'/>",
         style, escape(detail), Timeline.text(event.at()), x, y);
-    text("label", x, labelY, fits ? label : "");
+    text("label", x, labelY, row.reserve(x, label) ? label : "");
     add("</g>");
-    return fits ? x + half + 4 : free;
   }
 
   private void ledger() {
-    text("lane", 8, ledgerTop + LEDGER_HEIGHT / 2 + 6, "ledger");
+    text("lane", MARGIN, ledgerTop + LEDGER_HEIGHT / 2 + 6, "ledger");
     add(
         "<rect class='ledger' x='%d' y='%d' width='%d' height='%d'/>",
         LEFT, ledgerTop, WIDTH - LEFT - RIGHT, LEDGER_HEIGHT);
@@ -203,16 +280,20 @@ final class TimelineSvg {
     }
   }
 
-  private void gap(ScenarioEvents.Change change) {
-    int y = ledgerTop + LEDGER_HEIGHT + 46;
+  private void gap(ScenarioEvents.Change change, List<LabelRow> rows) {
+    int y = ledgerTop + LEDGER_HEIGHT + 4;
     double begin = x(change.last().at());
     double end = x(change.first().at());
-    add("<path class='gap' d='M%.1f %d v8 H%.1f v-8'/>", begin, y - 4, Math.max(end, begin + 2));
-    text(
-        "gap",
-        (begin + end) / 2,
-        y + 22,
-        Timeline.text(change.gap()) + (end - begin > 150 ? " without a leader" : ""));
+    double middle = (begin + end) / 2;
+    add("<path class='gap' d='M%.1f %d v6 H%.1f v-6'/>", begin, y, Math.max(end, begin + 2));
+    String full = Timeline.text(change.gap()) + " without a leader";
+    String label = width(full) < end - begin ? full : Timeline.text(change.gap());
+    for (int row = 0; row < rows.size(); row++) {
+      if (rows.get(row).reserve(middle, label)) {
+        text("gap", middle, y + 22 + row * ROW, label);
+        break;
+      }
+    }
     add(
         "<rect class='gap' x='%.1f' y='%d' width='%.1f' height='%d'/>",
         begin + 1, ledgerTop, Math.max(0, end - begin - 2), LEDGER_HEIGHT);
@@ -270,6 +351,10 @@ final class TimelineSvg {
 
   private static String length(Span span) {
     return Timeline.text(span.end().minus(span.begin()));
+  }
+
+  private static double width(String text) {
+    return text.length() * CHARACTER_WIDTH;
   }
 
   private double x(Duration at) {

@@ -77,6 +77,14 @@ class DemoOutputTest {
   }
 
   @Test
+  void theDiagramExplainsItselfWithoutTheReport() {
+    assertThat(HtmlReport.diagram(result()))
+        .contains(">Two nodes take turns writing to one ledger")
+        .contains(">n1 leads<", ">n2 leads<", ">frozen<", ">no leader<", ">write refused<")
+        .contains(">Frozen leader<");
+  }
+
+  @Test
   void theTableFitsEightyColumns() {
     StringWriter text = new StringWriter();
     DemoOutput output = DemoOutput.text(new PrintWriter(text), Ansi.OFF);
