@@ -59,9 +59,8 @@ final class FailuresTest {
 
   @BeforeEach
   void start() throws Exception {
-    processes = new KubernetesProcesses(directory);
+    processes = KubernetesProcesses.started(directory);
     server = processes.server();
-    processes.start();
     Path config =
         Files.writeString(directory.resolve("store"), server.kubeconfig(server.address()));
     store = Stores.open(config, CALL_TIMEOUT);

@@ -27,7 +27,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -51,21 +51,15 @@ final class LeaderServiceTest {
   private static final String APPLY = "kubectl apply -f '" + EXAMPLES + "/leader-service.yaml'";
 
   @TempDir static Path directory;
-  private static KubernetesProcesses processes;
+  @AutoClose private static KubernetesProcesses processes;
   private static KubernetesServer server;
 
   @BeforeAll
   static void start() throws Exception {
-    processes = new KubernetesProcesses(directory);
+    processes = KubernetesProcesses.started(directory);
     server = processes.server();
-    processes.start();
     Files.writeString(directory.resolve("node"), server.kubeconfig(server.address()));
     server.shell(APPLY);
-  }
-
-  @AfterAll
-  static void stop() {
-    processes.close();
   }
 
   @BeforeEach
@@ -141,8 +135,17 @@ final class LeaderServiceTest {
         store.write(key, version, value).toCompletableFuture().join());
   }
 
+  private static void putSession(ElectionBackend store, int pod, String state) {
+    put(store, new RecordKey("sessions", "n" + pod), "session incarnation=1 state=" + state);
+  }
+
+  private static void leadAndAwaitTarget(ElectionBackend store, int pod) {
+    lead(store, pod);
+    awaitTarget(pod);
+  }
+
   private static void lead(ElectionBackend store, int pod) {
-    put(store, new RecordKey("sessions", "n" + pod), "session incarnation=1 state=open");
+    putSession(store, pod, "open");
     put(store, Stores.LEDGER, "election epoch=%d\nholder node=n%<d incarnation=1".formatted(pod));
   }
 
@@ -188,18 +191,16 @@ final class LeaderServiceTest {
             .orElseThrow()
             .toString();
     try (ElectionBackend former = store(config("late", 1, "payments-leader"))) {
-      lead(former, 1);
-      awaitTarget(1);
+      leadAndAwaitTarget(former, 1);
       try (ElectionBackend next = store(config("late", 2, "payments-leader"))) {
-        lead(next, 2);
-        awaitTarget(2);
+        leadAndAwaitTarget(next, 2);
       }
       assertEquals(409, server.request("PATCH", SLICE, late).statusCode());
 
       // It has not read the election since, and the new slice has no token to compare with.
       replaceSlice();
-      put(former, new RecordKey("sessions", "n1"), "session incarnation=1 state=closed");
-      put(former, new RecordKey("sessions", "n1"), "session incarnation=1 state=open");
+      putSession(former, 1, "closed");
+      putSession(former, 1, "open");
     }
 
     assertEquals("nobody", target());
@@ -208,8 +209,7 @@ final class LeaderServiceTest {
   @Test
   void theLeaderRepairsAReplacedSlice() throws Exception {
     try (ElectionBackend store = storeThatChecksOften("repair")) {
-      lead(store, 1);
-      awaitTarget(1);
+      leadAndAwaitTarget(store, 1);
 
       replaceSlice();
 
@@ -220,13 +220,12 @@ final class LeaderServiceTest {
   @Test
   void anElectionThatDoesNotExistIsReportedUntilItDoes() {
     try (ElectionBackend store = storeThatChecksOften("mistyped")) {
-      put(store, new RecordKey("sessions", "n1"), "session incarnation=1 state=open");
+      putSession(store, 1, "open");
 
       Stores.await("warning")
           .until(() -> warnings(store).contains("election 'ledger' does not exist"));
 
-      lead(store, 1);
-      awaitTarget(1);
+      leadAndAwaitTarget(store, 1);
       Stores.await("end of the warning").until(() -> warnings(store).isEmpty());
     }
   }

@@ -51,9 +51,8 @@ final class PodTest {
 
   @BeforeEach
   void start() throws Exception {
-    processes = new KubernetesProcesses(directory);
+    processes = KubernetesProcesses.started(directory);
     server = processes.server();
-    processes.start();
     account = Files.createDirectory(directory.resolve("serviceaccount"));
     mount("old");
     for (String file : List.of("token", "ca.crt", "namespace")) {

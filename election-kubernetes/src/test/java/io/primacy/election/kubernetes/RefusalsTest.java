@@ -19,7 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,20 +34,14 @@ import org.junit.jupiter.api.io.TempDir;
 final class RefusalsTest {
 
   @TempDir static Path directory;
-  private static KubernetesProcesses processes;
+  @AutoClose private static KubernetesProcesses processes;
   private static KubernetesServer server;
 
   @BeforeAll
   static void start() throws Exception {
-    processes = new KubernetesProcesses(directory);
+    processes = KubernetesProcesses.started(directory);
     server = processes.server();
-    processes.start();
     Files.writeString(directory.resolve("node"), server.kubeconfig(server.address()));
-  }
-
-  @AfterAll
-  static void stop() {
-    processes.close();
   }
 
   private static ElectionBackend open(String kubeconfig, String namespace) {

@@ -1,5 +1,6 @@
 package io.primacy.fence.jdbc;
 
+import static io.primacy.fence.jdbc.Ledger.execute;
 import static io.primacy.fence.jdbc.Ledger.token;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -9,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.primacy.postgres.PostgresServer;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -127,11 +127,5 @@ class EarlierVersionTest {
       assertTrue(next.get() instanceof StaleTokenException, () -> next.join().toString());
     }
     assertEquals(List.of("41 in time"), ledger.lines());
-  }
-
-  private static void execute(Connection connection, String sql) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.execute(sql);
-    }
   }
 }

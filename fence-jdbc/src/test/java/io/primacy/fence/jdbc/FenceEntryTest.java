@@ -1,5 +1,6 @@
 package io.primacy.fence.jdbc;
 
+import static io.primacy.fence.jdbc.Ledger.number;
 import static io.primacy.fence.jdbc.Ledger.token;
 import static io.primacy.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -11,10 +12,8 @@ import io.primacy.postgres.PostgresServer;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -205,14 +204,6 @@ class FenceEntryTest {
               }
             },
             Objects::nonNull);
-  }
-
-  private static long number(Connection connection, String query) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery(query)) {
-      rows.next();
-      return rows.getLong(1);
-    }
   }
 
   @Test

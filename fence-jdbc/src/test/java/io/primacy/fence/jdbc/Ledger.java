@@ -125,6 +125,33 @@ final class Ledger {
     }
   }
 
+  static boolean execute(Connection connection, String sql) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      return statement.execute(sql);
+    }
+  }
+
+  /** Returns the first column of the first row. */
+  static long number(Connection connection, String query) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet rows = statement.executeQuery(query)) {
+      rows.next();
+      return rows.getLong(1);
+    }
+  }
+
+  /** Opens a connection with a transaction that the leader has guarded. */
+  Connection openGuarded(FenceEntry leader) throws Exception {
+    Connection connection = open();
+    try {
+      leader.guard(connection);
+    } catch (Exception e) {
+      connection.close();
+      throw e;
+    }
+    return connection;
+  }
+
   /** The committed lines, in their order. */
   List<String> lines() throws SQLException {
     List<String> lines = new ArrayList<>();

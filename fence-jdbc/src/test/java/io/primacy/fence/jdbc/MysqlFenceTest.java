@@ -1,6 +1,7 @@
 package io.primacy.fence.jdbc;
 
 import static io.primacy.fence.jdbc.Ledger.ELECTION;
+import static io.primacy.fence.jdbc.Ledger.number;
 import static io.primacy.fence.jdbc.Ledger.token;
 import static io.primacy.fence.jdbc.Ledger.write;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,7 +13,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.primacy.election.spi.jdbc.MysqlDurability;
 import io.primacy.mysql.MysqlServer;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.sql.Statement;
@@ -147,14 +147,6 @@ class MysqlFenceTest {
 
   private static long linesBelow(Connection connection, long token) throws SQLException {
     return number(connection, "select count(*) from line where token < " + token);
-  }
-
-  private static long number(Connection connection, String query) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery(query)) {
-      assertTrue(rows.next());
-      return rows.getLong(1);
-    }
   }
 
   /* The server rolls back the whole transaction, and begins another one with the next statement. */

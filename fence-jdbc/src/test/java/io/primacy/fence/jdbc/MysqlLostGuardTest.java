@@ -1,5 +1,6 @@
 package io.primacy.fence.jdbc;
 
+import static io.primacy.fence.jdbc.Ledger.execute;
 import static io.primacy.fence.jdbc.Ledger.token;
 import static io.primacy.fence.jdbc.Ledger.write;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,7 +20,6 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLTimeoutException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Properties;
@@ -74,19 +74,57 @@ class MysqlLostGuardTest {
     return ledger.fence().withPatience(Duration.ofMillis(1)).enter(token(token), "n" + token);
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"call book(41, 'in time')", "truncate scratch"})
-  void transactCannotCommitAfterAStatementHasReleasedTheRow(String statement) throws Exception {
-    FenceEntry first = enter(41);
+  private void enter(long token, boolean byEarlierVersion) throws Exception {
+    if (byEarlierVersion) {
+      EarlierMysqlFence.enterByForce(ledger, token);
+    } else {
+      enter(token);
+    }
+  }
+
+  /** Returns when the leader with token 42 waits for the work of its predecessor. */
+  private CompletableFuture<Exception> beginPatientEntry() throws Exception {
+    CompletableFuture<Exception> entry =
+        Ledger.later(() -> ledger.fence().withPatience(LONG).enter(token(42), "n2"));
+    ledger.await(WAITS);
+    return entry;
+  }
+
+  /**
+   * The procedure commits and so releases the row lock, but cannot run again after the next entry.
+   */
+  private void assertEndedByNextLeader(Connection guarded) throws Exception {
+    execute(guarded, "call book(41, 'in time')");
+    enter(42);
+    assertCannotBook(guarded);
+  }
+
+  private static void assertCannotBook(Connection connection) {
+    assertThrows(SQLException.class, () -> execute(connection, "call book(41, 'late')"));
+  }
+
+  /** The next leader enters after the first step of a transaction, which must then be refused. */
+  private void assertTransactIsOvertaken(FenceEntry first, FirstStep step) {
     assertThrows(
         StaleTokenException.class,
         () ->
             first.transact(
                 connection -> {
-                  execute(connection, statement);
+                  step.run(connection);
                   enter(42);
                   return execute(connection, "call book(41, 'late')");
                 }));
+  }
+
+  private interface FirstStep {
+    void run(Connection connection) throws Exception;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"call book(41, 'in time')", "truncate scratch"})
+  void transactCannotCommitAfterAStatementHasReleasedTheRow(String statement) throws Exception {
+    FenceEntry first = enter(41);
+    assertTransactIsOvertaken(first, connection -> execute(connection, statement));
     assertThat(ledger.lines()).doesNotContain("41 late");
   }
 
@@ -98,15 +136,7 @@ class MysqlLostGuardTest {
             ? url() + "&autoReconnect=true"
             : url().replace("mariadb:", "mariadb:sequential:");
     FenceEntry first = new Ledger(MysqlServer.dataSource(url)).fence().enter(token(41), "n1");
-    assertThrows(
-        StaleTokenException.class,
-        () ->
-            first.transact(
-                connection -> {
-                  execute(connection, "call book(41, 'in time')");
-                  enter(42);
-                  return execute(connection, "call book(41, 'late')");
-                }));
+    assertTransactIsOvertaken(first, connection -> execute(connection, "call book(41, 'in time')"));
     assertEquals(List.of("41 in time"), ledger.lines());
   }
 
@@ -131,25 +161,15 @@ class MysqlLostGuardTest {
     assumeFalse(driver.equals("mysql"));
     DataSource source = MysqlServer.dataSource(url() + "&transactionReplay=true");
     FenceEntry first = new Ledger(source).fence().enter(token(41), "n1");
-    assertThrows(
-        StaleTokenException.class,
-        () ->
-            first.transact(
-                connection -> {
-                  enter(42);
-                  return execute(connection, "call book(41, 'late')");
-                }));
+    assertTransactIsOvertaken(first, connection -> {});
     assertEquals(List.of(), ledger.lines());
   }
 
   @Test
   void aProcedureBetweenGuardAndCommitCannotCommitLate() throws Exception {
     FenceEntry first = enter(41);
-    try (Connection connection = ledger.open()) {
-      first.guard(connection);
-      execute(connection, "call book(41, 'in time')");
-      enter(42);
-      assertThrows(SQLException.class, () -> execute(connection, "call book(41, 'late')"));
+    try (Connection connection = ledger.openGuarded(first)) {
+      assertEndedByNextLeader(connection);
     }
     assertEquals(List.of("41 in time"), ledger.lines());
   }
@@ -157,15 +177,12 @@ class MysqlLostGuardTest {
   @Test
   void aRollbackDoesNotLeaveTheNextTransactionUnprotected() throws Exception {
     FenceEntry first = enter(41);
-    try (Connection connection = ledger.open()) {
-      first.guard(connection);
+    try (Connection connection = ledger.openGuarded(first)) {
       first.commit(connection);
       first.guard(connection);
       connection.rollback();
       first.guard(connection);
-      execute(connection, "call book(41, 'in time')");
-      enter(42);
-      assertThrows(SQLException.class, () -> execute(connection, "call book(41, 'late')"));
+      assertEndedByNextLeader(connection);
     }
   }
 
@@ -173,15 +190,12 @@ class MysqlLostGuardTest {
   @Test
   void guardUntilReleasedProtectsARetryOfTheFirstTransaction() throws Exception {
     FenceEntry first = enter(41);
-    try (Connection connection = ledger.open()) {
-      first.guard(connection);
+    try (Connection connection = ledger.openGuarded(first)) {
       connection.rollback();
       first.guard(connection);
       connection.rollback();
       first.guardUntilReleased(connection);
-      execute(connection, "call book(41, 'in time')");
-      enter(42);
-      assertThrows(SQLException.class, () -> execute(connection, "call book(41, 'late')"));
+      assertEndedByNextLeader(connection);
     }
     assertEquals(List.of("41 in time"), ledger.lines());
   }
@@ -189,28 +203,21 @@ class MysqlLostGuardTest {
   @Test
   void aCommitInsideTransactDoesNotEndItsProtection() throws Exception {
     FenceEntry first = enter(41);
-    assertThrows(
-        StaleTokenException.class,
-        () ->
-            first.transact(
-                connection -> {
-                  first.commit(connection);
-                  first.commit(connection);
-                  enter(42);
-                  return execute(connection, "call book(41, 'late')");
-                }));
+    assertTransactIsOvertaken(
+        first,
+        connection -> {
+          first.commit(connection);
+          first.commit(connection);
+        });
     assertEquals(List.of(), ledger.lines());
   }
 
   @Test
   void aNewLeaderWaitsOnlyUntilTheWorkHasEnded() throws Exception {
     FenceEntry first = enter(41);
-    try (Connection connection = ledger.open()) {
-      first.guard(connection);
+    try (Connection connection = ledger.openGuarded(first)) {
       execute(connection, "call book(41, 'one')");
-      CompletableFuture<Exception> second =
-          Ledger.later(() -> ledger.fence().withPatience(LONG).enter(token(42), "n2"));
-      ledger.await(WAITS);
+      CompletableFuture<Exception> second = beginPatientEntry();
       execute(connection, "call book(41, 'two')");
       assertThrows(StaleTokenException.class, () -> first.commit(connection));
       assertNull(second.get());
@@ -223,14 +230,11 @@ class MysqlLostGuardTest {
   @Test
   void aLeaderThatStopsWhileItEntersHidesNoWork() throws Exception {
     FenceEntry first = enter(41);
-    try (Connection connection = ledger.open()) {
-      first.guard(connection);
+    try (Connection connection = ledger.openGuarded(first)) {
       execute(connection, "call book(41, 'in time')");
-      CompletableFuture<Exception> second =
-          Ledger.later(() -> ledger.fence().withPatience(LONG).enter(token(42), "n2"));
-      ledger.await(WAITS);
+      CompletableFuture<Exception> second = beginPatientEntry();
       enter(43);
-      assertThrows(SQLException.class, () -> execute(connection, "call book(41, 'late')"));
+      assertCannotBook(connection);
       assertInstanceOf(StaleTokenException.class, second.get());
     }
   }
@@ -239,13 +243,12 @@ class MysqlLostGuardTest {
   void aFenceEndsTheWorkOfItsEarlierTokenButNotOfTheSameOne() throws Exception {
     JdbcFence fence = ledger.fence().withPatience(Duration.ofMillis(1));
     FenceEntry first = fence.enter(token(41), "n1");
-    try (Connection connection = ledger.open()) {
-      first.guard(connection);
+    try (Connection connection = ledger.openGuarded(first)) {
       execute(connection, "call book(41, 'one')");
       fence.enter(token(41), "n1");
       execute(connection, "call book(41, 'two')");
       fence.enter(token(42), "n1");
-      assertThrows(SQLException.class, () -> execute(connection, "call book(41, 'late')"));
+      assertCannotBook(connection);
     }
   }
 
@@ -279,11 +282,7 @@ class MysqlLostGuardTest {
       CompletableFuture<Exception> refused = Ledger.later(() -> first.guard(freezing));
       try {
         assertTrue(frozen.await(30, TimeUnit.SECONDS));
-        if (byEarlierVersion) {
-          EarlierMysqlFence.enterByForce(ledger, 43);
-        } else {
-          enter(43);
-        }
+        enter(43, byEarlierVersion);
       } finally {
         resumed.countDown();
       }
@@ -306,11 +305,7 @@ class MysqlLostGuardTest {
       first.commit(pooled);
       write(pooled, token(1), "unfenced");
       first.guard(frozen);
-      if (byEarlierVersion) {
-        EarlierMysqlFence.enterByForce(ledger, 42);
-      } else {
-        enter(42);
-      }
+      enter(42, byEarlierVersion);
       assertThrows(SQLException.class, frozen::commit);
       pooled.commit();
     }
@@ -339,8 +334,7 @@ class MysqlLostGuardTest {
   @Test
   void aReleasedConnectionDelaysNoLeader() throws Exception {
     FenceEntry first = enter(41);
-    try (Connection pooled = ledger.open()) {
-      first.guard(pooled);
+    try (Connection pooled = ledger.openGuarded(first)) {
       pooled.rollback();
       first.release(pooled);
       ledger.fence().withPatience(LONG).enter(token(42), "n2");
@@ -398,12 +392,6 @@ class MysqlLostGuardTest {
       assertFalse(frozen.isValid(0));
     }
     assertEquals(List.of("42 a"), ledger.lines());
-  }
-
-  private static boolean execute(Connection connection, String sql) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      return statement.execute(sql);
-    }
   }
 
   /** A pool with one connection. */

@@ -1,5 +1,6 @@
 package io.primacy.fence.jdbc;
 
+import static io.primacy.fence.jdbc.Ledger.execute;
 import static io.primacy.fence.jdbc.Ledger.token;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,9 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.primacy.postgres.PostgresServer;
 import java.io.InputStream;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,9 +79,7 @@ class SlotsTest {
       })
   void aChangeOfTheRowWaitsForTheHolderOfASlot(String change) throws Exception {
     ledger.run("grant select, insert, update on primacy_fence to shop");
-    FenceEntry first = ledger.fence().enter(token(41), "n1");
-    try (Connection open = ledger.open()) {
-      first.guard(open);
+    try (Connection open = ledger.openGuarded(enterFirstLeader())) {
       open.rollback(open.setSavepoint());
       assertEquals(1, number("select count(*) from primacy_fence_slot where xmax::text <> '0'"));
       assertBlocked(change);
@@ -95,7 +92,7 @@ class SlotsTest {
   @ParameterizedTest
   @ValueSource(ints = {Connection.TRANSACTION_REPEATABLE_READ, Connection.TRANSACTION_SERIALIZABLE})
   void anOldSnapshotDoesNotHideALeaderThatKnowsNoSlots(int level) throws Exception {
-    FenceEntry first = ledger.fence().enter(token(41), "n1");
+    FenceEntry first = enterFirstLeader();
     try (Connection guarded = ledger.open();
         Connection committed = ledger.open()) {
       for (Connection each : List.of(guarded, committed)) {
@@ -112,10 +109,10 @@ class SlotsTest {
 
   @Test
   void aTransactionThatFindsNoFreeSlotLocksTheRow() throws Exception {
-    FenceEntry first = ledger.fence().enter(token(41), "n1");
+    FenceEntry first = enterFirstLeader();
     try (Connection others = ledger.open();
         Connection open = ledger.open()) {
-      others.createStatement().execute("select from primacy_fence_slot for update");
+      execute(others, "select from primacy_fence_slot for update");
       Ledger.write(open, token(41), "in time");
       first.commit(open);
       first.guard(open);
@@ -128,14 +125,13 @@ class SlotsTest {
   /* PostgreSQL no longer lists the id of a released savepoint, which has locked the slot. */
   @Test
   void aTransactionThatWasGuardedInASavepointIsEnded() throws Exception {
-    FenceEntry first = ledger.fence().enter(token(41), "n1");
+    FenceEntry first = enterFirstLeader();
     try (Connection suspended = ledger.open()) {
-      suspended.createStatement().execute("savepoint nested");
+      execute(suspended, "savepoint nested");
       first.guard(suspended);
-      suspended.createStatement().execute("release nested");
+      execute(suspended, "release nested");
       assertBlocked(BARE_ENTER);
-      ledger.fence().withPatience(Duration.ofMillis(1)).enter(token(42), "n2");
-      assertThrows(SQLException.class, suspended::commit);
+      assertEndedByNextLeader(ledger, suspended);
     }
   }
 
@@ -157,19 +153,15 @@ class SlotsTest {
     source.setUrl(server.url() + "&" + options);
     Ledger application = new Ledger(source);
     FenceEntry first = application.fence().enter(token(41), "n1");
-    try (Connection suspended = application.open()) {
-      first.guard(suspended);
-      application.fence().withPatience(Duration.ofMillis(1)).enter(token(42), "n2");
-      assertThrows(SQLException.class, suspended::commit);
+    try (Connection suspended = application.openGuarded(first)) {
+      assertEndedByNextLeader(application, suspended);
     }
   }
 
   @Test
   void aPreparedTransactionKeepsItsSlotAfterACrash() throws Exception {
-    FenceEntry first = ledger.fence().enter(token(41), "n1");
-    try (Connection open = ledger.open()) {
-      first.guard(open);
-      open.createStatement().execute("prepare transaction 'open'");
+    try (Connection open = ledger.openGuarded(enterFirstLeader())) {
+      execute(open, "prepare transaction 'open'");
     }
     server.crash();
     server.restart();
@@ -185,8 +177,7 @@ class SlotsTest {
     removeSlots();
     ledger.run("grant select, insert, update on primacy_fence to shop");
     FenceEntry first = ledger.fence().enter(token(40), "n1");
-    try (Connection open = ledger.open()) {
-      first.guard(open);
+    try (Connection open = ledger.openGuarded(first)) {
       migrate(ledger);
       assertBlocked(BARE_ENTER);
       open.commit();
@@ -211,7 +202,7 @@ class SlotsTest {
   @Test
   void slotsAreNotUsedWithoutTheirTrigger() throws Exception {
     ledger.run("alter table primacy_fence disable trigger all");
-    FenceEntry first = ledger.fence().enter(token(41), "n1");
+    FenceEntry first = enterFirstLeader();
     try (Connection open = ledger.open()) {
       first.guard(open);
       assertBlocked(BARE_ENTER);
@@ -267,6 +258,16 @@ class SlotsTest {
     assertThat(message).contains("is only for the table primacy_fence");
   }
 
+  private FenceEntry enterFirstLeader() throws Exception {
+    return ledger.fence().enter(token(41), "n1");
+  }
+
+  private static void assertEndedByNextLeader(Ledger application, Connection suspended)
+      throws Exception {
+    application.fence().withPatience(Duration.ofMillis(1)).enter(token(42), "n2");
+    assertThrows(SQLException.class, suspended::commit);
+  }
+
   private void removeSlots() throws SQLException {
     ledger.run("drop function primacy_fence_revoke_slots cascade; drop table primacy_fence_slot");
   }
@@ -318,11 +319,8 @@ class SlotsTest {
   }
 
   private long number(String query) throws SQLException {
-    try (Connection connection = ledger.open();
-        Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery(query)) {
-      rows.next();
-      return rows.getLong(1);
+    try (Connection connection = ledger.open()) {
+      return Ledger.number(connection, query);
     }
   }
 }

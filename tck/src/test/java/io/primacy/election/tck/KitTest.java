@@ -3,7 +3,6 @@ package io.primacy.election.tck;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;
@@ -39,7 +38,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.platform.testkit.engine.EngineExecutionResults;
-import org.junit.platform.testkit.engine.EngineTestKit;
 
 /** Reports and failures of the kit. */
 class KitTest {
@@ -291,11 +289,7 @@ class KitTest {
   }
 
   private EngineExecutionResults run(Class<?> kit, String rules) {
-    return EngineTestKit.engine("junit-jupiter")
-        .configurationParameter("tck.rules", rules)
-        .configurationParameter("tck.reports", reports.toString())
-        .selectors(selectClass(kit))
-        .execute();
+    return KitRuns.run(kit, rules, reports);
   }
 
   static class Whole extends ElectionTck {

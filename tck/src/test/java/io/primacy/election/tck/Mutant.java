@@ -1,14 +1,12 @@
 package io.primacy.election.tck;
 
-import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
-
 import io.primacy.election.tck.sim.VirtualTime;
+import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.junit.platform.engine.support.descriptor.MethodSource;
-import org.junit.platform.testkit.engine.EngineTestKit;
 import org.junit.platform.testkit.engine.Event;
 
 /**
@@ -40,13 +38,7 @@ record Mutant(String name, Function<VirtualTime, BackendHarness> harness) {
   /** Runs rules on this mutant and returns those that fail. */
   Set<String> failing(String rules) {
     select();
-    return EngineTestKit.engine("junit-jupiter")
-        .configurationParameter("tck.rules", rules)
-        .configurationParameter("tck.reports", "target/tck-mutants")
-        // Always in the same order, which affects the timing of each rule.
-        .configurationParameter("junit.jupiter.execution.parallel.enabled", "false")
-        .selectors(selectClass(Kit.class))
-        .execute()
+    return KitRuns.run(Kit.class, rules, Path.of("target", "tck-mutants"))
         .testEvents()
         .failed()
         .stream()

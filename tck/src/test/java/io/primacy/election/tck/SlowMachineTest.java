@@ -2,7 +2,6 @@ package io.primacy.election.tck;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;
@@ -27,7 +26,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.platform.testkit.engine.EngineTestKit;
 
 /** On a machine that is too slow, a correct store is never accused, and a wrong one is. */
 @Tag("service")
@@ -51,18 +49,7 @@ class SlowMachineTest {
   }
 
   private List<String> failures(String rules) {
-    return EngineTestKit.engine("junit-jupiter")
-        .configurationParameter("tck.rules", rules)
-        .configurationParameter("tck.reports", reports.toString())
-        .configurationParameter("junit.jupiter.execution.parallel.enabled", "false")
-        .selectors(selectClass(SlowKit.class))
-        .execute()
-        .testEvents()
-        .failed()
-        .stream()
-        .flatMap(event -> event.getPayload().stream())
-        .map(String::valueOf)
-        .toList();
+    return KitRuns.failures(SlowKit.class, rules, reports);
   }
 
   @ParameterizedTest

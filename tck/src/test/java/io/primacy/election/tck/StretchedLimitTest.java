@@ -2,7 +2,6 @@ package io.primacy.election.tck;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;
@@ -30,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.platform.testkit.engine.EngineTestKit;
 import org.junit.platform.testkit.engine.Events;
 
 /** On a machine so busy that all limits are five times as long, no slow store is certified. */
@@ -259,13 +257,7 @@ class StretchedLimitTest {
 
   private Events run(String rules, Function<VirtualTime, BackendHarness> harness) {
     BusyKit.harness = harness;
-    return EngineTestKit.engine("junit-jupiter")
-        .configurationParameter("tck.rules", rules)
-        .configurationParameter("tck.reports", reports.toString())
-        .configurationParameter("junit.jupiter.execution.parallel.enabled", "false")
-        .selectors(selectClass(BusyKit.class))
-        .execute()
-        .testEvents();
+    return KitRuns.run(BusyKit.class, rules, reports).testEvents();
   }
 
   /** The kit on a busy machine. Not a test of its own. */

@@ -2,7 +2,6 @@ package io.primacy.election.tck;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;
@@ -21,7 +20,6 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.platform.testkit.engine.EngineTestKit;
 
 /**
  * A fault can hit a client that is still connecting, or that is waiting for the response to a
@@ -54,17 +52,7 @@ class UnsentWriteTest {
   private List<String> failures(String rule, Fault fault, int times) {
     Kit.fault = fault;
     Kit.times = times;
-    return EngineTestKit.engine("junit-jupiter")
-        .configurationParameter("tck.rules", rule)
-        .configurationParameter("tck.reports", reports.toString())
-        .selectors(selectClass(Kit.class))
-        .execute()
-        .testEvents()
-        .failed()
-        .stream()
-        .flatMap(event -> event.getPayload().stream())
-        .map(String::valueOf)
-        .toList();
+    return KitRuns.failures(Kit.class, rule, reports);
   }
 
   /** Not a test of its own. VERSION-1 injects its fault only for a hybrid clock. */

@@ -33,6 +33,14 @@ public final class KubernetesProcesses implements AutoCloseable {
     server = new KubernetesServer(directory, ports.get(0), ports.get(1), ports.get(2));
   }
 
+  /** Starts a server with the default options, and waits until it answers. */
+  public static KubernetesProcesses started(Path directory)
+      throws IOException, InterruptedException {
+    KubernetesProcesses processes = new KubernetesProcesses(directory);
+    processes.start();
+    return processes;
+  }
+
   private static List<Integer> freePorts(int count) throws IOException {
     List<ServerSocket> open = new ArrayList<>(); // All at once: each has another port.
     try {

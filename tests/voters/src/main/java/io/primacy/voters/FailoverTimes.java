@@ -1,6 +1,5 @@
 package io.primacy.voters;
 
-import static io.primacy.testing.Await.await;
 
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
@@ -33,7 +32,7 @@ public final class FailoverTimes {
       try (ElectionBackend client = voters.client(other)) {
         String record = "round-" + i;
         long version = LocalVoters.commit(client, record, 0, "before");
-        await("the voters settle").pollDelay(SETTLE).until(() -> true);
+        Thread.sleep(SETTLE.toMillis());
         long start = System.nanoTime();
         PowerLoss loss = power ? voters.cutPower(killed) : null;
         if (!power) {

@@ -80,18 +80,8 @@ class DoctorCommandTest {
   })
   void aLeaderWithoutWorkIsAProblemWhileAnApplicationStandsBy(
       String command1, String application1, String command2, String application2, Verdict verdict) {
-    ElectionView view =
-        view(
-            Directives.NONE,
-            command1.isEmpty() ? Map.of() : Map.of(NodeCommand.ATTRIBUTE, command1),
-            command2.isEmpty() ? Map.of() : Map.of(NodeCommand.ATTRIBUTE, command2));
-    Map<String, NodeView> sessions =
-        Map.of("n1", session("n1", application1), "n2", session("n2", application2));
-    assertEquals(
-        verdict,
-        Diagnosis.idleLeader(new SuccessionPreview(view, sessions, NOW))
-            .map(Finding::verdict)
-            .orElse(Verdict.GOOD));
+    SuccessionPreview preview = preview(command1, application1, command2, application2);
+    assertEquals(verdict, Diagnosis.idleLeader(preview).map(Finding::verdict).orElse(Verdict.GOOD));
   }
 
   @ParameterizedTest
@@ -105,15 +95,21 @@ class DoctorCommandTest {
   })
   void aLeaderThatWorksMayNotBeStoppedForOneThatDoesNot(
       String command1, String application1, String command2, String application2, boolean may) {
-    ElectionView view =
-        view(
-            Directives.NONE,
-            command1.isEmpty() ? Map.of() : Map.of(NodeCommand.ATTRIBUTE, command1),
-            command2.isEmpty() ? Map.of() : Map.of(NodeCommand.ATTRIBUTE, command2));
-    Map<String, NodeView> sessions =
-        Map.of("n1", session("n1", application1), "n2", session("n2", application2));
-    assertEquals(
-        may, StopCheckCommand.check(new SuccessionPreview(view, sessions, NOW), "n1").harmless());
+    SuccessionPreview preview = preview(command1, application1, command2, application2);
+    assertEquals(may, StopCheckCommand.check(preview, "n1").harmless());
+  }
+
+  /** n1 leads and n2 stands by. An empty text means that the node has no command or application. */
+  private static SuccessionPreview preview(
+      String command1, String application1, String command2, String application2) {
+    return new SuccessionPreview(
+        view(Directives.NONE, attributes(command1), attributes(command2)),
+        Map.of("n1", session("n1", application1), "n2", session("n2", application2)),
+        NOW);
+  }
+
+  private static Map<String, String> attributes(String command) {
+    return command.isEmpty() ? Map.of() : Map.of(NodeCommand.ATTRIBUTE, command);
   }
 
   private static NodeView session(String node, String application) {

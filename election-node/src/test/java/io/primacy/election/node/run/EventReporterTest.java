@@ -12,26 +12,19 @@ import io.primacy.election.tck.sim.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class EventReporterTest {
 
+  private final VirtualTime time = VirtualTime.seeded(3);
+  @AutoClose private final SimulatedStore store = SimulatedStore.in(time);
+  private final Elections elections = store.elections("n1");
+
   @Test
   void aSinkThatThrowsDoesNotKeepTheContenderFromStopping() {
-    VirtualTime time = VirtualTime.seeded(3);
-    SimulatedStore store = SimulatedStore.in(time);
-    Elections elections = store.elections("n1");
     List<EndReason> stopped = new ArrayList<>();
-    Contender contender =
-        new Contender() {
-          @Override
-          public void granted(Leadership leadership) {}
-
-          @Override
-          public void revoked(Leadership leadership, EndReason reason) {
-            stopped.add(reason);
-          }
-        };
     EventReporter reporter =
         new EventReporter(
             elections,
@@ -40,22 +33,24 @@ class EventReporterTest {
                 throw new IllegalStateException("thrown by the test");
               }
             });
-    elections.election("ledger").campaign(Candidacy.plain(), reporter.wrap("ledger", contender));
-    time.advance(Duration.ofSeconds(60));
 
-    elections.closeAsync();
-    time.advance(Duration.ofSeconds(60));
+    leadAndClose(reporter, stopped::add);
 
     assertEquals(List.of(EndReason.CLOSED), stopped);
-    store.close();
   }
 
   @Test
   void aNodeThatHandsOverLeadsUntilItsWorkHasStopped() {
-    VirtualTime time = VirtualTime.seeded(3);
-    SimulatedStore store = SimulatedStore.in(time);
-    Elections elections = store.elections("n1");
     List<String> order = new ArrayList<>();
+    EventReporter reporter = new EventReporter(elections, event -> order.add(event.kind()));
+
+    leadAndClose(reporter, reason -> order.add("work stopped"));
+
+    order.retainAll(List.of("work stopped", "ended"));
+    assertEquals(List.of("work stopped", "ended"), order);
+  }
+
+  private void leadAndClose(EventReporter reporter, Consumer<EndReason> onRevoked) {
     Contender contender =
         new Contender() {
           @Override
@@ -63,18 +58,12 @@ class EventReporterTest {
 
           @Override
           public void revoked(Leadership leadership, EndReason reason) {
-            order.add("work stopped");
+            onRevoked.accept(reason);
           }
         };
-    EventReporter reporter = new EventReporter(elections, event -> order.add(event.kind()));
     elections.election("ledger").campaign(Candidacy.plain(), reporter.wrap("ledger", contender));
     time.advance(Duration.ofSeconds(60));
-
     elections.closeAsync();
     time.advance(Duration.ofSeconds(60));
-
-    order.retainAll(List.of("work stopped", "ended"));
-    assertEquals(List.of("work stopped", "ended"), order);
-    store.close();
   }
 }

@@ -37,17 +37,42 @@ class RecoveryTest {
 
   private final RecoveryCluster cluster = new RecoveryCluster(1, RecoverySafety.CHECKS);
   private final Server old = cluster.newest();
+  private Instance first;
+  private Instance second;
 
   private void startTwoNodes() {
     cluster.start("n1", Set.of());
     cluster.run(LEASE / 4);
     cluster.start("n2", Set.of());
     cluster.run(LEASE);
+    first = cluster.living().get(0);
+    second = cluster.living().get(1);
   }
 
   private Server failOver() {
     cluster.isolate(old);
     return cluster.servers.promote(old.before(LEASE / 2));
+  }
+
+  /** Only the first node checks in at the promoted server, so its recovery never ends. */
+  private Server failOverWithoutSecondNode() {
+    startTwoNodes();
+    Server promoted = failOver();
+    second.unreachable.add(promoted);
+    cluster.run(2 * LEASE);
+    return promoted;
+  }
+
+  /** The second node reaches the abandoned server at last, but must not finish its recovery. */
+  private void assertReturnChangesNothing(Server abandoned) {
+    second.unreachable.remove(abandoned);
+    cluster.run(4 * LEASE);
+    assertEquals(Optional.of(first), cluster.leader());
+    assertThat(abandoned.data().progress()).isPresent();
+  }
+
+  private void killAllNodes() {
+    cluster.living().forEach(process -> process.machine.kill());
   }
 
   private <T> T ask(Function<Operations, CompletionStage<T>> question) {
@@ -124,7 +149,7 @@ class RecoveryTest {
     cluster.run(LEASE);
     assertFalse(accepted.isDone(), "it waits for the last lease");
     cluster.run(LEASE);
-    assertTrue(accepted.isDone() && !accepted.isCompletedExceptionally());
+    assertThat(accepted).isCompleted();
     assertEquals("n2", cluster.leader().orElseThrow().name);
     assertEquals(
         "admin accepted the server: failover",
@@ -134,7 +159,7 @@ class RecoveryTest {
   @Test
   void aReadOnlyPredecessorIsEnoughWithoutAnyCheckIn() {
     startTwoNodes();
-    cluster.living().forEach(process -> process.machine.kill());
+    killAllNodes();
     old.isReadOnly = true;
     cluster.servers.promote(old.data());
 
@@ -177,45 +202,27 @@ class RecoveryTest {
 
   @Test
   void aCheckInAtAnAbandonedReplicaDoesNotCountWhenThatComesBack() {
-    startTwoNodes();
-    Instance first = cluster.living().get(0);
-    Instance second = cluster.living().get(1);
-    Server abandoned = failOver();
-    second.unreachable.add(abandoned);
-    cluster.run(2 * LEASE);
+    Server abandoned = failOverWithoutSecondNode();
     first.unreachable.add(abandoned);
     Server primary = cluster.servers.promote(old.data());
     cluster.run(3 * LEASE);
     assertThat(cluster.leader()).isPresent();
 
     second.unreachable.add(primary);
-    second.unreachable.remove(abandoned);
-    cluster.run(4 * LEASE);
-
-    assertEquals(Optional.of(first), cluster.leader());
-    assertThat(abandoned.data().progress()).isPresent();
+    assertReturnChangesNothing(abandoned);
   }
 
   /* The progress on the replica names the old primary already, so only versions show its age. */
   @Test
   void aCheckInDoesNotCountAfterItsSwitchoverWasRolledBack() {
-    startTwoNodes();
-    Instance first = cluster.living().get(0);
-    Instance second = cluster.living().get(1);
-    Server abandoned = failOver();
-    second.unreachable.add(abandoned);
-    cluster.run(2 * LEASE);
+    Server abandoned = failOverWithoutSecondNode();
     cluster.isolate(abandoned);
     cluster.living().forEach(process -> process.unreachable.remove(old));
     cluster.run(3 * LEASE);
     assertThat(cluster.leader()).isPresent();
 
     second.unreachable.add(old);
-    second.unreachable.remove(abandoned);
-    cluster.run(4 * LEASE);
-
-    assertEquals(Optional.of(first), cluster.leader());
-    assertThat(abandoned.data().progress()).isPresent();
+    assertReturnChangesNothing(abandoned);
   }
 
   @Test
@@ -228,7 +235,7 @@ class RecoveryTest {
             .filter(data -> data.progress().isPresent())
             .reduce((earlier, later) -> later)
             .orElseThrow();
-    cluster.living().forEach(process -> process.machine.kill());
+    killAllNodes();
     promoted.restore(backup);
 
     var unused = cluster.accept(Set.of(old), true);
@@ -242,7 +249,7 @@ class RecoveryTest {
   @Test
   void aCommandThatOnlyReadsChangesNothing() {
     startTwoNodes();
-    cluster.living().forEach(process -> process.machine.kill());
+    killAllNodes();
     Server promoted = failOver();
 
     assertPending("A running node does that automatically");
@@ -257,12 +264,12 @@ class RecoveryTest {
 
     CompletableFuture<Void> accepted = cluster.accept(Set.of(), false);
     cluster.run(2 * LEASE);
-    assertTrue(accepted.isDone() && !accepted.isCompletedExceptionally());
+    assertThat(accepted).isCompleted();
     assertEquals(1, cluster.tokens.size());
 
     accepted = cluster.accept(Set.of(), true);
     cluster.run(2 * LEASE);
-    assertTrue(accepted.isDone() && !accepted.isCompletedExceptionally());
+    assertThat(accepted).isCompleted();
     assertEquals(2, cluster.tokens.size());
   }
 }
