@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class SafeElection extends ELECTION2 {
 
+  private static final int LONGEST_ROUND = 16; // Times the first one.
+
   private final SafeRaft safe;
   private final Admission admission;
   private final Duration patience;
@@ -34,6 +36,8 @@ final class SafeElection extends ELECTION2 {
   private final Object views = new Object(); // Held while there is a new one.
 
   private volatile boolean over;
+  private long lateTerm; // The last round in which a vote came too late. Guarded by safe's gate.
+  private volatile long firstVoteTimeout;
   private long newcomersTerm; // Guarded by safe's gate.
   private volatile long leaderAt = System.nanoTime(); // The last time when the voters had a leader.
 
@@ -45,6 +49,12 @@ final class SafeElection extends ELECTION2 {
     this.safe = safe;
     this.admission = admission;
     this.patience = patience;
+  }
+
+  @Override
+  public void start() throws Exception {
+    firstVoteTimeout = voteTimeout();
+    super.start();
   }
 
   /**
@@ -63,6 +73,7 @@ final class SafeElection extends ELECTION2 {
       leaderAt = time;
     } else if (leader != null) {
       leaderAt = time;
+      voteTimeout(firstVoteTimeout);
       sendLeaderElectedMessage(leader, safe.currentTerm());
     } else if (time - leaderAt > patience.toNanos() && !safe.hasDuplicates(now)) {
       leaderAt = time;
@@ -192,6 +203,7 @@ final class SafeElection extends ELECTION2 {
   private void count(Address voter, VoteResponse vote) {
     long term = Math.abs(vote.currTerm());
     if (term != safe.currentTerm()) {
+      waitLongerForVotes(term);
       return;
     }
     if (vote.currTerm() > 0) {
@@ -205,6 +217,17 @@ final class SafeElection extends ELECTION2 {
     newcomers.put(voter, vote);
     if (newcomers.size() >= safe.majority()) {
       newcomers.forEach(getVotes()::add);
+    }
+  }
+
+  /*
+   * A voter saves its vote before it sends it. If its disk needs longer than a round, no round of
+   * that length would ever elect a leader.
+   */
+  private void waitLongerForVotes(long term) {
+    if (term > lateTerm && safe.leader() == null) {
+      lateTerm = term;
+      voteTimeout(Math.min(voteTimeout() * 2, firstVoteTimeout * LONGEST_ROUND));
     }
   }
 }
