@@ -422,7 +422,8 @@ public final class BlockingBackend implements ElectionBackend {
     private long nextComparison = System.nanoTime();
 
     private final ReconnectPause pause = new ReconnectPause(FIRST_PAUSE);
-    private final SlowWrites slow = new SlowWrites(context.namespace(), context.lease());
+    private final SlowWrites slow =
+        new SlowWrites(context.namespace(), context.node(), context.lease());
 
     Worker(String reason) {
       this.reason = reason;
@@ -449,6 +450,7 @@ public final class BlockingBackend implements ElectionBackend {
             executeReads(connection); // After the writes, so that no read returns an older version.
             if (System.nanoTime() - nextComparison >= 0) {
               findChanges(connection);
+              readChangesBeforeASlowWrite(connection);
               nextComparison = System.nanoTime() + pollNanos;
             }
             check(connection);
@@ -523,14 +525,13 @@ public final class BlockingBackend implements ElectionBackend {
       Map<String, CompletableFuture<WriteOutcome>> results = new HashMap<>();
       awaitRenewal();
       synchronized (BlockingBackend.this) {
-        boolean onlySessions = slow.sessionsGoFirst(writes.values());
+        slow.nextBatch(writes.values(), MAX_BATCH)
+            .forEach(write -> batch.put(write.path, write));
+        // A second write of the same record waits for the next batch.
         writes.forEach(
             (result, write) -> {
-              // A second write of the same record waits for the next batch.
-              if ((!onlySessions || slow.isSession(write.path))
-                  && batch.size() < MAX_BATCH
-                  && batch.putIfAbsent(write.path, write) == null) {
-                results.put(write.path, result);
+              if (batch.containsKey(write.path)) {
+                results.putIfAbsent(write.path, result);
               }
             });
         if (batch.isEmpty()) {
@@ -540,15 +541,16 @@ public final class BlockingBackend implements ElectionBackend {
         begin(results.values());
       }
       Map<String, Long> versions;
+      long began = System.nanoTime();
       try {
-        long began = System.nanoTime();
         versions = connection.write(batch.values());
-        slow.batchEnded(versions, began, System.nanoTime());
-      } catch (BackendException e) {
-        if (!e.isRefusal() || batch.size() > 1) {
+        slow.batchEnded(batch.values(), versions, began, System.nanoTime());
+      } catch (Exception e) {
+        slow.batchFailed(batch.values(), began, System.nanoTime());
+        if (!(e instanceof BackendException why) || !why.isRefusal() || batch.size() > 1) {
           throw e; // In a batch, some of the writes may have taken effect.
         }
-        results.values().forEach(result -> result.complete(new WriteOutcome.Unknown(e)));
+        results.values().forEach(result -> result.complete(new WriteOutcome.Unknown(why)));
         return;
       }
       if (!versions.isEmpty()) {
@@ -639,6 +641,20 @@ public final class BlockingBackend implements ElectionBackend {
         begin(List.of());
         Map<String, Long> versions = connection.versions(watched);
         watched.forEach(path -> notice(path, versions.getOrDefault(path, Hint.UNKNOWN)));
+      }
+    }
+
+    /*
+     * The reads that hints cause would otherwise wait behind the next write. A node that learns of
+     * renewals two slow writes late takes its peers for dead.
+     */
+    private void readChangesBeforeASlowWrite(RecordConnection connection) throws Exception {
+      if (slow.isSlow()) {
+        long end = System.nanoTime() + context.lease().toNanos() / 200;
+        while (isNeeded() && System.nanoTime() - end < 0) {
+          awaitWakeUp(end);
+        }
+        executeReads(connection);
       }
     }
 

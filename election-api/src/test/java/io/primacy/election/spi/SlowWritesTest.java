@@ -1,13 +1,13 @@
 package io.primacy.election.spi;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.BlockingBackend.Write;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SlowWritesTest {
@@ -15,34 +15,113 @@ class SlowWritesTest {
   private static final Write RENEWAL = new Write("space/sessions/n1", 7, new byte[0]);
   private static final Write CLOSING = new Write("space/sessions/n2", 3, new byte[0]);
   private static final Write CLAIM = new Write("space/elections/ledger", 4, new byte[0]);
-  private static final Map<String, Long> RENEWED = Map.of(RENEWAL.path(), 7L);
+  private static final Write JOB = new Write("space/jobs/pay", 5, new byte[0]);
+  private static final Write NEW_JOB = new Write("space/jobs/report", 0, new byte[0]);
 
-  private final SlowWrites slow = new SlowWrites("space", Duration.ofNanos(9_600));
+  private final SlowWrites slow = new SlowWrites("space", "n1", Duration.ofNanos(9_600));
+  private long now;
 
   @Test
   void nothingWaitsOnAFastStore() {
-    slow.batchEnded(RENEWED, 0, 1_000);
-    assertEquals(0, slow.delayNanos(List.of(CLAIM), 1_000));
-    assertFalse(slow.sessionsGoFirst(List.of(CLAIM, RENEWAL)));
+    commit(1_000, RENEWAL);
+    assertEquals(0, slow.delayNanos(List.of(CLAIM), now));
+    assertEquals(List.of(RENEWAL, CLAIM, JOB), next(CLAIM, JOB, RENEWAL));
+  }
+
+  @Test
+  void aBatchHasOneWriteOfEachRecordAndAlwaysRoomForTheRenewal() {
+    Write again = new Write(CLAIM.path(), 9, new byte[0]);
+    assertEquals(List.of(RENEWAL, CLAIM), slow.nextBatch(List.of(CLAIM, again, JOB, RENEWAL), 2));
+    assertEquals(List.of(CLAIM, JOB), next(CLAIM, again, JOB));
   }
 
   @Test
   void onASlowStoreOtherWritesWaitBrieflyForTheRenewal() {
-    slow.batchEnded(RENEWED, 0, 3_200);
+    commit(3_200, RENEWAL);
     assertEquals(300, slow.delayNanos(List.of(CLAIM, CLOSING), 3_200));
     assertEquals(0, slow.delayNanos(List.of(CLAIM, CLOSING), 3_500));
     assertEquals(0, slow.delayNanos(List.of(CLAIM, RENEWAL), 3_201));
-    assertFalse(slow.sessionsGoFirst(List.of(CLAIM, RENEWAL)));
+    assertEquals(List.of(RENEWAL, CLAIM), next(CLAIM, RENEWAL));
   }
 
   @Test
   void afterAVeryLongBatchTheSessionIsRenewedAlone() {
-    slow.batchEnded(RENEWED, 0, 6_000);
-    slow.batchEnded(Map.of(), 6_000, 6_001); // A repeated renewal finds the first one.
-    assertTrue(slow.sessionsGoFirst(List.of(CLAIM, RENEWAL)));
-    assertFalse(slow.sessionsGoFirst(List.of(CLAIM)));
+    commit(6_000, RENEWAL);
+    slow.batchEnded(List.of(RENEWAL), Map.of(), now, now + 1); // A repeated renewal conflicts.
+    assertEquals(List.of(RENEWAL), next(CLAIM, RENEWAL));
+    assertEquals(List.of(CLAIM), next(CLAIM));
 
-    slow.batchEnded(RENEWED, 6_001, 9_000);
-    assertFalse(slow.sessionsGoFirst(List.of(CLAIM, RENEWAL)));
+    commit(3_000, RENEWAL);
+    assertEquals(List.of(RENEWAL, CLAIM), next(CLAIM, RENEWAL));
+  }
+
+  @Test
+  void writesShareABatchOnceTwoRowsWereNoSlowerThanOne() {
+    commit(3_200, RENEWAL);
+    assertEquals(List.of(RENEWAL, CLAIM), next(CLAIM, JOB, RENEWAL));
+
+    commit(3_300, RENEWAL, CLAIM);
+    assertEquals(List.of(RENEWAL, CLAIM, JOB), next(CLAIM, JOB, RENEWAL));
+  }
+
+  @Test
+  void slowRowsGoAloneWithTwoRenewalsBetweenThem() {
+    commit(3_000, RENEWAL);
+    commit(6_000, RENEWAL, CLAIM);
+
+    for (Write expected : List.of(RENEWAL, RENEWAL, JOB, RENEWAL, RENEWAL, JOB)) {
+      assertEquals(List.of(expected), next(JOB, RENEWAL));
+      commit(3_000, expected);
+    }
+    assertEquals(300, slow.delayNanos(List.of(JOB), now));
+  }
+
+  @Test
+  void aTimeoutOfTwoRowsAlsoShowsThatRowsAreSlow() {
+    commit(3_000, RENEWAL);
+    slow.batchFailed(List.of(RENEWAL, CLAIM), now, now + 10); // A lost connection shows nothing.
+    commit(3_000, RENEWAL);
+    assertEquals(List.of(RENEWAL, CLAIM), next(CLAIM, RENEWAL));
+
+    slow.batchFailed(List.of(RENEWAL, CLAIM), now, now + 3_900);
+    commit(3_000, RENEWAL);
+    assertEquals(List.of(RENEWAL), next(CLAIM, RENEWAL));
+  }
+
+  @Test
+  void aWriteThatMakesABatchFailCannotStarveTheRenewal() {
+    slow.batchFailed(List.of(RENEWAL, CLAIM), now, now + 1_000);
+    assertEquals(List.of(RENEWAL), next(CLAIM, RENEWAL));
+
+    commit(10, RENEWAL);
+    assertEquals(List.of(RENEWAL, CLAIM), next(CLAIM, RENEWAL));
+  }
+
+  @Test
+  void twoStatementsAreNotMistakenForSlowRows() {
+    commit(3_200, RENEWAL);
+    commit(6_400, RENEWAL, NEW_JOB);
+    commit(3_200, RENEWAL);
+    assertEquals(List.of(RENEWAL, CLAIM), next(CLAIM, RENEWAL));
+  }
+
+  @Test
+  void batchesReturnWhenTheStoreIsFastAgain() {
+    commit(3_000, RENEWAL);
+    commit(6_000, RENEWAL, CLAIM);
+    commit(10, RENEWAL);
+    assertEquals(List.of(RENEWAL, CLAIM, JOB), next(CLAIM, JOB, RENEWAL));
+  }
+
+  private List<Write> next(Write... waiting) {
+    return slow.nextBatch(List.of(waiting), 100);
+  }
+
+  /* The versions stay, so that the same write is again the next renewal. */
+  private void commit(long nanos, Write... batch) {
+    Map<String, Long> versions =
+        Stream.of(batch).collect(Collectors.toMap(Write::path, Write::expectedVersion));
+    slow.batchEnded(List.of(batch), versions, now, now + nanos);
+    now += nanos;
   }
 }
