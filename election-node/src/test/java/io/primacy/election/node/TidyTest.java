@@ -21,7 +21,9 @@ class TidyTest {
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
-  private static final List<String> TOOLS = List.of("lab", "bench", "tck", "tests");
+  /* These modules are programs with their own threads. The others run inside applications. */
+  private static final List<String> PROGRAMS =
+      List.of("election-node", "lab", "bench", "tck", "tests");
 
   private static final Pattern SLEEP = Pattern.compile("Thread\\.sleep|TimeUnit\\.\\w+\\.sleep");
   private static final Pattern MODULE = Pattern.compile("<module>([\\w/-]+)</module>");
@@ -30,7 +32,7 @@ class TidyTest {
   void theLibraryNeverSleeps() {
     List<Path> library =
         javaFiles("src/main").stream()
-            .filter(file -> !TOOLS.contains(ROOT.relativize(file).getName(0).toString()))
+            .filter(file -> !PROGRAMS.contains(ROOT.relativize(file).getName(0).toString()))
             .toList();
     assertEquals(List.of(), matches(library, SLEEP));
   }
