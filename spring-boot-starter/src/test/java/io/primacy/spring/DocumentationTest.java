@@ -111,7 +111,7 @@ final class DocumentationTest {
               .results()
               .map(line -> command(line.group(1)))
               .toList();
-      assertThat(outputs).hasSize(3).last().asString().contains("maintenance");
+      assertThat(outputs).hasSize(3).last().asString().contains("step-down");
       awaitPayments(second, 1);
 
       long before = payments(first);
