@@ -298,7 +298,7 @@ final class FencedTransactions implements NodeExtension {
           abort();
           return;
         } catch (SQLException | RuntimeException e) {
-          LOG.log(Level.WARNING, "Closes the connection of a transaction that is not fenced", e);
+          LOG.log(Level.WARNING, "Cannot guard a transaction, so its connection is closed", e);
           transaction.setRollbackOnly();
           abort();
           return;

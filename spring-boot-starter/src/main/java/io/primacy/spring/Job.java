@@ -225,7 +225,8 @@ final class Job {
     private boolean reportUnrecorded(@Nullable String why) {
       LOG.log(
           Level.WARNING,
-          "The store does not contain the end of job {0} of {1}, so another leader would report this run as unfinished. {2}",
+          "The store does not contain the outcome of job {0} of {1}, so another leader"
+              + " would report this run as unfinished. {2}",
           name,
           context.election(),
           why);
@@ -259,7 +260,8 @@ final class Job {
     if (failure == null && leadership.isHeld()) {
       LOG.log(
           Level.WARNING,
-          "Job {0} of {1} {2}, because the store cannot be changed. This is repeated until it succeeds. {3}",
+          "Job {0} of {1} {2}, because the store cannot be changed. Primacy keeps retrying."
+              + " {3}",
           name,
           context.election(),
           due ? "is due and does not begin" : "is not recorded",

@@ -98,7 +98,7 @@ final class JobMetrics implements NodeExtension, ApplicationListener<Application
         .register(registry);
     for (Result result : Result.values()) {
       Gauge.builder("primacy.job.result", () -> status.get().result() == result ? 1 : 0)
-          .description("The result of the last run: 1 for the present one, else 0.")
+          .description("The result of the last run: 1 for the current one, else 0.")
           .tags(tags.and("result", result.name().toLowerCase(Locale.ROOT)))
           .register(registry);
     }

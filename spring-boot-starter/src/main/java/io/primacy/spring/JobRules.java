@@ -270,7 +270,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
                 + time(first)
                 + ", and not now: "
                 + (moment.afterUnrecorded()
-                    ? "an earlier leader can have run it without a record."
+                    ? "an earlier leader may have run it without a record."
                     : recovered() + ", and may have lost an earlier run."));
       }
       return first <= now && !isWholePeriod
@@ -290,11 +290,11 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
       JobRun run = last;
       if (run.settledAt() > now + lead() + CLOCK_TOLERANCE) {
         warn(
-            "Its last run belongs to "
+            "Its last run is dated "
                 + time(run.settledAt())
                 + ", which is in the future: the clock of this instance or of "
                 + run.node()
-                + " is wrong. The next run follows from the present time.");
+                + " is wrong. The next run is calculated from the current time.");
         run = settle(run, 0, now);
       }
       if (isRunning(run) && (run.token() != moment.token() || run.interrupted())) {
@@ -312,7 +312,8 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
               found
                   + ", as far as the store knows. It is not repeated: "
                   + recovered()
-                  + ", and may have lost its end or a repetition. Check what it has done.");
+                  + ", and may have lost its outcome or a repeated run. Check what it has"
+                  + " done.");
         } else if (repeatsUnfinished && run.result() == Result.RUNNING) {
           return notBefore > now ? later(run, notBefore) : repeat(run, found);
         } else {
@@ -359,7 +360,8 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
               + uncertain
               + ", and may have run: "
               + recovered()
-              + ", and may have lost the record. It is not made up. Check whether it ran.");
+              + ", and may have lost the record. There is no catch-up run. Check whether it"
+              + " ran.");
       return settle(run, uncertain.count(), uncertainUntil);
     }
 
@@ -405,7 +407,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
         warn(
             "Its former schedule had a run at "
                 + time(former)
-                + ", when no instance led. It is not made up.");
+                + ", when no instance led. There is no catch-up run.");
       }
       return settle(run, 0, Math.max(run.settledAt(), isShared ? former - 1 : leadingSince));
     }

@@ -235,8 +235,8 @@ final class LeaderJobs implements SchedulingConfigurer, Ordered, DisposableBean 
       if (name.isEmpty()) {
         LOG.log(
             Level.WARNING,
-            "The store remembers the runs of at most {0} jobs of an election. {1} keeps the"
-                + " schedule of Spring, which begins anew with each instance.",
+            "The store remembers the runs of at most {0} jobs of an election. {1} keeps"
+                + " Spring's schedule, which restarts with each instance.",
             JobHistory.MOST_JOBS,
             task);
         return Optional.empty();

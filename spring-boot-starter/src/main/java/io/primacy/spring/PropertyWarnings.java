@@ -64,7 +64,7 @@ final class PropertyWarnings {
                   "primacy has no properties below it. In YAML, indent election and elections by two"
                       + " spaces more than primacy.");
             } else if (plain.startsWith("spring.primacy.")) {
-              warnings.add(name + " has no effect. Write it without spring.");
+              warnings.add(name + " has no effect. Remove the prefix 'spring.'.");
             } else if (plain.startsWith("primacy.") && !KNOWN.matcher(plain).matches()) {
               warnings.add(
                   name
@@ -97,9 +97,9 @@ final class PropertyWarnings {
     if (isMisread(value)) {
       return Optional.of(
           key
-              + ": this value comes from a file in UTF-8 that was read as ISO 8859-1, so a letter"
-              + " such as \u00fc has become two others. Write it into a YAML file, or as \\u00fc into"
-              + " the file of properties.");
+              + ": this value comes from a file in UTF-8 that was read as ISO 8859-1, so a"
+              + " letter such as \u00fc has become two characters. Use a YAML file, or write"
+              + " \\u00fc in the properties file.");
     }
     if (!value.equals(value.strip())) {
       return Optional.of(
@@ -112,8 +112,8 @@ final class PropertyWarnings {
     return isVerbatim && QUOTED.matcher(value).matches()
         ? Optional.of(
             key
-                + ": the quotes around this value belong to it, because a file of properties needs"
-                + " none. Remove them if you did not mean them.")
+                + ": the quotes around this value belong to it, because a properties file"
+                + " needs none. Remove them if you did not mean them.")
         : Optional.empty();
   }
 

@@ -116,9 +116,9 @@ final class StoreChoice {
     if (found == null) {
       if (database.stream().findAny().isPresent()) {
         throw new StartupException(
-            "Primacy found several data sources. Mark that of the elections with @Primary, or set"
-                + " primacy.election.postgres.url or primacy.election.mysql.url, user and"
-                + " password.");
+            "Primacy found several data sources. Mark the one for the elections with"
+                + " @Primary, or set primacy.election.postgres.url or primacy.election.mysql.url,"
+                + " user and password.");
       }
       Optional<ElectionProvider> kubernetes =
           installed.get().stream().filter(store -> store.name().equals("kubernetes")).findAny();
@@ -151,7 +151,7 @@ final class StoreChoice {
                 + " primacy.election.postgres.url=jdbc:postgresql://HOST/DATABASE, with"
                 + " primacy.election.postgres.user and password. For MySQL or MariaDB, set"
                 + " primacy.election.mysql.url, user and password, and add a JDBC driver."
-                + " spring.datasource.url has no effect beside R2DBC."));
+                + " spring.datasource.url has no effect when R2DBC is present."));
   }
 
   /**

@@ -199,8 +199,8 @@ final class TaskOwners
     }
     LOG.log(
         Level.WARNING,
-        "{0} keeps the schedule of Spring, which begins anew with each instance: other beans"
-            + " have the same method without @LeaderOnly. Schedule it with @Scheduled.",
+        "{0} keeps Spring's schedule, which restarts with each instance: other beans have"
+            + " the same method without @LeaderOnly. Schedule it with @Scheduled.",
         methods.get(0).method());
     return false;
   }

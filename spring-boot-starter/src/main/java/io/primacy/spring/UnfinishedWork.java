@@ -79,7 +79,7 @@ final class UnfinishedWork {
     LOG.log(
         Level.WARNING,
         "Cancelled the work of {0}, because the leadership of {1} ends. A task that ignores"
-            + " cancellation, as that of a CompletableFuture does, keeps running.",
+            + " cancellation, as a CompletableFuture's does, keeps running.",
         method,
         election);
     try {

@@ -195,7 +195,7 @@ final class PropertiesTest {
         "primacy.timing.lease | 3s | has no effect",
         "primacy.elections.ledger | true | has no effect",
         "primacy | `` | In YAML, indent election",
-        "spring.primacy.election.timing.lease | 3s | without spring",
+        "spring.primacy.election.timing.lease | 3s | Remove the prefix",
         "primacy.election.simulated.password | ${NOT_SET} | has no value",
         "primacy.election.simulated.password | secrÃ©t | ISO 8859-1",
         "primacy.election.simulated.password | `secret ` | belong to it",

@@ -50,9 +50,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "1:For a check: no. For example, an election has no leader, or a handover failed.",
       "2:The command line is wrong, or the command was not confirmed.",
       "3:Java ran out of memory.",
-      "69:The coordination service did not answer in time, or refused.",
-      "70:A defect of this program.",
-      "71:A supervised node died too often and is not started again.",
+      "69:The store did not answer in time, or refused the request.",
+      "70:A bug in Primacy.",
+      "71:A supervised node crashed repeatedly and is not restarted.",
       "73:A file cannot be written.",
       "76:A component did not stop in time (lifecycle.when-stuck = halt).",
       "78:The configuration cannot be used."

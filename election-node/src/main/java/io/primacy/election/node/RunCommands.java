@@ -72,8 +72,8 @@ final class RunCommands {
     @Option(
         names = "--supervised",
         description =
-            "Run the node as a child of a small process. It closes the session when the node dies,"
-                + " kills the node when it hangs, and starts it again.")
+            "Run the node under a small supervisor process, which closes the session if the"
+                + " node crashes, kills the node if it hangs, and restarts it.")
     private boolean supervised;
 
     @Mixin private final Output output = new Output();
@@ -118,7 +118,7 @@ final class RunCommands {
       name = "exec",
       description = {
         "Run a program while this node leads an election.",
-        "A program that exits is started again, also after exit code 0, unless --once is given.",
+        "A program that exits is restarted, even after exit code 0, unless --once is given.",
         "Kills the program before another node can lead. Prints each event on one line to standard"
             + " error. SIGTERM and Ctrl-C stop the program, hand over and stop the node."
       },

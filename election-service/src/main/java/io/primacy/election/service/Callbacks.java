@@ -20,7 +20,7 @@ final class Callbacks {
       call.run();
     } catch (Exception | Error e) {
       try {
-        LOG.log(Level.WARNING, "A listener, an extension or a logger threw", e);
+        LOG.log(Level.WARNING, "A listener, an extension or a logger threw an exception", e);
       } catch (Exception | Error again) {
         // The logger itself is failing, so nothing can be reported.
       }

@@ -239,7 +239,7 @@ final class ComponentRunner implements LeaderWork {
   }
 
   private static void warn(Component component, Activation activation, Throwable thrown) {
-    String message = component.name() + " threw when it was stopped in " + activation;
+    String message = component.name() + " threw an exception while stopping in " + activation;
     Callbacks.runSafely(() -> LOG.log(Level.WARNING, message, thrown));
   }
 

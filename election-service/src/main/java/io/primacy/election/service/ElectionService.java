@@ -413,7 +413,7 @@ public final class ElectionService implements AutoCloseable {
                       + election
                       + "' has a contender and the components "
                       + parts.stream().map(Component::name).toList()
-                      + ": register one or the others.");
+                      + ": register either the contender or the components.");
             }
           });
     }

@@ -62,7 +62,7 @@ final class Lifecycle implements Contender, ElectionObserver {
     List<String> names = components.stream().map(Component::name).sorted().toList();
     if (names.stream().distinct().count() < names.size()) {
       throw new IllegalArgumentException(
-          "Components of '" + election + "' " + names + ": give each a name of its own.");
+          "Components of '" + election + "' " + names + ": give each a unique name.");
     }
     LeaderWork work =
         new ComponentRunner(List.copyOf(components), settings, elections.config().timing(), halt);

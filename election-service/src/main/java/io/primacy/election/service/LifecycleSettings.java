@@ -57,7 +57,7 @@ public record LifecycleSettings(Duration startLimit, Duration stopLimit, WhenStu
                         + together.toMillis()
                         + "ms, longer than election.timing.drain-limit ("
                         + drainLimit.toMillis()
-                        + "ms), after which another node leads all the same. Shorten it, or"
+                        + "ms), after which another node takes over anyway. Shorten it, or"
                         + " lengthen the drain limit.");
               }
             });

@@ -303,7 +303,7 @@ class LifecycleTest {
     IllegalArgumentException refused =
         assertThrows(IllegalArgumentException.class, () -> play.lifecycle(play.journal, twin));
     assertEquals(
-        "Components of 'ledger' [journal, journal]: give each a name of its own.",
+        "Components of 'ledger' [journal, journal]: give each a unique name.",
         refused.getMessage());
   }
 }

@@ -71,10 +71,10 @@ final class MysqlHolders {
   void end(List<Holder> holders, Set<Long> ended) throws SQLException {
     if (!holders.isEmpty() && MysqlProxy.renumbersConnections(session)) {
       throw new SQLTimeoutException(
-          ("Cannot end the connections of a former leader: this node reaches the database through"
-                  + " a proxy that renumbers connections, where KILL could hit another client."
-                  + " Execute KILL for %s on the server itself, or give the fence a data source"
-                  + " without the proxy.")
+          ("Cannot kill the connections of a former leader: this node reaches the database"
+                  + " through a proxy that renumbers connections, where KILL could hit another"
+                  + " client. Execute KILL for %s on the server itself, or give the fence a data"
+                  + " source without the proxy.")
               .formatted(ids(holders)));
     }
     for (long id : ids(holders)) {

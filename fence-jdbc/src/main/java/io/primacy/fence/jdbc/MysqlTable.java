@@ -246,7 +246,7 @@ final class MysqlTable implements FenceTable {
 
   private static SQLException notEnded(String election, Row entered, List<Holder> working) {
     return new SQLTimeoutException(
-        ("Token %d of election %s could not enter in time: the server has not yet ended the"
+        ("Token %d of election %s could not enter in time: the server has not yet closed the"
                 + " connections %s of a former leader. It may be rolling back a large transaction;"
                 + " check SHOW PROCESSLIST.")
             .formatted(entered.token(), election, MysqlHolders.ids(working)));

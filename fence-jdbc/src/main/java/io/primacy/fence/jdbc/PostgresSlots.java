@@ -78,10 +78,11 @@ final class PostgresSlots {
   static void warnOfAbsence(String election) {
     LOG.log(
         Level.WARNING,
-        "The fence cannot use the table primacy_fence_slot, so concurrent transactions share one row"
-            + " lock. That is safe, but uses up the MultiXact space of the database server. Let the"
-            + " owner of primacy_fence run primacy_fence_slots.sql of this library, which also grants"
-            + " the rights; the next leader then uses the slots: election={0}",
+        "The fence cannot use the table primacy_fence_slot, so concurrent transactions"
+            + " share one row lock. That is safe, but uses up the MultiXact space of the database"
+            + " server. Let the owner of primacy_fence run primacy_fence_slots.sql of this"
+            + " library, which also grants the permissions; the next leader then uses the slots:"
+            + " election={0}",
         election);
   }
 }

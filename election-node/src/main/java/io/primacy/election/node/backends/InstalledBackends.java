@@ -229,7 +229,7 @@ public final class InstalledBackends {
       try {
         return jar.toUri().toURL();
       } catch (MalformedURLException e) {
-        throw new IllegalStateException("a file without an address: " + jar, e);
+        throw new IllegalStateException("a file without a URL: " + jar, e);
       }
     }
   }

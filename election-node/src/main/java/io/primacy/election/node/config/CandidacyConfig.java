@@ -34,9 +34,10 @@ public record CandidacyConfig(String election, Candidacy candidacy) {
   private static final Setting<Boolean> ELIGIBLE =
       Setting.flag("eligible", "whether this node may lead").withDefault(true);
   private static final Setting<Duration> HOLD_OFF =
-      Setting.duration("hold-off", "how long a better candidate must have been eligible and alive");
+      Setting.duration(
+          "hold-off", "how long a higher-priority candidate must have been eligible and alive");
   private static final Setting<Integer> MOVES =
-      Setting.integer("moves-per-hour", "how often leadership moves by itself").withDefault(2);
+      Setting.integer("moves-per-hour", "the maximum number of failbacks per hour").withDefault(2);
 
   /** Reads the elections in which a node is a candidate. */
   static List<CandidacyConfig> readAll(Section primacy) {

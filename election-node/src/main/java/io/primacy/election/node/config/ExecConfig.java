@@ -24,7 +24,7 @@ public record ExecConfig(
     boolean passSecrets) {
 
   private static final Setting<Duration> KILL_BEFORE =
-      Setting.duration("kill-before", "how long before the end of the lease it is killed")
+      Setting.duration("kill-before", "how long before the lease expires the program is killed")
           .optional();
   private static final Setting<Boolean> PASS_SECRETS =
       Setting.flag("pass-secrets", "whether the program inherits the passwords of Primacy")

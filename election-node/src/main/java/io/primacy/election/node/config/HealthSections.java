@@ -24,15 +24,15 @@ import java.util.TreeSet;
 final class HealthSections {
 
   private static final Setting<Duration> EVERY =
-      Setting.duration("every", "from one question to the next").optional();
+      Setting.duration("every", "the interval between checks").optional();
   private static final Setting<Duration> TIMEOUT =
-      Setting.duration("timeout", "when a question counts as failed").optional();
+      Setting.duration("timeout", "the timeout of one check").optional();
   private static final Setting<Integer> FALL =
-      Setting.integer("fall", "failures in a row until it is ill").optional();
+      Setting.integer("fall", "consecutive failures until it is unhealthy").optional();
   private static final Setting<Integer> RISE =
-      Setting.integer("rise", "successes in a row until it is well again").optional();
+      Setting.integer("rise", "consecutive successes until it is healthy again").optional();
   private static final Setting<List<String>> DECIDES =
-      Setting.list("elections", "the elections it decides about").optional();
+      Setting.list("elections", "the elections that depend on it").optional();
   private static final Section.NameRule ELECTION_NAMES =
       (key, written, number) -> key.equals(DECIDES.name());
   private static final List<Setting<?>> COMMON = List.of(EVERY, TIMEOUT, FALL, RISE, DECIDES);
@@ -56,7 +56,7 @@ final class HealthSections {
                       "write a number from 0 to " + Candidacy.HIGHEST))
           .withDefault(100);
   private static final Setting<Boolean> NEAR =
-      Setting.flag("near", "whether the server is beside this node").withDefault(false);
+      Setting.flag("near", "whether the server is near this node").withDefault(false);
 
   /** The databases whose servers a node can ask for their role. */
   private enum DatabaseType {
@@ -91,7 +91,7 @@ final class HealthSections {
           section.problem(
               "url",
               section.key()
-                  + ".url leads to another kind of database: write primacy.database.type = "
+                  + ".url is for another type of database: write primacy.database.type = "
                   + other.name().toLowerCase(Locale.ROOT)
                   + ".");
           return Optional.empty();
@@ -257,7 +257,7 @@ final class HealthSections {
   }
 
   private static String notAName(Section section, String name) {
-    return section.key() + ": '" + name + "' is no name: write " + Names.FORM + ".";
+    return section.key() + ": '" + name + "' is not a valid name: write " + Names.FORM + ".";
   }
 
   private static List<Setting<?>> and(List<Setting<?>> some, List<Setting<?>> more) {

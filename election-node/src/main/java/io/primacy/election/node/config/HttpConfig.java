@@ -21,12 +21,12 @@ public record HttpConfig(String bind, int port, List<String> names) {
               port ->
                   Section.require(port >= 1 && port <= 65_535, "write a number from 1 to 65535"));
   private static final Setting<String> BIND =
-      Setting.text("bind", "the address of this machine to listen at")
+      Setting.text("bind", "the local address to listen on")
           .checked(
               bind ->
                   Section.require(
                       !bind.matches("[^:]*:\\d+"),
-                      "write the address here, and its port into port"))
+                      "write only the address here, and set the port with 'port'"))
           .checked(
               bind ->
                   Section.require(
@@ -35,7 +35,7 @@ public record HttpConfig(String bind, int port, List<String> names) {
           .withDefault("127.0.0.1");
 
   private static final Setting<List<String>> NAMES =
-      Setting.list("names", "further host names of this machine in the address of the status page")
+      Setting.list("names", "additional host names under which the status page may be opened")
           .checked(
               names ->
                   Section.require(

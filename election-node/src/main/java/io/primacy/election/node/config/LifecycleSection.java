@@ -24,7 +24,7 @@ final class LifecycleSection {
   private static final Setting<WhenStuck> WHEN_STUCK =
       Setting.of(
               "when-stuck",
-              "what is done about a component that does not stop in time",
+              "what to do about a component that does not stop in time",
               "write report or halt",
               Section.choice(Map.of("report", WhenStuck.REPORT, "halt", WhenStuck.HALT)))
           .withDefault(LifecycleSettings.defaults(LONGEST_STOP).whenStuck());
@@ -45,7 +45,7 @@ final class LifecycleSection {
                         + stop.toMillis()
                         + "ms is longer than election.timing.drain-limit ("
                         + drainLimit.toMillis()
-                        + "ms), after which another node leads all the same. Shorten it, or"
+                        + "ms), after which another node takes over anyway. Shorten it, or"
                         + " lengthen the drain limit.");
               }
               return new LifecycleSettings(

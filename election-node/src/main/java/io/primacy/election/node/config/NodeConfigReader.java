@@ -217,7 +217,7 @@ final class NodeConfigReader {
     return NODE_SECTIONS.contains(name) || name.equals(HTTP)
         ? "primacy."
             + name
-            + " is inside of primacy.election { ... }. Close that section before this line."
+            + " is inside primacy.election { ... }. Close that section before this line."
         : problem.sentence();
   }
 

@@ -37,7 +37,8 @@ public record ReadyConfig(
   private static final Setting<String> OUTPUT =
       Setting.text("output", "a text in a line that the program prints").optional().verbatim();
   private static final Setting<Duration> WITHIN =
-      Setting.duration("within", "the longest time until then").withDefault(Duration.ofMinutes(1));
+      Setting.duration("within", "how long the program may take to become ready")
+          .withDefault(Duration.ofMinutes(1));
 
   static Optional<ReadyConfig> read(Section section) {
     return section

@@ -225,7 +225,7 @@ final class Section {
       values.replaceAll((key, value) -> withoutIndex(key).equals(name) ? value.strip() : value);
     }
     if (nested.contains(name)) {
-      problem(name, full(name) + ": write texts in this list, not lists or objects.");
+      problem(name, full(name) + ": write strings in this list, not lists or objects.");
     }
   }
 

@@ -396,13 +396,13 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
       String text = StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
       // This is valid UTF-8, but really UTF-16 without a byte order mark.
       if (text.indexOf('\0') >= 0) {
-        throw refused(what + "is not text in UTF-8. Save it as such." + caution);
+        throw refused(what + "is not text in UTF-8. Save it as UTF-8." + caution);
       }
       return text.contains("\n") ? text : text.replace('\r', '\n');
     } catch (CharacterCodingException e) {
       long line = new String(content, 0, bytes.position(), StandardCharsets.UTF_8).lines().count();
       String where = line > 1 ? " (line " + line + ")" : "";
-      throw refused(what + "is not text in UTF-8" + where + ". Save it as such." + caution);
+      throw refused(what + "is not text in UTF-8" + where + ". Save it as UTF-8." + caution);
     }
   }
 

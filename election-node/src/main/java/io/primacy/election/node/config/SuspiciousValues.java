@@ -76,7 +76,8 @@ final class SuspiciousValues {
                   name
                       + ": this list replaces the one in line "
                       + other
-                      + ", so this node is no candidate in the elections there. Write one list."));
+                      + ", so this node is not a candidate in the elections listed there."
+                      + " Write one list."));
         }
       }
       boolean isMerged = value.isElement() && value.isAdded() && value.shape() == Shape.OBJECT;
@@ -85,7 +86,9 @@ final class SuspiciousValues {
             new Warning(
                 name,
                 value.line(),
-                name + ": without a comma between them, two objects of a list are one. Write it."));
+                name
+                    + ": two objects in a list are merged if there is no comma between them. Add"
+                    + " the comma."));
       }
       before = value;
     }
@@ -135,7 +138,7 @@ final class SuspiciousValues {
     Matcher invisible = INVISIBLE.matcher(text);
     if (invisible.find()) {
       return Optional.of(
-          "this value contains an invisible character (U+%04X). Write the value again."
+          "this value contains an invisible character (U+%04X). Retype the value."
               .formatted((int) invisible.group().charAt(0)));
     }
     char first = text.charAt(0);

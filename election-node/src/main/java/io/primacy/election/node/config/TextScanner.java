@@ -38,7 +38,7 @@ final class TextScanner {
           Pattern.compile(";|--|/\\*|<!--|REM\\s"),
           "if this is a comment, begin it with #.",
           Pattern.compile("<{7}|={7}|>{7}"),
-          "this is a mark of two versions that were merged. Keep one of them, and remove the marks.",
+          "this is a merge conflict marker. Keep one version, and remove the markers.",
           Pattern.compile("\\[[\\w.-]+]"),
           "a section is written as name { ... }, not as [name].");
 
@@ -179,8 +179,8 @@ final class TextScanner {
     if (text.startsWith("{{", at)) {
       syntaxError(
           startLine,
-          "a placeholder {{...}} is left from a template. Write the value, or let the program for"
-              + " templates replace it.");
+          "a placeholder {{...}} is left from a template. Write the value, or run the"
+              + " template engine first.");
     }
     if (next == '{' || next == '[') {
       values.add(
@@ -262,7 +262,7 @@ final class TextScanner {
       return "typographic quotes do not enclose a value. Write straight double quotes (\"...\").";
     }
     if (found == '=' && before.isBlank()) {
-      return "there are two signs between the key and the value. Write: key = value.";
+      return "there are two separators between the key and the value. Write: key = value.";
     }
     if (found == '=') {
       return "a second = in one value. "
@@ -368,7 +368,7 @@ final class TextScanner {
         lineStart = at;
       } else if (next == ',' && lines) {
         if (hasComma) {
-          syntaxError(line, "two commas follow each other. Remove one.");
+          syntaxError(line, "there are two commas in a row. Remove one.");
         }
         hasComma = true;
         at++;

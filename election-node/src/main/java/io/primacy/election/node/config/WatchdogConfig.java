@@ -23,21 +23,22 @@ public record WatchdogConfig(
   private static final int MAX_RESTARTS = 1_000;
 
   private static final Setting<Duration> STALL_LIMIT =
-      Setting.duration("stall-limit", "how long without a sign of life before it is killed")
+      Setting.duration("stall-limit", "how long the node may send no heartbeat before it is killed")
           .optional();
   private static final Setting<Duration> START_LIMIT =
-      Setting.duration("start-limit", "how long the first sign of life may take")
+      Setting.duration("start-limit", "how long the first heartbeat may take")
           .withDefault(Duration.ofMinutes(1));
   private static final Setting<Duration> FIRST_PAUSE =
       Setting.duration("restart.first-pause", "before the first restart")
           .withDefault(Duration.ofMillis(500));
   private static final Setting<Duration> LAST_PAUSE =
-      Setting.duration("restart.longest-pause", "the pause doubles up to this")
+      Setting.duration("restart.longest-pause", "the maximum delay, up to which it doubles")
           .withDefault(Duration.ofSeconds(30));
   private static final Setting<Integer> MOST =
-      Setting.integer("restart.most", "how often it is started again").withDefault(5);
+      Setting.integer("restart.most", "the maximum number of restarts").withDefault(5);
   private static final Setting<Duration> WITHIN =
-      Setting.duration("restart.within", "within what time").withDefault(Duration.ofMinutes(10));
+      Setting.duration("restart.within", "the window in which restarts are counted")
+          .withDefault(Duration.ofMinutes(10));
   private static final Setting<Path> DEVICE =
       Setting.of(
               "device",

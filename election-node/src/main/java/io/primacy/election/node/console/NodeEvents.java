@@ -105,8 +105,8 @@ public final class NodeEvents {
                 + election
                 + " with "
                 + application
-                + ". Nobody works while this node leads, so stop it. 'primacy status' and 'primacy serve'"
-                + " show elections without joining them")
+                + ". No work is done while this node leads, so stop it. 'primacy status' and"
+                + " 'primacy serve' show elections without joining them")
         .with("election", election)
         .with("application", application);
   }

@@ -54,8 +54,7 @@ public final class Output {
       String place = trace.length == 0 ? "an unknown place" : trace[0].toString();
       return new Failure(
           ExitCode.SOFTWARE,
-          List.of(
-              "This is a defect of Primacy, please report it: " + cause + " at " + place + "."));
+          List.of("This is a bug in Primacy, please report it: " + cause + " at " + place + "."));
     }
 
     /** The lines for standard error. */

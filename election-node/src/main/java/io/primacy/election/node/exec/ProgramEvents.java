@@ -90,8 +90,8 @@ public final class ProgramEvents {
   public static NodeEvent stillExists(String node) {
     return NodeEvent.of(
             "program-still-exists",
-            "cannot end its program, which hangs in the kernel. No other node can lead while this"
-                + " one renews its session. Restart the machine")
+            "cannot kill its program, which is stuck in the kernel. No other node can lead"
+                + " while this one renews its session. Restart the machine")
         .with("node", node);
   }
 

@@ -163,7 +163,7 @@ final class ConnectionLimits implements SelectorManager.AcceptListener, Connecti
               + address.getHostAddress()
               + ": "
               + reason
-              + ". Further ones from this address are not logged for a minute.");
+              + ". Further closures for this address are not logged for a minute.");
     }
   }
 

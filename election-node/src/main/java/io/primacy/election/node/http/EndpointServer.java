@@ -117,11 +117,11 @@ final class EndpointServer implements AutoCloseable {
     if (cause instanceof BindException && reason.contains("in use")) {
       return "primacy.http.port = "
           + config.port()
-          + ": another program listens at "
+          + ": another program listens on "
           + config.address()
           + ". Stop it, or write another port.";
     }
-    return "primacy.http: cannot listen at "
+    return "primacy.http: cannot listen on "
         + config.address()
         + ": "
         + reason
@@ -159,7 +159,7 @@ final class EndpointServer implements AutoCloseable {
           allowed
               ? answer(request)
               : Endpoint.Response.problem(
-                  Endpoint.Response.METHOD_NOT_ALLOWED, "Ask with one of " + ALLOWED + "."),
+                  Endpoint.Response.METHOD_NOT_ALLOWED, "Use one of " + ALLOWED + "."),
           method,
           response,
           callback);

@@ -50,7 +50,7 @@ public final class ManagedBeans implements NodeExtension {
       try {
         server.unregisterMBean(name);
       } catch (JMException e) {
-        LOG.log(Level.DEBUG, "no longer shown: " + name, e);
+        LOG.log(Level.DEBUG, "Cannot unregister the MBean " + name, e);
       }
     }
     registered.clear();
@@ -73,7 +73,7 @@ public final class ManagedBeans implements NodeExtension {
       server.registerMBean(bean, name);
       registered.add(name);
     } catch (JMException e) {
-      LOG.log(Level.WARNING, "not shown by JMX: " + type + " " + config.node() + more, e);
+      LOG.log(Level.WARNING, "Cannot register the MBean " + type + " " + config.node() + more, e);
     }
   }
 

@@ -87,7 +87,7 @@ public final class DirectiveCommands {
         OperatorSession operator, Optional<String> node, List<ElectionView> views) {
       warning = operator.neverSeen(node, views);
       warning.ifPresent(
-          why -> options.warn(why + " Check the name, unless its first start is yet to come."));
+          why -> options.warn(why + " Check the name, unless it has simply not been started yet."));
       return warning.isEmpty();
     }
 
@@ -148,7 +148,9 @@ public final class DirectiveCommands {
     @Parameters(arity = "0..1", paramLabel = "ELECTION", description = "The election.")
     private @Nullable String election;
 
-    @Option(names = "--all", description = "All elections of the file, or else of the namespace.")
+    @Option(
+        names = "--all",
+        description = "All elections in the file or, if it lists none, in the namespace.")
     private boolean all;
 
     private void check(CommandOptions options) {
@@ -184,7 +186,7 @@ public final class DirectiveCommands {
     @Option(
         names = "--node",
         paramLabel = "NODE",
-        description = "Only changes of leader from this node or to it.")
+        description = "Pause only changes of leader from or to this node.")
     private @Nullable String node;
 
     @Option(
@@ -279,7 +281,7 @@ public final class DirectiveCommands {
 
     @Mixin private final ElectionSelection selection = new ElectionSelection();
 
-    @Option(names = "--node", paramLabel = "NODE", description = "The pause of this node.")
+    @Option(names = "--node", paramLabel = "NODE", description = "End only the pause of this node.")
     private @Nullable String node;
 
     @Override
@@ -309,7 +311,7 @@ public final class DirectiveCommands {
   @Command(
       name = "prefer",
       description = {
-        "Put a node before all other candidates, whatever the priorities.",
+        "Rank a node above all other candidates, regardless of priorities.",
         "The leader does not change now. The node leads after the next change, or after the hold-off"
             + " if 'failback' is configured."
       },
@@ -420,7 +422,7 @@ public final class DirectiveCommands {
     @Parameters(
         arity = "0..1",
         paramLabel = "NODE",
-        description = "The node. Default: the node of the configuration.")
+        description = "The node. Default: the node in the configuration file.")
     private @Nullable String node;
 
     @Override
@@ -525,7 +527,7 @@ public final class DirectiveCommands {
     @Parameters(
         arity = "0..1",
         paramLabel = "NODE",
-        description = "The node. Default: the node of the configuration.")
+        description = "The node. Default: the node in the configuration file.")
     private @Nullable String node;
 
     @Override

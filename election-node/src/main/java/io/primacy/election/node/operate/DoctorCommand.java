@@ -12,8 +12,8 @@ import picocli.CommandLine.Mixin;
     name = "doctor",
     description = {
       "Look for problems before they cause an outage.",
-      "Checks the configuration, the store, the right to write, clocks, timings and redundancy."
-          + " Changes nothing. Exits with 1 if something is wrong."
+      "Checks the configuration, the store, write permission, clocks, timings and"
+          + " redundancy. Changes nothing. Exits with 1 if something is wrong."
     },
     mixinStandardHelpOptions = true)
 public final class DoctorCommand implements Callable<Integer> {

@@ -110,12 +110,14 @@ public final class HandoverCommands {
         converter = Seconds.class,
         defaultValue = "60",
         description =
-            "How long the old leader must not lead again, at most 3600. Default: ${DEFAULT-VALUE}.")
+            "How long the old leader may not lead again, at most 3600 seconds. Default:"
+                + " ${DEFAULT-VALUE}.")
     private int coolDown;
 
     @Option(
         names = "--leave",
-        description = "The old leader is no candidate until it is restarted or campaigns again.")
+        description =
+            "The old leader stops being a candidate until it is restarted or campaigns again.")
     private boolean leave;
 
     @Override

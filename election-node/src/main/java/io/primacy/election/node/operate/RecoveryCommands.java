@@ -126,7 +126,7 @@ public final class RecoveryCommands {
     @Option(
         names = "--session",
         paramLabel = "NODE",
-        description = "Instead of an election: the session of this node.")
+        description = "Repair this node's session record instead of an election.")
     private @Nullable String session;
 
     @Option(
@@ -300,7 +300,7 @@ public final class RecoveryCommands {
               + target
               + ": "
               + why
-              + ". Nothing was changed. Write another file with --save.");
+              + ". Nothing was changed. Choose another file with --save.");
     }
 
     private static String seconds(Duration length) {

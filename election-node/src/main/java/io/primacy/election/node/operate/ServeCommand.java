@@ -44,13 +44,14 @@ public final class ServeCommand implements Callable<Integer> {
       names = "--bind",
       paramLabel = "ADDRESS",
       defaultValue = "127.0.0.1",
-      description = "The address to listen on; 0.0.0.0 is all. Default: ${DEFAULT-VALUE}.")
+      description =
+          "The address to listen on; 0.0.0.0 means all interfaces. Default: ${DEFAULT-VALUE}.")
   private String bind = "";
 
   @Option(
       names = "--host-name",
       paramLabel = "NAME",
-      description = "A further host name under which browsers may open the page.")
+      description = "An additional host name under which browsers may open the page.")
   private List<String> hostNames = List.of();
 
   // Both guarded by this.

@@ -36,7 +36,7 @@ public final class StopCheckCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..1",
       paramLabel = "NODE",
-      description = "The node. Default: the node of the configuration.")
+      description = "The node. Default: the node in the configuration file.")
   private @Nullable String node;
 
   @Override

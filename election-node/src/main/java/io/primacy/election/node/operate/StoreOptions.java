@@ -36,7 +36,7 @@ final class StoreOptions {
   @Option(
       names = "--set",
       paramLabel = "SETTING=VALUE",
-      description = "A further setting of the store for the URL, for example schema=elections.")
+      description = "An additional store setting for the URL, for example schema=elections.")
   private Map<String, String> settings = new LinkedHashMap<>();
 
   @Option(
@@ -48,7 +48,7 @@ final class StoreOptions {
   @Option(
       names = {"-n", "--namespace"},
       paramLabel = "NAME",
-      description = "The namespace. Default: that of the file, or the only one in the store.")
+      description = "The namespace. Default: the file's namespace, or the only one in the store.")
   private @Nullable String namespace;
 
   StoreOptions() {}
@@ -75,7 +75,8 @@ final class StoreOptions {
     }
     if (file.isPresent() && (user != null || !settings.isEmpty())) {
       throw OperatorSession.refused(
-          "--user and --set belong to a URL. With a file, write these settings into it.");
+          "--user and --set apply only to a URL. If you use a file, put these settings in"
+              + " it.");
     }
     CommandConfig read =
         file.map(CommandConfig::read)

@@ -159,7 +159,7 @@ record StoreUrl(String provider, Map<String, String> settings) {
     if (provider.equals(ZOOKEEPER) && own.containsKey(USER) && own.containsKey(PASSWORD)) {
       own.put("auth", own.remove(USER) + ":" + own.remove(PASSWORD));
     } else if (provider.equals(ZOOKEEPER) && own.containsKey(USER)) {
-      throw OperatorSession.refused("A user of ZooKeeper needs a password. Set PRIMACY_PASSWORD.");
+      throw OperatorSession.refused("A ZooKeeper user needs a password. Set PRIMACY_PASSWORD.");
     }
     Map<String, String> keys = new TreeMap<>(Map.of("election.provider", provider));
     own.forEach((setting, value) -> keys.put("election." + provider + "." + setting, value));

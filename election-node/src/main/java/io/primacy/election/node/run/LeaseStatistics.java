@@ -149,7 +149,9 @@ public final class LeaseStatistics implements NodeExtension {
           try {
             hours.addAll(read(file));
           } catch (IOException | NumberFormatException e) {
-            LOG.log(Level.WARNING, "Lease statistics start again, " + file + " is unusable: " + e);
+            LOG.log(
+                Level.WARNING,
+                "Restarting the lease statistics, because " + file + " is unusable: " + e);
           }
           lastSample = environment.time().nanoTime();
           lastWrite = lastSample;

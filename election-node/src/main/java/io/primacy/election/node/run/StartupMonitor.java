@@ -58,7 +58,7 @@ final class StartupMonitor {
       } catch (TimeoutException e) {
         checkSafely();
       } catch (ExecutionException e) {
-        throw new IllegalStateException("a reason that failed", e);
+        throw new IllegalStateException("Elections.failed() never completes exceptionally", e);
       }
     }
   }
@@ -88,7 +88,7 @@ final class StartupMonitor {
                     + written
                     + " without quotes, which is the number "
                     + config.elections().node()
-                    + ", and so is perhaps the name of another node. Write \""
+                    + ", and may therefore clash with another node's name. Write \""
                     + written
                     + "\".")
         .orElse("");

@@ -54,7 +54,7 @@ public final class StoreProbe {
           ? Optional.of(String.valueOf(unknown.cause().getMessage()))
           : Optional.empty();
     } catch (ExecutionException e) {
-      throw new IllegalStateException("A write has an outcome.", e);
+      throw new IllegalStateException("A write never completes exceptionally.", e);
     } catch (TimeoutException e) {
       return Optional.of(CLIENT_TIMEOUT);
     }

@@ -113,7 +113,7 @@ public final class WitnessProcess {
                     .forEach(warning -> LOG.log(Level.WARNING, warning));
                 loggedWarnings = warnings;
               } else {
-                LOG.log(Level.WARNING, "The request to the store for warnings failed", error);
+                LOG.log(Level.WARNING, "Cannot ask the store for its warnings", error);
               }
             });
   }

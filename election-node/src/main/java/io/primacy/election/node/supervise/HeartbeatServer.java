@@ -73,7 +73,7 @@ final class HeartbeatServer implements AutoCloseable {
               + socket
               + " for the heartbeats of the node cannot be created: "
               + e.getMessage()
-              + ". Name a directory that can be written, with a short path:"
+              + ". Choose a writable directory with a short path:"
               + " PRIMACY_SUPERVISOR_OPTS=-Djava.io.tmpdir=DIRECTORY.");
     }
   }

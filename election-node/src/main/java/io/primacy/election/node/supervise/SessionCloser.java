@@ -82,7 +82,10 @@ final class SessionCloser implements AutoCloseable {
       next = connect.apply(clientConfig);
     } catch (RuntimeException e) {
       // For example, a key file is temporarily unreadable. That must not stop the node.
-      LOG.log(Level.WARNING, "No new connection to the store; keeping the old one for a lease", e);
+      LOG.log(
+          Level.WARNING,
+          "Cannot reconnect to the store; keeping the old connection for another lease",
+          e);
       return;
     }
     elections.closeAsync();
@@ -111,7 +114,7 @@ final class SessionCloser implements AutoCloseable {
     } catch (TimeoutException e) {
       // The other nodes wait for the lease instead.
     } catch (ExecutionException e) {
-      throw new IllegalStateException("what came of it was handled", e);
+      throw new IllegalStateException("the outcome handler failed", e);
     }
   }
 

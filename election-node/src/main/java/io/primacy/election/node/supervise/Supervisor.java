@@ -285,7 +285,7 @@ public final class Supervisor {
     try {
       task.run();
     } catch (RuntimeException | Error e) {
-      LOG.log(Level.WARNING, "A part of the supervision failed; it continues", e);
+      LOG.log(Level.WARNING, "A supervisor task failed; supervision continues", e);
     }
   }
 

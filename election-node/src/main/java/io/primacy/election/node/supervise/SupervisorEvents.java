@@ -70,7 +70,7 @@ final class SupervisorEvents {
           case ANOTHER_RUN -> "session belongs to a later process and stays open";
           default -> "had no open session as process " + pid;
         };
-    return NodeEvent.of("session-closed", what + ", " + millis + " ms after its end")
+    return NodeEvent.of("session-closed", what + ", " + millis + " ms after it exited")
         .with("pid", pid)
         .with("outcome", Json.word(outcome))
         .with("millis", millis);
@@ -89,8 +89,8 @@ final class SupervisorEvents {
   static NodeEvent sessionUnreadable() {
     return NodeEvent.of(
         "session-unreadable",
-        "has a supervisor that cannot read its session and connects again; if the node dies"
-            + " now, the other nodes wait for its lease");
+        "has a supervisor that cannot read its session and is reconnecting; if the node"
+            + " dies now, the other nodes wait for its lease");
   }
 
   /** The supervisor can read the session again. */
@@ -107,7 +107,7 @@ final class SupervisorEvents {
   static NodeEvent notRestarted(int restarts, long withinMillis) {
     return NodeEvent.of(
             "not-restarted",
-            "is not started again: "
+            "is not restarted: "
                 + restarts
                 + " restarts within "
                 + withinMillis / 1000

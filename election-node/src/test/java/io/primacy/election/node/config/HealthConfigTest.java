@@ -83,7 +83,7 @@ class HealthConfigTest {
                 + " to 65535.",
             "node.conf:8: primacy.health.checks.c.evry is not a setting. Closest:"
                 + " primacy.health.checks.c.every.",
-            "node.conf:9: primacy.health.checks.d.url is missing (what to get).",
+            "node.conf:9: primacy.health.checks.d.url is missing (the URL to request).",
             "node.conf:10: primacy.health.checks.e.elections names 'legder', in which this node is"
                 + " not a candidate. Closest: ledger.",
             "node.conf:10: primacy.health.checks.e.fall = 0: write a number from 1 to 100.",
@@ -190,8 +190,8 @@ class HealthConfigTest {
   void aUrlOfAnotherTypeIsRefused(String type, String scheme, String correct) {
     assertEquals(
         List.of(
-            "node.conf:5: primacy.database.servers.a.url leads to another kind of database: write"
-                + " primacy.database.type = "
+            "node.conf:5: primacy.database.servers.a.url is for another type of database:"
+                + " write primacy.database.type = "
                 + correct
                 + "."),
         problems(database(type, scheme)));

@@ -103,9 +103,9 @@ class IncludedFilesTest {
         "# Site\nort = München".getBytes(StandardCharsets.ISO_8859_1));
     assertEquals(
         List.of(
-            "node.conf:5: the included file 'site.conf' is not text in UTF-8 (line 2). Save it as"
-                + " such. If it contains the name of a node, namespace, election or store, stop all"
-                + " nodes first."),
+            "node.conf:5: the included file 'site.conf' is not text in UTF-8 (line 2). Save"
+                + " it as UTF-8. If it contains the name of a node, namespace, election or store,"
+                + " stop all nodes first."),
         problems(main("include \"site\"")));
   }
 

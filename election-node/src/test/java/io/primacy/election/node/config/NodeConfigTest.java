@@ -259,7 +259,7 @@ class NodeConfigTest {
     Path binary =
         Files.write(directory.resolve("binary.conf"), new byte[] {(byte) 0xff, (byte) 0xfe});
     assertEquals(
-        List.of("Configuration file '" + binary + "' is not text in UTF-8. Save it as such."),
+        List.of("Configuration file '" + binary + "' is not text in UTF-8. Save it as UTF-8."),
         problems(binary));
   }
 

@@ -188,7 +188,7 @@ class EndpointServerTest {
       assertEquals(
           "primacy.http.port = "
               + port
-              + ": another program listens at 127.0.0.1:"
+              + ": another program listens on 127.0.0.1:"
               + port
               + ". Stop it, or write another port.",
           problem(new HttpConfig("127.0.0.1", port)));
@@ -202,7 +202,7 @@ class EndpointServerTest {
             + " this machine, or 127.0.0.1.",
         problem(new HttpConfig("no.such.host.invalid", config.port())));
     String elsewhere = problem(new HttpConfig("192.0.2.1", config.port()));
-    assertThat(elsewhere).startsWith("primacy.http: cannot listen at 192.0.2.1:");
+    assertThat(elsewhere).startsWith("primacy.http: cannot listen on 192.0.2.1:");
   }
 
   @Test

@@ -172,8 +172,8 @@ class NodeProcessTest {
                         .andThen(parts -> parts.contender("ledger", Contender.withoutWork()))));
     assertEquals(
         List.of(
-            "Election 'ledger' has a contender and the components [journal]: register one or the"
-                + " others."),
+            "Election 'ledger' has a contender and the components [journal]: register"
+                + " either the contender or the components."),
         refused.problems());
   }
 

@@ -79,7 +79,7 @@ class SupervisorTest {
     assertEquals(4, kinds().stream().filter("died"::equals).count());
     assertEquals("not-restarted", kinds().get(kinds().size() - 1));
     assertEquals(
-        "is not started again: 3 restarts within 600 s are the limit (primacy.watchdog.restart)",
+        "is not restarted: 3 restarts within 600 s are the limit (primacy.watchdog.restart)",
         events.get(events.size() - 1).sentence());
   }
 

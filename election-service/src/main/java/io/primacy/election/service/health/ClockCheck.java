@@ -17,7 +17,7 @@ import java.util.List;
 final class ClockCheck implements HealthCheck {
 
   private static final Setting<Duration> DRIFT =
-      Setting.duration("drift", "how far the clocks may part within the window")
+      Setting.duration("drift", "how far the clocks may drift apart within the window")
           .withDefault(Duration.ofMillis(500));
   private static final Setting<Duration> WINDOW =
       Setting.duration("window", "how far to look back").withDefault(Duration.ofMinutes(1));

@@ -21,7 +21,7 @@ final class DiskCheck implements DescribedCheck {
   private static final Setting<Path> DIRECTORY =
       Setting.of("directory", "where to write", "write a path", Path::of);
   private static final Setting<Long> FREE =
-      Setting.of("free", "how much must be free there", Bytes.FORM, Bytes::parse)
+      Setting.of("free", "the required free space", Bytes.FORM, Bytes::parse)
           .withDefault(Bytes.parse("1GiB"));
 
   static final CheckType TYPE =

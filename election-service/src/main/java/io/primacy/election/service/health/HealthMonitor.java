@@ -64,7 +64,7 @@ public final class HealthMonitor implements AutoCloseable {
         checks.stream()
             .map(NamedCheck::name)
             .filter(name -> !names.add(name))
-            .map(name -> "Two health checks are called '" + name + "': give one another name.")
+            .map(name -> "Two health checks are called '" + name + "': rename one of them.")
             .toList();
     if (!duplicates.isEmpty()) {
       throw new ConfigurationException(duplicates);

@@ -18,7 +18,7 @@ final class HttpCheck implements DescribedCheck {
   private static final Setting<URI> URL =
       Setting.of(
               "url",
-              "what to get",
+              "the URL to request",
               // The HTTP client of Java refuses such names.
               "write http://host:port/path or https://..., without '_' in the name of the host",
               HttpCheck::url)
@@ -27,7 +27,7 @@ final class HttpCheck implements DescribedCheck {
   private static final Setting<Set<Integer>> STATUS =
       Setting.of(
               "status",
-              "the status codes that are well",
+              "the status codes that count as healthy",
               "write codes from 100 to 599, separated by commas",
               HttpCheck::codes)
           .withDefault(Set.of(200));

@@ -35,7 +35,7 @@ public record JdbcAccess(
               JdbcAccess::url)
           .secret(); // The URL can contain a password although it should not.
   private static final Setting<String> USER =
-      Setting.text("user", "who connects").optional().verbatim();
+      Setting.text("user", "the database user").optional().verbatim();
   private static final Setting<String> PASSWORD =
       Setting.text("password", "the user's password").optional().secret();
   private static final Setting<String> PROPERTIES =

@@ -32,7 +32,7 @@ final class NtpCheck implements DescribedCheck {
   private static final Setting<Duration> SILENCE =
       Setting.duration(
               "silence",
-              "how long a clock that was right counts as right while the server gives no time")
+              "how long a healthy result stays valid while the time server is unavailable")
           .withDefault(Duration.ofHours(1));
 
   /* Public time servers ask clients to poll at most about once a minute. */

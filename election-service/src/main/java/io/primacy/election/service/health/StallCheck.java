@@ -18,7 +18,8 @@ import java.util.concurrent.atomic.AtomicLong;
 final class StallCheck implements HealthCheck {
 
   private static final Setting<Duration> LIMIT =
-      Setting.duration("limit", "how late the process may be").withDefault(Duration.ofSeconds(1));
+      Setting.duration("limit", "the longest tolerated process pause")
+          .withDefault(Duration.ofSeconds(1));
 
   /* A stall shows up in only one result, so a single failure must count. */
   static final CheckType TYPE =

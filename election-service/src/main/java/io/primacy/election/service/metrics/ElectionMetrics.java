@@ -169,8 +169,8 @@ public final class ElectionMetrics implements NodeExtension {
     Gauge.builder("primacy.store.refused", () -> node.session().refusal().isPresent() ? 1 : 0)
         .tags(labels)
         .description(
-            "Whether the store refuses this node until a person changes something, for example a"
-                + " permission: 1 or 0.")
+            "Whether the store rejects this node until an operator changes something, for"
+                + " example a permission: 1 or 0.")
         .register(registry);
     ElectionsConfig config = node.elections().config();
     seconds(
@@ -186,7 +186,7 @@ public final class ElectionMetrics implements NodeExtension {
     seconds(
         node,
         "primacy.session.least.headroom",
-        "The least time that was left of the lease when a renewal was confirmed, of the last "
+        "The least lease time that remained when a renewal was confirmed, over the last "
             + Renewals.REMEMBERED
             + " renewals or more.",
         session -> session.renewals().leastHeadroom());
@@ -198,13 +198,13 @@ public final class ElectionMetrics implements NodeExtension {
     seconds(
         node,
         "primacy.session.longest.interruption",
-        "The longest time from the moment when a renewal was due until one was confirmed, of two"
-            + " weeks, on this node and those that it watches.",
+        "The longest time from when a renewal was due until one was confirmed, over two"
+            + " weeks, on this node and the nodes that it watches.",
         session -> session.interruptions().longest());
     seconds(
         node,
         "primacy.session.suitable.lease",
-        "The lease that an adaptive lease has with these interruptions.",
+        "The length that an adaptive lease would have with these interruptions.",
         session -> session.interruptions().lease(config));
     FunctionTimer.builder(
             "primacy.session.renewal",
@@ -283,7 +283,7 @@ public final class ElectionMetrics implements NodeExtension {
             node.elections().election(election),
             LeaderElection::refusedWrites)
         .description(
-            "Writes of this node that a resource refused, because another node had followed it.")
+            "This node's writes that a resource rejected because another node had taken" + " over.")
         .tags(tags(election))
         .register(registry);
   }

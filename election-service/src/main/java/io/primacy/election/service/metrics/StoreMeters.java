@@ -20,12 +20,12 @@ record StoreMeters(Elections elections, Tags labels) implements MeterBinder {
             "primacy.store.used", () -> elections.storeStatus().storageUsed().orElse(Double.NaN))
         .tags(labels)
         .baseUnit("ratio")
-        .description("The part of the storage limit that all records use. 1 is the limit.")
+        .description("The fraction of the storage limit that all records use.")
         .register(registry);
     Gauge.builder("primacy.store.certificate.remaining", this::certificateSeconds)
         .tags(labels)
         .baseUnit("seconds")
-        .description("The time until the certificate expires that this process shows to the store.")
+        .description("The time until this process's certificate for the store expires.")
         .register(registry);
   }
 

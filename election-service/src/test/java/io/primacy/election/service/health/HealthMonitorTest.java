@@ -206,7 +206,7 @@ class HealthMonitorTest {
         assertThrows(
             ConfigurationException.class, () -> new HealthMonitor(List.of(one, one), time, heard));
     assertEquals(
-        List.of("Two health checks are called 'disk': give one another name."), refused.problems());
+        List.of("Two health checks are called 'disk': rename one of them."), refused.problems());
   }
 
   private HealthMonitor start(NamedCheck... checks) {

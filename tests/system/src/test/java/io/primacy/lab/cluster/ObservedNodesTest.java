@@ -165,7 +165,7 @@ class ObservedNodesTest {
     assertEquals(
         "primacy.http.port = "
             + taken
-            + ": another program listens at 127.0.0.1:"
+            + ": another program listens on 127.0.0.1:"
             + taken
             + ". Stop it, or write another port.",
         answer.err().strip());

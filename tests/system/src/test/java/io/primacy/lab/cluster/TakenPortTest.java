@@ -89,7 +89,7 @@ class TakenPortTest {
             "",
             "primacy.http.port = "
                 + http
-                + ": another program listens at 127.0.0.1:"
+                + ": another program listens on 127.0.0.1:"
                 + http
                 + ". Stop it, or write another port.\n");
 
