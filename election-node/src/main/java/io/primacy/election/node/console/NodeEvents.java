@@ -70,13 +70,17 @@ public final class NodeEvents {
         .with("token", token);
   }
 
-  /** A health check keeps this node from leading, or has no result yet. */
-  public static NodeEvent checkFailed(String check, String reason) {
+  /** A health check has no result yet. That keeps this node from leading, as a failure does. */
+  public static NodeEvent checkPending(String check, String reason) {
     return NodeEvent.of(
-            "check-failed",
-            reason.equals("no answer yet")
-                ? "waits for the first result of health check '" + check + "'"
-                : "health check '" + check + "' failed: " + reason)
+            "check-failed", "waits for the first result of health check '" + check + "'")
+        .with("check", check)
+        .with("reason", reason);
+  }
+
+  /** A health check keeps this node from leading. */
+  public static NodeEvent checkFailed(String check, String reason) {
+    return NodeEvent.of("check-failed", "health check '" + check + "' failed: " + reason)
         .with("check", check)
         .with("reason", reason);
   }

@@ -11,11 +11,14 @@ import io.primacy.election.node.console.EventSink;
 import io.primacy.election.node.console.NodeEvents;
 import io.primacy.election.service.NodeExtension;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Reports what happens in the elections and the health checks of this node as events. */
 final class EventReporter implements NodeExtension {
 
+  private final Set<String> reportedChecks = ConcurrentHashMap.newKeySet();
   private final Elections elections;
   private final EventSink events;
 
@@ -32,7 +35,14 @@ final class EventReporter implements NodeExtension {
 
   @Override
   public void healthChanged(String check, boolean healthy, String reason) {
-    events.accept(healthy ? NodeEvents.checkPassed(check) : NodeEvents.checkFailed(check, reason));
+    boolean isFirstReport = reportedChecks.add(check);
+    if (healthy) {
+      events.accept(NodeEvents.checkPassed(check));
+    } else if (isFirstReport) { // The service reports each check as unhealthy before it runs.
+      events.accept(NodeEvents.checkPending(check, reason));
+    } else {
+      events.accept(NodeEvents.checkFailed(check, reason));
+    }
   }
 
   @Override

@@ -97,7 +97,7 @@ class HealthWatchTest {
 
     assertFalse(first.leads("ledger"));
     assertEquals(Map.of("health", "flows: stand still"), first.attributes("ledger"));
-    assertEquals(NodeEvents.checkFailed("flows", "no answer yet"), first.events.get(1));
+    assertEquals(NodeEvents.checkPending("flows", "no answer yet"), first.events.get(1));
     first.verdict = HealthCheck.Result.healthy("");
     assertTrue(time.runUntil(() -> first.leads("ledger"), SOON));
     assertEquals(Map.of(), first.attributes("ledger"));
