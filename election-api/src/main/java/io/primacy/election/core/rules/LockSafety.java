@@ -40,8 +40,8 @@ public class LockSafety {
    *
    * @param previous the number of its last attempt; 0 if there was none
    */
-  public long nextAttempt(long previous, long unused) {
-    return unused;
+  public long nextAttempt(long previous, long fresh) {
+    return fresh;
   }
 
   /** The order in which a request waits for its buckets. One order for all prevents deadlocks. */

@@ -147,8 +147,8 @@ class LockSimulationTest {
 
   private static final class ReusesAttempts extends LockSafety {
     @Override
-    public long nextAttempt(long previous, long unused) {
-      return previous > 0 ? previous : unused;
+    public long nextAttempt(long previous, long fresh) {
+      return previous > 0 ? previous : fresh;
     }
   }
 
