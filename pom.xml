@@ -1142,6 +1142,7 @@
                     <excludes>
                       <exclude>io.primacy.election.core</exclude>
                       <exclude>io.primacy.election.internal</exclude>
+                      <exclude>io.primacy.election.threads</exclude>
                     </excludes>
                     <onlyModified>true</onlyModified>
                     <skipHtmlReport>true</skipHtmlReport>
