@@ -24,7 +24,7 @@ class InventoryTest {
     for (Path module : files.publishedModules()) {
       boolean hasClasses = !module.endsWith("bom") && !module.endsWith(NODE);
       if (hasClasses) {
-        build.addAll(PublicTypes.of(module.resolve("target/classes")));
+        build.addAll(PublicTypes.of(module.resolve("target")));
       }
     }
     InventoryCheck.check(Inventory.API, build);
