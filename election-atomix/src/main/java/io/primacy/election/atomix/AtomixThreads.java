@@ -1,6 +1,7 @@
 package io.primacy.election.atomix;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.lang.System.Logger.Level;
 import java.util.concurrent.ThreadFactory;
 
 /** Creates the threads of this store, except those that Atomix creates itself. */
@@ -12,11 +13,25 @@ final class AtomixThreads {
   static Thread daemon(String name, Runnable task) {
     Thread thread = new Thread(task, name);
     thread.setDaemon(true);
+    thread.setUncaughtExceptionHandler(AtomixThreads::report);
     return thread;
   }
 
   /** For a pool of daemon threads, which are numbered. Netty logs the failures of their tasks. */
   static ThreadFactory pool(String name) {
     return new DefaultThreadFactory(name, true);
+  }
+
+  /* The application's own handler still gets the failure, because it may want to exit. */
+  private static void report(Thread thread, Throwable failure) {
+    try {
+      System.getLogger(AtomixThreads.class.getName())
+          .log(Level.ERROR, "Thread " + thread.getName() + " failed", failure);
+    } finally {
+      Thread.UncaughtExceptionHandler ofApplication = Thread.getDefaultUncaughtExceptionHandler();
+      if (ofApplication != null) {
+        ofApplication.uncaughtException(thread, failure);
+      }
+    }
   }
 }

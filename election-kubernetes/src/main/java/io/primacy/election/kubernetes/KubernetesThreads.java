@@ -1,5 +1,6 @@
 package io.primacy.election.kubernetes;
 
+import java.lang.System.Logger.Level;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -49,9 +50,23 @@ final class KubernetesThreads implements Executor {
     }
   }
 
-  private static Thread daemon(String name, Runnable task) {
+  static Thread daemon(String name, Runnable task) {
     Thread thread = new Thread(task, name);
     thread.setDaemon(true);
+    thread.setUncaughtExceptionHandler(KubernetesThreads::report);
     return thread;
+  }
+
+  /* The application's own handler still gets the failure, because it may want to exit. */
+  private static void report(Thread thread, Throwable failure) {
+    try {
+      System.getLogger(KubernetesThreads.class.getName())
+          .log(Level.ERROR, "Thread " + thread.getName() + " failed", failure);
+    } finally {
+      Thread.UncaughtExceptionHandler ofApplication = Thread.getDefaultUncaughtExceptionHandler();
+      if (ofApplication != null) {
+        ofApplication.uncaughtException(thread, failure);
+      }
+    }
   }
 }

@@ -1,0 +1,26 @@
+package io.primacy.election.zookeeper;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.primacy.testing.LogCapture;
+import java.util.logging.Level;
+import org.junit.jupiter.api.Test;
+
+class ZookeeperThreadsTest {
+
+  @Test
+  void anUncaughtExceptionIsLogged() throws InterruptedException {
+    try (LogCapture log = LogCapture.of(Level.SEVERE, ZookeeperThreads.class)) {
+      Thread thread =
+          ZookeeperThreads.daemon(
+              "broken",
+              () -> {
+                throw new IllegalStateException("a bug");
+              });
+      thread.start();
+      thread.join();
+
+      assertThat(log.messages()).containsExactly("Thread broken failed");
+    }
+  }
+}
