@@ -77,6 +77,11 @@
       <artifactId>primacy-test-support</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.primacy</groupId>
+      <artifactId>primacy-test-voters</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

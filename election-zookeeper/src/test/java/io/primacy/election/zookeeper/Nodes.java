@@ -1,6 +1,5 @@
 package io.primacy.election.zookeeper;
 
-import static io.primacy.testing.Await.await;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.primacy.election.spi.BackendContext;
@@ -11,6 +10,7 @@ import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.Settings;
 import io.primacy.testing.LogCapture;
+import io.primacy.voters.LocalVoters;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -96,23 +96,8 @@ final class Nodes {
    * unknown, as it may be after a change of the servers or the connection. If an earlier attempt
    * took effect, the conflict reads back its value.
    */
-  static long commit(ElectionBackend backend, String name, long expected, String value)
-      throws Exception {
-    List<WriteOutcome> outcomes = new ArrayList<>();
-    await("a known outcome of a write to " + name)
-        .until(
-            () -> {
-              outcomes.add(write(backend, name, expected, value));
-              return outcomes.get(outcomes.size() - 1);
-            },
-            outcome -> !(outcome instanceof WriteOutcome.Unknown));
-    WriteOutcome last = outcomes.get(outcomes.size() - 1);
-    if (outcomes.size() > 1
-        && last instanceof WriteOutcome.Conflict conflict
-        && conflict.current().map(Nodes::text).equals(Optional.of(value))) {
-      return conflict.current().orElseThrow().version();
-    }
-    return committed(last);
+  static long commit(ElectionBackend backend, String name, long expected, String value) {
+    return committed(LocalVoters.writeUntilKnown(backend, key(name), expected, value));
   }
 
   /** The version of a write that must be committed. */

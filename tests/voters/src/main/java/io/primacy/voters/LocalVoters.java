@@ -183,11 +183,17 @@ public abstract class LocalVoters<B extends ElectionBackend> implements AutoClos
    */
   public static WriteOutcome writeUntilKnown(
       ElectionBackend backend, String name, long expected, String value) {
+    return writeUntilKnown(backend, key(name), expected, value);
+  }
+
+  /** The same for a record with any key. */
+  public static WriteOutcome writeUntilKnown(
+      ElectionBackend backend, RecordKey key, long expected, String value) {
     Deque<WriteOutcome> outcomes = new ArrayDeque<>();
-    await("a known outcome of a write to " + name)
+    await("a known outcome of a write to " + key)
         .until(
             () -> {
-              outcomes.add(write(backend, name, expected, value));
+              outcomes.add(backend.write(key, expected, bytes(value)).toCompletableFuture().join());
               return outcomes.getLast();
             },
             outcome -> !(outcome instanceof WriteOutcome.Unknown));
