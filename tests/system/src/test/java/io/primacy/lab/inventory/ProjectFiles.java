@@ -35,6 +35,8 @@ final class ProjectFiles {
       Pattern.compile(
           "(?:Protect|Private|Restrict|SystemCall|NoNew|Lock|Capability|Ambient|RemoveIPC|UMask).*");
 
+  private static final String FENCE_SQL = "fence-jdbc/src/main/resources/io/primacy/fence/jdbc/";
+
   private final Path root;
 
   ProjectFiles(Path root) {
@@ -69,15 +71,20 @@ final class ProjectFiles {
     return entries;
   }
 
-  /** The migration that creates the fence's tables. Flyway refuses a file that has changed. */
+  /** The SQL files that create the fence's tables. Flyway refuses a migration that has changed. */
   Set<Entry> fenceTables() {
     Set<Entry> entries = new TreeSet<>();
     for (String name : List.of("V1__primacy_fence.sql", "mysql/V1__primacy_fence.sql")) {
-      String content = text("fence-jdbc/src/main/resources/io/primacy/fence/jdbc/" + name);
+      String content = text(FENCE_SQL + name);
       CRC32 checksum = new CRC32();
       checksum.update(content.getBytes(StandardCharsets.UTF_8));
       entries.add(
           new Entry("migrations", "%s, checksum %08x".formatted(name, checksum.getValue())));
+    }
+    // Administrators run this one by name. It is repeatable and has no version, so it may change.
+    String slots = "primacy_fence_slots.sql";
+    if (Files.exists(root.resolve(FENCE_SQL + slots))) {
+      entries.add(new Entry("migrations", slots));
     }
     return entries;
   }
