@@ -86,6 +86,11 @@
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- What a ZooKeeper server needs in a test without installed backends. -->
     <dependency>
       <groupId>io.dropwizard.metrics</groupId>

@@ -138,25 +138,29 @@ class ModuleBoundariesTest {
     SlicesRuleDefinition.slices().matching(packages).should().beFreeOfCycles().check(CLASSES);
   }
 
-  @Test
-  void theFilesOfThePostgresStoreHaveNoCycle() {
+  @ParameterizedTest
+  @ValueSource(strings = {TCK, ZOOKEEPER, JDBC, POSTGRES, MYSQL, KUBERNETES, RAFT, ATOMIX})
+  void theFilesOfAModuleHaveNoCycle(String module) {
     SlicesRuleDefinition.slices()
         .assignedFrom(
             new SliceAssignment() {
               @Override
               public SliceIdentifier getIdentifierOf(JavaClass type) {
-                return resideInAPackage(POSTGRES).test(type)
+                return resideInAPackage(module).test(type)
                     ? SliceIdentifier.of(type.getName().replaceFirst("\\$.*", ""))
                     : SliceIdentifier.ignore();
               }
 
               @Override
               public String getDescription() {
-                return "the files of the PostgreSQL store";
+                return "the files of " + module;
               }
             })
         .should()
         .beFreeOfCycles()
+        // JUnit needs @ExtendWith on the test class that the extension then runs.
+        .ignoreDependency(
+            "io.primacy.election.tck.ElectionTck", "io.primacy.election.tck.TckExtension")
         .check(CLASSES);
   }
 

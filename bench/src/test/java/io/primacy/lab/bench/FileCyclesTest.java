@@ -1,0 +1,34 @@
+package io.primacy.lab.bench;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
+import java.nio.file.Path;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Covers the two modules that are built after {@code ModuleBoundariesTest} has run. */
+class FileCyclesTest implements SliceAssignment {
+
+  @ParameterizedTest
+  @ValueSource(strings = {"lab", "bench"})
+  void theFilesOfAModuleHaveNoCycle(String module) {
+    SlicesRuleDefinition.slices()
+        .assignedFrom(this)
+        .should()
+        .beFreeOfCycles()
+        .check(new ClassFileImporter().importPath(Path.of("..", module, "target", "classes")));
+  }
+
+  @Override
+  public SliceIdentifier getIdentifierOf(JavaClass type) {
+    return SliceIdentifier.of(type.getName().replaceFirst("\\$.*", ""));
+  }
+
+  @Override
+  public String getDescription() {
+    return "the files of the module";
+  }
+}
