@@ -30,7 +30,7 @@ final class AdvisoryLock {
           + " and l.database = (select oid from pg_database where datname = current_database())"
           + " and l.pid <> pg_backend_pid()";
 
-  /* Whether {@code l.pid} is a participant. A session that only reads the table is a stranger. */
+  /* Whether 'l.pid' is a participant. A session that only reads the table is a stranger. */
   private static final String TAKES_PART =
       "exists (select from pg_locks t where t.pid = l.pid and t.locktype = 'relation'"
           + " and t.relation = f.tableoid and t.granted and t.mode <> 'AccessShareLock'))";

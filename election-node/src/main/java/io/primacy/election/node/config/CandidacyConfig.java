@@ -54,7 +54,7 @@ public record CandidacyConfig(String election, Candidacy candidacy) {
         .toList();
   }
 
-  /* Reads one candidacy. {@code names} maps each name read so far to its spelling in the file. */
+  /* Reads one candidacy. 'names' maps each name read so far to its spelling in the file. */
   private static Optional<CandidacyConfig> candidacy(Section section, Map<String, String> names) {
     section.refuseUnknownKeys(List.of("name", "priority", "eligible", "attributes", "failback"));
     Optional<String> name = section.read(NAME);

@@ -369,7 +369,7 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
   private static final String CAUTION =
       " If it contains the name of a node, namespace, election or store, stop all nodes first.";
 
-  /* Reads a file. An error message consists of {@code what}, the reason and {@code caution}. */
+  /* Reads a file. An error message consists of 'what', the reason and 'caution'. */
   private String read(Path path, String what, String caution) {
     if (Files.isDirectory(path)) {
       throw refused(what + "is a directory. Name the file in it." + caution);

@@ -97,7 +97,7 @@ final class SuspiciousValues {
 
   /*
    * Warns if a key is assigned twice, except by a substitution, which is meant to override a
-   * default. {@code texts} holds the values so far by key, without those of other objects in the
+   * default. 'texts' holds the values so far by key, without those of other objects in the
    * same list.
    */
   private static Optional<String> replaced(Value value, Map<String, Value> texts) {

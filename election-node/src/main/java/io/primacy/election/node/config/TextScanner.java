@@ -353,7 +353,7 @@ final class TextScanner {
   }
 
   /*
-   * Skips whitespace and comments, and if {@code lines} is set, also line breaks and commas.
+   * Skips whitespace and comments, and if 'lines' is set, also line breaks and commas.
    * Returns false at the end of the text.
    */
   private boolean skip(boolean lines) {
