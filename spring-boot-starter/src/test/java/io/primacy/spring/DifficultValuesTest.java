@@ -183,7 +183,7 @@ final class DifficultValuesTest {
   @ParameterizedTest
   @EnumSource
   void theTextArrivesOrAMessageNamesTheProperty(Way way) throws IOException {
-    assertTrue(stores.keySet().containsAll(Set.of("postgres", "zookeeper")));
+    assertThat(stores).containsKeys("postgres", "zookeeper");
     for (Object each : (List<?>) new Yaml().load(difficultValues())) {
       String value = each.toString();
       if (way.canWrite(value)) {

@@ -107,7 +107,7 @@ final class TlsTest {
       try (ElectionBackend other = TestVoters.open("client", client)) {
         requireRefusal(other, "its certificate CN=n2 expired on ");
         String where = "No connection to 127.0.0.1:" + voters.port("n1") + ": its certificate";
-        assertTrue(log.contains(where), where);
+        assertThat(log.messages()).anyMatch(message -> message.contains(where), where);
       }
     }
   }

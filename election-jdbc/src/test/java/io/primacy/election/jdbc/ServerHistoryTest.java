@@ -128,7 +128,8 @@ final class ServerHistoryTest {
 
   private static void assertRefused(String reason, Executable call) {
     BackendException refusal = assertThrows(BackendException.class, call);
-    assertTrue(refusal.isRefusal() && refusal.toString().contains(reason), refusal::toString);
+    assertThat(refusal.isRefusal()).as(refusal::toString).isTrue();
+    assertThat(refusal.toString()).contains(reason);
   }
 
   private HistorySql server(String owner, boolean trustsStorage, long lastVersion) {

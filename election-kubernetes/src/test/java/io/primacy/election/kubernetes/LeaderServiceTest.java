@@ -154,7 +154,7 @@ final class LeaderServiceTest {
     String output = server.shell("kubectl apply --dry-run=server -f '" + EXAMPLES + "'");
 
     assertEquals(3, output.lines().filter(line -> line.startsWith("deployment")).count(), output);
-    assertTrue(output.lines().noneMatch(line -> line.startsWith("Warning")), output);
+    assertThat(output.lines()).noneMatch(line -> line.startsWith("Warning"));
   }
 
   @Test

@@ -129,8 +129,7 @@ class MainTest {
   void theBackendsAreListed() {
     Answer text = run("backends");
     assertEquals(new Answer(0, text.out(), ""), text);
-    assertTrue(
-        text.out().lines().anyMatch(line -> line.matches(" *raft +0.1.0\\S* .*")), text.out());
+    assertThat(text.out().lines()).anyMatch(line -> line.matches(" *raft +0.1.0\\S* .*"));
     assertTrue(text.out().lines().skip(1).allMatch(line -> line.length() <= 80), text.out());
 
     Answer json = run("backends", "--json");

@@ -72,7 +72,7 @@ class DemoOutputTest {
     assertThat(svg).contains(">drain</text>");
     assertThat(svg).contains("stop-check &lt;ledger&gt; at 5.31 s");
     assertThat(svg).as("the labels overlap").doesNotContain(">stop-check</text>");
-    assertTrue(html.contains("all checks passed") || html.contains("failed"), html);
+    assertThat(html).containsAnyOf("all checks passed", "failed");
     assertThat(html).contains("&rarr; 2");
   }
 

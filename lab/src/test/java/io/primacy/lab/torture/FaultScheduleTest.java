@@ -162,9 +162,7 @@ class FaultScheduleTest {
         texts(windows(new FaultSchedule(3, LEASE, servers, Network.LOOPBACK), cards));
 
     assertEquals(ever, first);
-    assertTrue(
-        ever.containsAll(
-            Set.of("kill -9 leader", "freeze follower", "power off leader", "power cut")));
+    assertThat(ever).contains("kill -9 leader", "freeze follower", "power off leader", "power cut");
     assertEquals(servers > 1, ever.contains("kill -9 server"));
     assertEquals(ClusterProcess.CAN_FILL_DISKS, ever.contains("full disk server leader"));
     assertEquals(ClusterProcess.canLimitThreads(), ever.contains("no threads leader"));

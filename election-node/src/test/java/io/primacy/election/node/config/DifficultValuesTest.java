@@ -188,8 +188,7 @@ class DifficultValuesTest {
               .filter(setting -> setting.inFile().equals(key))
               .findFirst()
               .orElseThrow(() -> new AssertionError(problem + " But the line is: " + key));
-      assertTrue(
-          problem.contains(found.inMessages()) || problem.contains(" is not HOCON: "), problem);
+      assertThat(problem).containsAnyOf(found.inMessages(), " is not HOCON: ");
       refused.add(found);
     }
     return refused;

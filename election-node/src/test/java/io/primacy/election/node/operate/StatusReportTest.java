@@ -438,7 +438,7 @@ class StatusReportTest {
 
     String text = report.text(Ansi.OFF);
     assertEquals("", text.replaceAll("[^\\p{Cc}\\p{Cf}]|\n", ""), text);
-    assertTrue(text.lines().noneMatch(line -> line.startsWith("reports")), text);
+    assertThat(text.lines()).noneMatch(line -> line.startsWith("reports"));
     assertThat(text).contains("@|bold x|@");
     String colourless = report.text(Ansi.ON).replaceAll("\u001b\\[[0-9;]*m", "");
     assertEquals(text, colourless.replaceAll(" +\n", "\n")); // A colour may end behind blanks.

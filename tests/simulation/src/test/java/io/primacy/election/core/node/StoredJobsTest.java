@@ -208,7 +208,7 @@ class StoredJobsTest extends ManualNodeFixture {
     now(jobs.replace(leadership, "report", Optional.empty(), run("n1", 6, Result.RUNNING)));
     Set<String> names = jobs.latest().orElseThrow().keySet();
     assertEquals(JobHistory.MOST_JOBS, names.size());
-    assertTrue(names.containsAll(Set.of("report", long1 + 1000)));
+    assertThat(names).contains("report", long1 + 1000);
     assertThat(names).doesNotContain(long1 + 1001);
   }
 
