@@ -431,7 +431,11 @@ final class TlsTest {
       Map<String, String> alice = settings("alice");
       alice.put("members", voters.members());
       requireReason("The certificate in " + certificates.file("alice") + " expired on ", alice);
-      awaitLog(refusals, "its certificate CN=alice,OU=primacy-writer expired on ");
+      // That client may have given up before its handshake reached the voter.
+      try (ElectionBackend patient = TestVoters.open("patient", alice)) {
+        var unused = patient.read(TestVoters.key("x"));
+        awaitLog(refusals, "its certificate CN=alice,OU=primacy-writer expired on ");
+      }
     }
     try (TestVoters voters = TestVoters.of("n1")) {
       settings("n2").forEach(voters::with);
