@@ -14,6 +14,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -239,7 +240,7 @@ final class PendingWrites {
   static final class Barriers {
 
     private final long run;
-    private final Predicate<Command> submit;
+    private final Consumer<Command> submit;
     private final EventLoop sending;
 
     private final AtomicBoolean queued = new AtomicBoolean();
@@ -248,11 +249,10 @@ final class PendingWrites {
 
     /**
      * @param run a number drawn by each run of a voter
-     * @param submit gets a command to the leader, or returns false if it certainly did not; may
-     *     wait
+     * @param submit sends a command to the leader, which may never receive it; may wait
      * @param sending where everything is sent, in order
      */
-    Barriers(long run, Predicate<Command> submit, EventLoop sending) {
+    Barriers(long run, Consumer<Command> submit, EventLoop sending) {
       this.run = run;
       this.submit = submit;
       this.sending = sending;
@@ -275,7 +275,7 @@ final class PendingWrites {
       queued.set(false);
       long number = sent + 1;
       sent = number;
-      submit.test(Command.barrier(new RequestId(run, -number)));
+      submit.accept(Command.barrier(new RequestId(run, -number)));
     }
 
     /** The number of the last barrier. Exact on the sending loop. */
