@@ -191,12 +191,26 @@ public final class FenceEntry {
    * @throws Exception as thrown by the work; the transaction is rolled back
    */
   public <T> T transact(Work<T> work) throws Exception {
-    requireNonNull(work, "work");
+    return transact(requireNonNull(work, "work"), () -> {});
+  }
+
+  /**
+   * The same, for a caller that must know whether the transaction has ended.
+   *
+   * @param mayCommitLater called after a failure if the server may still be executing it
+   */
+  <T> T transact(Work<T> work, Runnable mayCommitLater) throws Exception {
     try (Connection connection = source.getConnection()) {
       boolean autoCommit = connection.getAutoCommit();
       connection.setAutoCommit(false);
       try {
-        return executeAndCommit(connection, work);
+        return executeAndCommit(connection, work, mayCommitLater);
+      } catch (Exception | Error e) {
+        // A driver that reconnects by itself can roll back while the old connection goes on.
+        if (Jdbc.reportsLostConnection(e) || !Jdbc.hasRolledBack(connection)) {
+          mayCommitLater.run();
+        }
+        throw e;
       } finally {
         Jdbc.restore(connection, autoCommit);
         release(connection);
@@ -204,7 +218,8 @@ public final class FenceEntry {
     }
   }
 
-  private <T> T executeAndCommit(Connection connection, Work<T> work) throws Exception {
+  private <T> T executeAndCommit(Connection connection, Work<T> work, Runnable mayCommitLater)
+      throws Exception {
     FenceTable table = FenceTables.of(connection);
     T result;
     FenceTable.Transaction transaction;
@@ -228,6 +243,9 @@ public final class FenceEntry {
       FenceTable.Outcome outcome = outcomeOf(table, transaction, connection, e);
       if (outcome == FenceTable.Outcome.ABORTED) {
         explain(connection, e);
+      }
+      if (outcome == FenceTable.Outcome.UNKNOWN) {
+        mayCommitLater.run();
       }
       if (outcome != FenceTable.Outcome.COMMITTED) {
         throw e;

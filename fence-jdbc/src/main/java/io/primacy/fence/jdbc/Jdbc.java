@@ -45,4 +45,23 @@ final class Jdbc {
     }
     discard(connection);
   }
+
+  /** Rolls back, and returns whether the server has confirmed that. */
+  static boolean hasRolledBack(Connection connection) {
+    rollback(connection);
+    try {
+      return !connection.isClosed();
+    } catch (SQLException e) {
+      return false;
+    }
+  }
+
+  static boolean reportsLostConnection(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof SQLException e && String.valueOf(e.getSQLState()).startsWith("08")) {
+        return true;
+      }
+    }
+    return false;
+  }
 }

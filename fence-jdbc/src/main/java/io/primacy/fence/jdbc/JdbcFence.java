@@ -86,10 +86,14 @@ public final class JdbcFence {
    * @param time 1 ms to 1 hour
    */
   public JdbcFence withPatience(Duration time) {
+    return new JdbcFence(source, election, validPatience(time), durability);
+  }
+
+  static Duration validPatience(Duration time) {
     if (time.compareTo(Duration.ofMillis(1)) < 0 || time.compareTo(Duration.ofHours(1)) > 0) {
       throw new IllegalArgumentException("The patience must be 1 ms to 1 hour, not " + time);
     }
-    return new JdbcFence(source, election, time, durability);
+    return time;
   }
 
   /**

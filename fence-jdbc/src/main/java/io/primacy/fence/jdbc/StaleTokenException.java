@@ -5,6 +5,9 @@ import io.primacy.election.FencingToken;
 /**
  * The database rejected a fencing token because a leader with a higher one has entered. The
  * transaction has no effect; after a guard, the caller must roll it back.
+ *
+ * <p>From a {@link LockFence}, it means that the lock has ended or its holder has been shut out.
+ * The election and the tokens are then those of a row in {@code primacy_fence}.
  */
 public final class StaleTokenException extends Exception {
 
@@ -15,10 +18,17 @@ public final class StaleTokenException extends Exception {
   private final long highest;
 
   StaleTokenException(String election, FencingToken token, FencingToken highest, String node) {
-    super(
+    this(
         ("Token %d of election %s is stale: node %s has entered with token %d. End this leadership and"
                 + " do not write under it.")
-            .formatted(token.value(), election, node, highest.value()));
+            .formatted(token.value(), election, node, highest.value()),
+        election,
+        token,
+        highest);
+  }
+
+  StaleTokenException(String message, String election, FencingToken token, FencingToken highest) {
+    super(message);
     this.election = election;
     this.token = token.value();
     this.highest = highest.value();

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.Directives.Directive;
+import io.primacy.election.HeldLock;
 import io.primacy.election.JobHistory;
 import io.primacy.election.JobRun;
 import io.primacy.election.LastRecovery;
@@ -241,6 +242,32 @@ abstract class RecoveryScenarios {
     primary.restore(backup);
 
     requireRecovery(SAME_SERVER);
+  }
+
+  @Test
+  @Tag("soak")
+  final void aRecoveryEndsLocksAndCoversClaimsThatWereLost() throws Exception {
+    Node first = cluster.start("n1", url(primary));
+    Node second = cluster.start("n2", url(primary));
+    cluster.awaitAll();
+    Path backup = directory.resolve("backup");
+    primary.backUp(backup);
+    HeldLock old = lock(first);
+
+    primary.restore(backup);
+
+    try (HeldLock next = lock(second)) {
+      assertThat(old.isHeld()).isFalse();
+      assertThat(next.token("coin")).isGreaterThan(old.token("coin"));
+      assertThat(next.holder().floor())
+          .isGreaterThanOrEqualTo(old.holder().generation())
+          .isLessThan(next.holder().generation());
+    }
+  }
+
+  private static HeldLock lock(Node node) throws InterruptedException {
+    Duration wait = Duration.ofMinutes(2);
+    return node.elections.locks("coins").tryLock(Set.of("coin"), "flow", wait).orElseThrow();
   }
 
   @Test

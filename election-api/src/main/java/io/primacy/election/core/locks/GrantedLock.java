@@ -222,6 +222,6 @@ final class GrantedLock implements HeldLock {
 
   @Override
   public String toString() {
-    return "lock on " + Excerpt.of(keys().toString()) + (isHeld() ? "" : " (ended)");
+    return "lock on " + Excerpt.of(keys().toString());
   }
 }

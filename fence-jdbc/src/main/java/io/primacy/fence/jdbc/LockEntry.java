@@ -1,0 +1,159 @@
+package io.primacy.fence.jdbc;
+
+import static java.util.Objects.requireNonNull;
+
+import io.primacy.election.FencingToken;
+import io.primacy.election.HeldLock;
+import io.primacy.election.LockHolder;
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/**
+ * The permission of one lock to write to a database. Returned by {@link LockFence#enter}.
+ * Thread-safe.
+ *
+ * <p>Each transaction {@linkplain HeldLock#pin pins} the lock, so a release takes effect only after
+ * the transaction has ended. If its connection breaks, nobody knows when that is. The lock is then
+ * lost, and the next holder shuts out this node's present generation, which also ends the
+ * transactions of the node's other locks.
+ */
+public final class LockEntry {
+
+  private final HeldLock lock;
+  private final FenceEntry entry;
+
+  LockEntry(HeldLock lock, FenceEntry entry) {
+    this.lock = lock;
+    this.entry = entry;
+  }
+
+  /**
+   * Executes work in a guarded transaction on a new connection, and commits it. See {@link
+   * FenceEntry#transact}.
+   *
+   * @throws StaleTokenException if the lock has ended, or its holder has been shut out; the
+   *     transaction is rolled back
+   */
+  public <T> T transact(FenceEntry.Work<T> work) throws Exception {
+    requireNonNull(work, "work");
+    try (HeldLock.Pin pin = pin()) {
+      try {
+        return entry.transact(work, pin::abandon);
+      } catch (StaleTokenException e) {
+        throw e.election().equals(rowOf(lock)) ? abandon(pin, e) : e; // Or of the work's own fence.
+      }
+    }
+  }
+
+  /**
+   * Guards the open transaction of a connection, for code that commits by itself. Call it first in
+   * the transaction.
+   *
+   * <pre>{@code
+   * try (LockEntry.Transaction transaction = entry.guard(connection)) {
+   *   spend(connection);
+   *   transaction.check();
+   *   connection.commit();
+   *   transaction.committed();
+   * }
+   * }</pre>
+   *
+   * @param connection a connection without autocommit
+   * @throws StaleTokenException if the lock has ended, or its holder has been shut out; roll back
+   */
+  public Transaction guard(Connection connection) throws SQLException, StaleTokenException {
+    Transaction transaction = new Transaction(connection, pin());
+    try {
+      transaction.check();
+      return transaction;
+    } catch (SQLException | StaleTokenException | RuntimeException e) {
+      entry.release(connection);
+      transaction.pin.close();
+      throw e;
+    }
+  }
+
+  /** A guarded transaction. Close it before its connection returns to the pool. */
+  public final class Transaction implements AutoCloseable {
+
+    private final Connection connection;
+    private final HeldLock.Pin pin;
+    private boolean isCommitted;
+
+    private Transaction(Connection connection, HeldLock.Pin pin) {
+      this.connection = connection;
+      this.pin = pin;
+    }
+
+    /**
+     * Guards the transaction again. Call it directly before the commit, because a rollback to a
+     * savepoint ends a guard, and so do a deadlock and DDL in MySQL and MariaDB.
+     *
+     * @throws StaleTokenException if the holder has been shut out; roll back
+     */
+    public void check() throws SQLException, StaleTokenException {
+      try {
+        entry.guardUntilReleased(connection);
+      } catch (StaleTokenException e) {
+        throw abandon(pin, e);
+      }
+    }
+
+    /** Declares that the database has confirmed the commit. */
+    public void committed() {
+      isCommitted = true;
+    }
+
+    /** Rolls back unless it was committed. If that fails, the lock is lost. */
+    @Override
+    public void close() {
+      if (!isCommitted && !Jdbc.hasRolledBack(connection)) {
+        pin.abandon();
+      }
+      entry.release(connection);
+      pin.close();
+    }
+  }
+
+  private HeldLock.Pin pin() throws StaleTokenException {
+    return lock.pin().orElseThrow(() -> ended(lock));
+  }
+
+  /** The lock is of no use any more, and the node needs a new generation. */
+  private StaleTokenException abandon(HeldLock.Pin pin, StaleTokenException cause) {
+    pin.abandon();
+    return refused(lock, cause);
+  }
+
+  private static String rowOf(HeldLock lock) {
+    return LockRows.of(lock.holder().namespace(), lock.holder().node());
+  }
+
+  static StaleTokenException ended(HeldLock lock) {
+    FencingToken token = LockRows.tokenOf(lock.holder().generation());
+    return new StaleTokenException(
+        "The " + lock + " was released or lost. Lock its keys again before you write.",
+        rowOf(lock),
+        token,
+        token);
+  }
+
+  static StaleTokenException refused(HeldLock lock, StaleTokenException cause) {
+    LockHolder holder = lock.holder();
+    StaleTokenException refused =
+        new StaleTokenException(
+            ("The database refuses the %s: generation %d of node %s has been shut out. Lock the keys"
+                    + " again. If that never helps because the store was wiped, stop all nodes and"
+                    + " delete the rows of primacy_fence that begin with '%s'.")
+                .formatted(
+                    lock,
+                    holder.generation(),
+                    holder.node(),
+                    LockRows.ofAllNodes(holder.namespace())),
+            cause.election(),
+            cause.token(),
+            cause.highest());
+    refused.initCause(cause.getCause());
+    return refused;
+  }
+}

@@ -1,0 +1,137 @@
+package io.primacy.fence.jdbc;
+
+import static java.util.Objects.requireNonNull;
+
+import io.primacy.election.HeldLock;
+import io.primacy.election.LockHolder;
+import io.primacy.election.spi.jdbc.MysqlDurability;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import javax.sql.DataSource;
+
+/**
+ * Rejects the database transactions of former holders of a {@linkplain HeldLock lock}. For
+ * PostgreSQL, MySQL and MariaDB, with the table that {@link JdbcFence#migrate} creates.
+ *
+ * <pre>{@code
+ * try (HeldLock lock = coins.tryLock(keys, "flow 4711", wait).orElseThrow()) {
+ *   fence.enter(lock).transact(connection -> spend(connection));
+ * }
+ * }</pre>
+ *
+ * <p>It fences nodes, not keys: the table gets one row for each node, however many keys there are.
+ * One fence serves all sets of locks, so create one for each database and share it. Thread-safe.
+ * The limits of {@link JdbcFence} apply.
+ */
+public final class LockFence {
+
+  /** Forgetting a row only costs a query. */
+  private static final int MOST_REMEMBERED = 10_000;
+
+  private record Own(long generation, FenceEntry entry) {}
+
+  private final LockRows rows;
+  private final ReentrantLock entering = new ReentrantLock();
+
+  /* Both by the name of the row, and changed under the lock above. */
+  private final Map<String, Long> shutOut = new ConcurrentHashMap<>();
+  private final Map<String, Own> entries = new ConcurrentHashMap<>();
+
+  private LockFence(LockRows rows) {
+    this.rows = rows;
+  }
+
+  /**
+   * Creates a fence.
+   *
+   * @param source supplies connections to the database that the holders write to
+   */
+  public static LockFence of(DataSource source) {
+    requireNonNull(source, "source");
+    return new LockFence(new LockRows(source, JdbcFence.PATIENCE, MysqlDurability.AUTO));
+  }
+
+  /** See {@link JdbcFence#withPatience}. */
+  public LockFence withPatience(Duration time) {
+    return new LockFence(
+        new LockRows(rows.source(), JdbcFence.validPatience(time), rows.durability()));
+  }
+
+  /** See {@link JdbcFence#withDurability}. */
+  public LockFence withDurability(MysqlDurability chosen) {
+    return new LockFence(
+        new LockRows(rows.source(), rows.patience(), requireNonNull(chosen, "chosen")));
+  }
+
+  /**
+   * Shuts out the former holders of a lock's keys. When this returns, none of them can commit.
+   *
+   * <p>This usually needs no statement. It needs a connection of its own for the first lock of a
+   * session, after a node has lost a lock, and after a recovery of the store. It then waits for the
+   * open transactions of each such node as {@link JdbcFence#enter} does.
+   *
+   * @throws StaleTokenException if the lock has ended, or its holder has been shut out
+   */
+  public LockEntry enter(HeldLock lock) throws SQLException, StaleTokenException {
+    LockHolder holder = lock.holder();
+    if (!lock.isHeld()) {
+      throw LockEntry.ended(lock);
+    }
+    Own own = entries.get(LockRows.of(holder.namespace(), holder.node()));
+    if (own != null && own.generation() == holder.generation() && hasShutOutAll(holder)) {
+      return new LockEntry(lock, own.entry());
+    }
+    entering.lock();
+    try {
+      shutOutFormerHolders(holder);
+      return new LockEntry(lock, ownEntry(holder));
+    } catch (StaleTokenException e) {
+      lock.pin().ifPresent(HeldLock.Pin::abandon); // So the node goes on with a new generation.
+      throw LockEntry.refused(lock, e);
+    } finally {
+      entering.unlock();
+    }
+  }
+
+  private boolean hasShutOutAll(LockHolder holder) {
+    return isShutOut(LockRows.ofAllNodes(holder.namespace()), holder.floor())
+        && holder.lost().entrySet().stream()
+            .allMatch(
+                lost -> isShutOut(LockRows.of(holder.namespace(), lost.getKey()), lost.getValue()));
+  }
+
+  private boolean isShutOut(String row, long generation) {
+    return shutOut.getOrDefault(row, 0L) >= generation;
+  }
+
+  private void shutOutFormerHolders(LockHolder holder) throws SQLException {
+    if (shutOut.size() > MOST_REMEMBERED) {
+      shutOut.clear();
+    }
+    String all = LockRows.ofAllNodes(holder.namespace());
+    if (!isShutOut(all, holder.floor())) {
+      rows.shutOutAllNodes(holder, holder.floor());
+      shutOut.put(all, holder.floor());
+    }
+    for (Map.Entry<String, Long> lost : holder.lost().entrySet()) {
+      String row = LockRows.of(holder.namespace(), lost.getKey());
+      if (!isShutOut(row, lost.getValue())) {
+        rows.shutOut(row, lost.getValue(), holder.node());
+        shutOut.put(row, lost.getValue());
+      }
+    }
+  }
+
+  private FenceEntry ownEntry(LockHolder holder) throws SQLException, StaleTokenException {
+    String row = LockRows.of(holder.namespace(), holder.node());
+    Own own = entries.get(row);
+    if (own == null || own.generation() != holder.generation()) {
+      own = new Own(holder.generation(), rows.enter(holder));
+      entries.put(row, own);
+    }
+    return own.entry();
+  }
+}

@@ -1,0 +1,184 @@
+package io.primacy.fence.jdbc;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.primacy.election.FencingToken;
+import io.primacy.election.LockHolder;
+import io.primacy.election.spi.jdbc.MysqlDurability;
+import io.primacy.fence.jdbc.FenceTable.Row;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import javax.sql.DataSource;
+
+/**
+ * The rows of {@code primacy_fence} for locks: one for each node, and one for each namespace.
+ *
+ * <p>The token 2g + 1 shuts out the generations up to g. No transaction runs under it. A node
+ * enters with the token 2g, but only after it has shut out g - 1. So an even token proves that all
+ * earlier work has ended. After an odd one, that may still be under way in MySQL, where the process
+ * that wrote it must also end the connections that have lost their guard.
+ *
+ * <p>The row of a namespace holds the floor of the last recovery in the same way. It stops the
+ * nodes that had no row when the others were shut out.
+ */
+record LockRows(DataSource source, Duration patience, MysqlDurability durability) {
+
+  /* With the prefix and the slash, they fill the 120 characters of the column. */
+  private static final int NAMESPACE_LENGTH = 43;
+  private static final int NODE_LENGTH = 70;
+  private static final int HASH_BYTES = 10;
+
+  private static final String NAMES =
+      "select election from primacy_fence where left(election, ?) = ? and election <> ?";
+
+  static String ofAllNodes(String namespace) {
+    return "locks:" + shortened(namespace, NAMESPACE_LENGTH) + "/";
+  }
+
+  static String of(String namespace, String node) {
+    return ofAllNodes(namespace) + shortened(node, NODE_LENGTH);
+  }
+
+  private static String shortened(String name, int length) {
+    if (name.length() <= length) {
+      return name;
+    }
+    try {
+      byte[] hash = MessageDigest.getInstance("SHA-256").digest(name.getBytes(UTF_8));
+      String end = "#" + HexFormat.of().formatHex(hash, 0, HASH_BYTES);
+      return name.substring(0, length - end.length()) + end;
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("Every Java runtime has SHA-256", e);
+    }
+  }
+
+  static FencingToken tokenOf(long generation) {
+    return new FencingToken(Math.multiplyExact(2, generation));
+  }
+
+  private static FencingToken tokenAgainst(long generation) {
+    return new FencingToken(Math.multiplyExact(2, generation) + 1);
+  }
+
+  private static boolean provesEnd(Row row, long generation) {
+    return row.token() % 2 == 0 && row.token() > tokenAgainst(generation).value();
+  }
+
+  /** Enters the row of a holder's node with its generation. */
+  FenceEntry enter(LockHolder holder) throws SQLException, StaleTokenException {
+    String name = of(holder.namespace(), holder.node());
+    FencingToken token = tokenOf(holder.generation());
+    shutOut(name, holder.generation() - 1, holder.node());
+    FenceEntry entry;
+    try {
+      entry = fence(name).enter(token, holder.node());
+    } catch (StaleTokenException e) {
+      // A generation belongs to one process, which may have entered through another fence.
+      Row same = read(name).filter(row -> row.token() == token.value()).orElseThrow(() -> e);
+      entry = new FenceEntry(source, name, same);
+    }
+    // After the write: a node that raises the floor either finds that row, or is found here.
+    String all = ofAllNodes(holder.namespace());
+    Optional<Row> floor = read(all).filter(row -> (row.token() - 1) / 2 >= holder.generation());
+    if (floor.isPresent()) {
+      throw new StaleTokenException(
+          all, token, new FencingToken(floor.get().token()), floor.get().node());
+    }
+    return entry;
+  }
+
+  /** Afterwards, no transaction of a node can commit under this generation or an earlier one. */
+  void shutOut(String name, long generation, String by) throws SQLException {
+    FencingToken token = tokenAgainst(generation);
+    while (true) {
+      Optional<Row> last = read(name).filter(row -> row.token() >= token.value());
+      try {
+        if (last.isEmpty()) {
+          fence(name).enter(token, by);
+        } else if (!provesEnd(last.get(), generation)) {
+          endFormerWork(name, last.get());
+        }
+        return;
+      } catch (StaleTokenException overtaken) {
+        // Another process has raised the token meanwhile, so the next round has less to do.
+      }
+    }
+  }
+
+  private void endFormerWork(String name, Row found) throws SQLException, StaleTokenException {
+    long now = System.nanoTime();
+    long latest = now + fence(name).longestEnter().toNanos();
+    try (Connection connection = source.getConnection()) {
+      FenceTables.of(connection, durability)
+          .endFormerWork(connection, name, found, now + patience.toNanos(), latest);
+    }
+  }
+
+  /** Shuts out all nodes of a holder's namespace up to a generation, even those without a row. */
+  void shutOutAllNodes(LockHolder by, long floor) throws SQLException {
+    String all = ofAllNodes(by.namespace());
+    if (read(all).filter(row -> provesEnd(row, floor)).isPresent()) {
+      return;
+    }
+    shutOut(all, floor, by.node());
+    for (String name : query(connection -> namesAfter(connection, all))) {
+      shutOut(name, floor, by.node());
+    }
+    try {
+      fence(all).enter(tokenOf(floor + 1), by.node());
+    } catch (StaleTokenException overtaken) {
+      // Another node has finished first. This token only saves later nodes the work.
+    }
+  }
+
+  private static List<String> namesAfter(Connection connection, String prefix) throws SQLException {
+    List<String> names = new ArrayList<>();
+    try (PreparedStatement statement = connection.prepareStatement(NAMES)) {
+      statement.setInt(1, prefix.length());
+      statement.setString(2, prefix);
+      statement.setString(3, prefix);
+      try (ResultSet rows = statement.executeQuery()) {
+        while (rows.next()) {
+          names.add(rows.getString(1));
+        }
+      }
+    }
+    return names;
+  }
+
+  private JdbcFence fence(String name) {
+    return JdbcFence.of(source, name).withPatience(patience).withDurability(durability);
+  }
+
+  private Optional<Row> read(String name) throws SQLException {
+    return query(connection -> FenceTables.of(connection).row(connection, name));
+  }
+
+  private interface Query<T> {
+    T on(Connection connection) throws SQLException;
+  }
+
+  /** In a transaction of its own, so that it sees every commit before this call. */
+  private <T> T query(Query<T> query) throws SQLException {
+    try (Connection connection = source.getConnection()) {
+      if (connection.getAutoCommit()) {
+        return query.on(connection);
+      }
+      connection.rollback();
+      try {
+        return query.on(connection);
+      } finally {
+        Jdbc.rollback(connection);
+      }
+    }
+  }
+}

@@ -1,0 +1,344 @@
+package io.primacy.fence.jdbc;
+
+import static io.primacy.fence.jdbc.Ledger.token;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+import io.primacy.election.Elections;
+import io.primacy.election.HeldLock;
+import io.primacy.election.LockHolder;
+import io.primacy.election.tck.sim.SimulatedStore;
+import io.primacy.election.tck.sim.VirtualTime;
+import io.primacy.mysql.MysqlServer;
+import io.primacy.postgres.PostgresServer;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/**
+ * Real databases, and nodes in virtual time. That time stands still between the steps of a test, so
+ * a node behaves like a process that is frozen there.
+ */
+@ParameterizedClass
+@ValueSource(strings = {"postgresql", "mariadb", "mysql"})
+@Timeout(120)
+@Tag("service")
+class LockFenceTest {
+
+  private static final Duration LEASE = SimulatedStore.LEASE;
+
+  @AutoClose private static final PostgresServer postgres = PostgresServer.start();
+  @AutoClose private static final MysqlServer mysql = MysqlServer.start();
+
+  @Parameter String driver;
+  private final VirtualTime time = VirtualTime.seeded(1);
+  private final SimulatedStore store = SimulatedStore.in(time);
+  private final Elections n1 = store.elections("n1");
+  private final Elections n2 = store.elections("n2");
+  private Ledger ledger;
+  private LockFence fence1;
+  private LockFence fence2;
+
+  @BeforeEach
+  void empty() throws SQLException {
+    ledger = isPostgres() ? Ledger.on(postgres) : Ledger.on(url());
+    fence1 = fence(url());
+    fence2 = fence(url());
+  }
+
+  private boolean isPostgres() {
+    return driver.equals("postgresql");
+  }
+
+  private String url() {
+    return isPostgres() ? postgres.url() : driver.equals("mysql") ? mysql.mysqlUrl() : mysql.url();
+  }
+
+  private DataSource source(String url) {
+    if (!isPostgres()) {
+      return MysqlServer.dataSource(url);
+    }
+    PGSimpleDataSource source = new PGSimpleDataSource();
+    source.setUrl(url);
+    return source;
+  }
+
+  private LockFence fence(String url) {
+    return LockFence.of(source(url)).withPatience(Duration.ofMillis(1));
+  }
+
+  private Optional<HeldLock> tryLock(Elections node, String key, Duration wait) {
+    CompletableFuture<Optional<HeldLock>> result =
+        node.locks("coins").tryLockAsync(Set.of(key), "flow", wait).toCompletableFuture();
+    assertThat(time.runUntil(result::isDone, LEASE.multipliedBy(5))).isTrue();
+    return result.join();
+  }
+
+  private HeldLock lock(Elections node, String key) {
+    return tryLock(node, key, LEASE.multipliedBy(3)).orElseThrow();
+  }
+
+  /** The lock as a process sees it that has not noticed any change since it was granted. */
+  private static HeldLock unaware(LockHolder holder) {
+    HeldLock.Pin pin = stub(HeldLock.Pin.class, Map.of());
+    return stub(
+        HeldLock.class,
+        Map.of("isHeld", true, "holder", holder, "pin", Optional.of(pin), "toString", "lock"));
+  }
+
+  private static <T> T stub(Class<T> type, Map<String, Object> results) {
+    return proxy(type, (self, method, arguments) -> results.get(method.getName()));
+  }
+
+  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+
+  private static HeldLock unaware(String node, long generation, long floor) {
+    return unaware(new LockHolder("default", node, generation, Map.of(), floor));
+  }
+
+  private static FenceEntry.Work<Boolean> writes(String word) {
+    return connection -> {
+      Ledger.write(connection, token(1), word);
+      return true;
+    };
+  }
+
+  private static boolean execute(Connection connection, String sql) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      return statement.execute(sql);
+    }
+  }
+
+  private List<String> rows() throws SQLException {
+    List<String> rows = new ArrayList<>();
+    try (Connection connection = ledger.open();
+        Statement statement = connection.createStatement();
+        ResultSet found = statement.executeQuery("select election from primacy_fence")) {
+      while (found.next()) {
+        rows.add(found.getString(1));
+      }
+    }
+    return rows;
+  }
+
+  @Test
+  void aFrozenHolderCannotCommitAfterTheNextOneHasEntered() throws Exception {
+    HeldLock old = lock(n1, "a");
+    try (Connection frozen = ledger.open()) {
+      LockEntry.Transaction transaction = fence1.enter(old).guard(frozen);
+      writes("late").in(frozen);
+      store.disconnect("n1");
+
+      fence2.enter(lock(n2, "a")).transact(writes("next"));
+
+      assertThatThrownBy(frozen::commit).isInstanceOf(SQLException.class);
+      Jdbc.discard(frozen);
+      transaction.close();
+    }
+    assertThatThrownBy(() -> fence1.enter(unaware(old.holder())).transact(writes("later")))
+        .isInstanceOf(StaleTokenException.class)
+        .hasMessageContaining("of node n1 has been shut out");
+    store.reconnect("n1");
+    fence1.enter(lock(n1, "b")).transact(writes("new session"));
+    assertThat(ledger.lines()).containsExactly("1 next", "1 new session");
+  }
+
+  @Test
+  void aHolderThatFrozeBeforeItsFirstTransactionCannotEnter() throws Exception {
+    HeldLock old = lock(n1, "a");
+    store.disconnect("n1");
+    fence2.enter(lock(n2, "a"));
+
+    assertThatThrownBy(() -> fence1.enter(unaware(old.holder())))
+        .isInstanceOf(StaleTokenException.class);
+  }
+
+  @Test
+  void aReleaseWaitsForTheTransactionAndPreventsTheNextOne() throws Exception {
+    HeldLock lock = lock(n1, "a");
+    LockEntry entry = fence1.enter(lock);
+    entry.transact(
+        connection -> {
+          lock.close();
+          assertThat(tryLock(n2, "a", LEASE)).isEmpty();
+          return writes("pinned").in(connection);
+        });
+
+    assertThatThrownBy(() -> entry.transact(writes("released")))
+        .isInstanceOf(StaleTokenException.class)
+        .hasMessageStartingWith("The lock on [a] was released or lost.");
+    assertThat(lock(n2, "a").holder().lost()).isEmpty();
+    assertThat(ledger.lines()).containsExactly("1 pinned");
+  }
+
+  @Test
+  void aFailureOfTheWorkDoesNotCostTheLock() throws Exception {
+    HeldLock lock = lock(n1, "a");
+    LockEntry entry = fence1.enter(lock);
+    assertThatThrownBy(() -> entry.transact(connection -> execute(connection, "select no_such")))
+        .isInstanceOf(SQLException.class);
+    try (Connection connection = ledger.open()) {
+      LockEntry.Transaction transaction = entry.guard(connection);
+      writes("rolled back").in(connection);
+      transaction.close();
+      connection.commit();
+    }
+
+    assertThat(lock.isHeld()).isTrue();
+    assertThat(ledger.lines()).isEmpty();
+  }
+
+  @Test
+  void aCommitThatIsStillOnItsWayCannotFollowTheNextHolder() throws Exception {
+    try (Connection real = ledger.open()) {
+      Queue<Connection> next = new ArrayDeque<>();
+      DataSource source = source(url());
+      DataSource pool =
+          proxy(
+              DataSource.class,
+              (self, method, none) -> next.isEmpty() ? source.getConnection() : next.remove());
+      HeldLock lock = lock(n1, "a");
+      LockEntry entry = LockFence.of(pool).enter(lock);
+      next.add(brokenDuringItsCommit(real));
+
+      assertThatThrownBy(() -> entry.transact(writes("late"))).hasMessage("connection lost");
+
+      requireShutOut(lock, real);
+    }
+  }
+
+  @Test
+  void theSameIfTheApplicationCommits() throws Exception {
+    try (Connection real = ledger.open()) {
+      Connection broken = brokenDuringItsCommit(real);
+      HeldLock lock = lock(n1, "a");
+      try (LockEntry.Transaction transaction = fence1.enter(lock).guard(broken)) {
+        writes("late").in(broken);
+        transaction.check();
+        assertThatThrownBy(broken::commit).hasMessage("connection lost");
+      }
+
+      requireShutOut(lock, real);
+    }
+  }
+
+  private void requireShutOut(HeldLock lock, Connection pending) throws Exception {
+    long session = n1.session().incarnation();
+    lock.close();
+    fence2.enter(lock(n2, "a")).transact(writes("next"));
+    assertThatThrownBy(pending::commit).isInstanceOf(SQLException.class);
+    Jdbc.discard(pending);
+
+    fence1.enter(lock(n1, "b")).transact(writes("goes on"));
+    assertThat(ledger.lines()).containsExactly("1 next", "1 goes on");
+    assertThat(n1.session().incarnation()).isEqualTo(session);
+  }
+
+  /** The driver gives up the connection, while the server keeps its transaction open. */
+  private static Connection brokenDuringItsCommit(Connection real) {
+    AtomicBoolean isBroken = new AtomicBoolean();
+    return proxy(
+        Connection.class,
+        (self, method, arguments) -> {
+          if (!isBroken.get() && !method.getName().equals("commit")) {
+            return method.invoke(real, arguments);
+          }
+          isBroken.set(true);
+          return switch (method.getName()) {
+            case "isClosed" -> true;
+            case "isValid" -> false;
+            case "close", "abort" -> null;
+            default -> throw new SQLException("connection lost", "08006");
+          };
+        });
+  }
+
+  @Test
+  void afterARecoveryAllEarlierSessionsAreShutOutEvenWithoutAClaimOrARow() throws Exception {
+    LockEntry idle = fence1.enter(unaware("idle", 90, 0));
+    LockEntry elsewhere = fence1.enter(unaware(new LockHolder("other", "n1", 5, Map.of(), 0)));
+    try (Connection frozen = ledger.open()) {
+      fence1.enter(unaware("frozen", 100, 0)).guard(frozen);
+      writes("late").in(frozen);
+
+      fence2.enter(unaware("n2", 101, 100)).transact(writes("next"));
+
+      assertThatThrownBy(frozen::commit).isInstanceOf(SQLException.class);
+      Jdbc.discard(frozen);
+    }
+    assertThatThrownBy(() -> idle.transact(writes("late"))).isInstanceOf(StaleTokenException.class);
+    assertThatThrownBy(() -> fence1.enter(unaware("unknown", 100, 0)))
+        .isInstanceOf(StaleTokenException.class);
+    fence1.enter(unaware("frozen", 101, 100)).transact(writes("new session"));
+    elsewhere.transact(writes("other namespace"));
+    assertThat(ledger.lines()).containsExactly("1 next", "1 new session", "1 other namespace");
+  }
+
+  @Test
+  void itEndsTheWorkThatAnotherNodeBeganToShutOutBeforeItDied() throws Exception {
+    assumeFalse(isPostgres(), "only MySQL and MariaDB need a second step");
+    try (Connection frozen = ledger.open()) {
+      fence1.enter(unaware("n1", 10, 0)).guard(frozen);
+      frozen.commit(); // As a stored procedure does. The work goes on without a guard.
+      ledger.run("update primacy_fence set token = 21 where election = 'locks:default/n1'");
+
+      fence2.enter(unaware(new LockHolder("default", "n2", 20, Map.of("n1", 10L), 0)));
+
+      assertThatThrownBy(() -> writes("late").in(frozen)).isInstanceOf(SQLException.class);
+      Jdbc.discard(frozen);
+    }
+  }
+
+  @Test
+  void aNodeThatWasShutOutByMistakeGoesOnWithItsNextLock() throws Exception {
+    HeldLock lock = lock(n1, "a");
+    LockEntry entry = fence1.enter(lock);
+    Map<String, Long> lost = Map.of("n1", lock.holder().generation());
+    fence2.enter(unaware(new LockHolder("default", "n2", 20, lost, 0)));
+
+    assertThatThrownBy(() -> entry.transact(writes("refused")))
+        .isInstanceOf(StaleTokenException.class);
+    assertThat(lock.isHeld()).isFalse();
+    fence1.enter(lock(n1, "a")).transact(writes("accepted"));
+  }
+
+  @Test
+  void eachNodeHasOneRowWhateverItsKeysFencesAndName() throws Exception {
+    for (int i = 0; i < 10; i++) {
+      (i % 2 == 0 ? fence1 : fence2).enter(lock(n1, "key " + i)).transact(writes("ok"));
+    }
+    assertThat(rows()).containsExactly("locks:default/n1");
+
+    String longest = "n".repeat(119);
+    fence1.enter(unaware(new LockHolder(longest + 1, longest + 1, 9, Map.of(), 0)));
+    fence1.enter(unaware(new LockHolder(longest + 1, longest + 2, 8, Map.of(), 0)));
+    fence1.enter(unaware(new LockHolder(longest + 2, longest + 1, 7, Map.of(), 0)));
+    assertThat(rows()).hasSize(4);
+  }
+}
