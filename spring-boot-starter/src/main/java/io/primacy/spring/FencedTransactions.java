@@ -8,7 +8,6 @@ import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
 import io.primacy.election.NotLeadingException;
 import io.primacy.election.service.NodeExtension;
-import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.jdbc.MysqlDurability;
 import io.primacy.fence.jdbc.FenceEntry;
 import io.primacy.fence.jdbc.FencedContender;
@@ -29,8 +28,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.core.env.Environment;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -38,7 +35,6 @@ import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Guards every transaction that a {@code @LeaderOnly(fenced = true)} method begins, so that the
@@ -48,6 +44,9 @@ import org.springframework.transaction.support.TransactionTemplate;
 final class FencedTransactions implements NodeExtension {
 
   private static final Logger LOG = System.getLogger(FencedTransactions.class.getName());
+
+  private static final FencedDatabase.Feature FEATURE =
+      new FencedDatabase.Feature("@LeaderOnly(fenced = true)", "fenced = true");
 
   private static final ThreadLocal<@Nullable Scope> SCOPES = new ThreadLocal<>();
 
@@ -92,76 +91,18 @@ final class FencedTransactions implements NodeExtension {
   FencedTransactions(Elections elections, Set<String> fenced, ListableBeanFactory beans) {
     this.elections = elections;
     this.fenced = fenced;
-    DatabaseMigrations.runIn(beans);
-    this.manager = beans.getBean(PlatformTransactionManager.class);
-    this.source = database(manager);
-    this.durability = durability(elections, beans.getBean(Environment.class));
-    ElectionProvider store = elections.config().provider();
-    boolean isTestStore =
-        store instanceof MemoryStore
-            || (beans.containsBean(SpringTest.BEAN) && store.name().equals("simulated"));
-    this.inDatabase = !isTestStore || StoreChoice.DATABASES.contains(StoreChoice.product(source));
-    if (inDatabase) {
-      createTables();
-    }
+    FencedDatabase database = FencedDatabase.prepare(FEATURE, elections, beans);
+    this.manager = database.manager();
+    this.source = database.source();
+    this.durability = database.durability();
+    this.inDatabase = database.hasFence();
     for (PlatformTransactionManager each :
         beans.getBeansOfType(PlatformTransactionManager.class).values()) {
       if (!(each instanceof ConfigurableTransactionManager observable)) {
-        throw unsuitable(each);
+        throw FencedDatabase.unsuitable(FEATURE, each);
       }
       observable.addListener(each == manager ? new Guard() : new Refusal(each));
     }
-  }
-
-  /*
-   * The durability setting also applies when only the fence is in MySQL, and the elections are in
-   * another store.
-   */
-  private static MysqlDurability durability(Elections elections, Environment environment) {
-    if (elections.config().provider().name().equals("mysql")) {
-      return elections.config().settings().get(MysqlDurability.SETTING);
-    }
-    String key = "primacy.election.mysql.durability";
-    String value = Binder.get(environment).bind(key, String.class).orElse("auto");
-    try {
-      return MysqlDurability.SETTING.parse(value);
-    } catch (IllegalArgumentException e) {
-      throw new StartupException(key + " = '" + value + "': " + e.getMessage() + ".", e);
-    }
-  }
-
-  private void createTables() {
-    try (Connection connection = source.getConnection()) {
-      JdbcFence.migrate(connection, durability);
-    } catch (SQLException e) {
-      throw new StartupException(
-          "Cannot prepare the database for @LeaderOnly(fenced = true): " + e.getMessage(), e);
-    }
-  }
-
-  /* The manager binds the connection to the thread, with the data source as the key. */
-  private static DataSource database(PlatformTransactionManager manager) {
-    DataSource found =
-        new TransactionTemplate(manager)
-            .execute(
-                status ->
-                    TransactionSynchronizationManager.getResourceMap().keySet().stream()
-                        .filter(DataSource.class::isInstance)
-                        .map(DataSource.class::cast)
-                        .findFirst()
-                        .orElse(null));
-    if (found == null) {
-      throw unsuitable(manager);
-    }
-    return found;
-  }
-
-  private static StartupException unsuitable(PlatformTransactionManager manager) {
-    return new StartupException(
-        "@LeaderOnly(fenced = true) cannot guard the transactions of "
-            + manager.getClass().getName()
-            + ". Use a JdbcTransactionManager or a JpaTransactionManager for one database with"
-            + " PostgreSQL, MySQL or MariaDB, or remove fenced = true.");
   }
 
   /** Enters the fence, which locks out earlier leaders, before the new leader's work begins. */
@@ -413,7 +354,7 @@ final class FencedTransactions implements NodeExtension {
     @Override
     public void beforeBegin(TransactionExecution transaction) {
       if (SCOPES.get() != null) {
-        throw unsuitable(manager);
+        throw FencedDatabase.unsuitable(FEATURE, manager);
       }
     }
   }
