@@ -11,18 +11,28 @@ import org.springframework.core.env.Environment;
 /** Reads the starter's own properties. {@link ElectionProperties} reads those of the core. */
 final class PrimacyProperties {
 
+  static final String LOCK_REGISTRY = "primacy.lock-registry";
+
   private static final String CANDIDATE = "primacy.candidate";
 
   private PrimacyProperties() {}
 
+  /** Whether the application wants a {@code LockRegistry}. */
+  static boolean wantsLockRegistry(Environment environment) {
+    return flag(environment, LOCK_REGISTRY, false);
+  }
+
   /** Whether this instance takes part in its elections. */
   static boolean isCandidate(Environment environment) {
+    return flag(environment, CANDIDATE, true) && !TrainingRun.isActive();
+  }
+
+  private static boolean flag(Environment environment, String key, boolean byDefault) {
     try {
-      return Binder.get(environment).bind(CANDIDATE, Boolean.class).orElse(true)
-          && !TrainingRun.isActive();
+      return Binder.get(environment).bind(key, Boolean.class).orElse(byDefault);
     } catch (BindException e) {
-      String value = Excerpt.of(environment.getProperty(CANDIDATE, ""));
-      throw new StartupException(CANDIDATE + " = '" + value + "': write true or false.", e);
+      String value = Excerpt.of(environment.getProperty(key, ""));
+      throw new StartupException(key + " = '" + value + "': write true or false.", e);
     }
   }
 

@@ -2,6 +2,7 @@ package io.primacy.spring;
 
 import io.primacy.election.Elections;
 import io.primacy.election.LeaderElection;
+import io.primacy.election.Locks;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.ClassUtils;
 
 /**
  * Lets the {@link Elections} and {@link LeaderElection} beans survive a restart of the application
@@ -18,8 +20,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class RestartableElections implements InvocationHandler {
 
+  private static final boolean HAS_TRANSACTIONS =
+      ClassUtils.isPresent(
+          "org.springframework.transaction.support.TransactionSynchronizationManager",
+          RestartableElections.class.getClassLoader());
+
   private final Supplier<Elections> opener;
   private final Map<String, LeaderElection> elections = new ConcurrentHashMap<>();
+  private final Map<String, Locks> locks = new ConcurrentHashMap<>();
   private volatile Elections present;
 
   private RestartableElections(Supplier<Elections> opener) {
@@ -47,6 +55,9 @@ final class RestartableElections implements InvocationHandler {
   public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
       throws Throwable {
     Object result = forward(proxy, present, method, arguments);
+    if (result instanceof Locks set) {
+      return locks.computeIfAbsent(set.name(), this::locks);
+    }
     return result instanceof LeaderElection election
         ? elections.computeIfAbsent(election.name(), this::election)
         : result;
@@ -56,6 +67,14 @@ final class RestartableElections implements InvocationHandler {
     return proxy(
         LeaderElection.class,
         (proxy, method, arguments) -> forward(proxy, present.election(name), method, arguments));
+  }
+
+  private Locks locks(String name) {
+    Locks set =
+        proxy(
+            Locks.class,
+            (proxy, method, arguments) -> forward(proxy, present.locks(name), method, arguments));
+    return HAS_TRANSACTIONS ? new TransactionalLocks(set) : set;
   }
 
   private static <T> T proxy(Class<T> type, InvocationHandler handler) {

@@ -48,8 +48,11 @@ final class Jdbc {
 
   /** Rolls back, and returns whether the server has confirmed that. */
   static boolean hasRolledBack(Connection connection) {
-    rollback(connection);
     try {
+      if (connection.getAutoCommit()) {
+        return connection.isValid(ANSWER_SECONDS); // Hibernate has ended the transaction already.
+      }
+      rollback(connection);
       return !connection.isClosed();
     } catch (SQLException e) {
       return false;

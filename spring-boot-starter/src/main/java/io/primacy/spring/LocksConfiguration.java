@@ -1,0 +1,58 @@
+package io.primacy.spring;
+
+import io.primacy.election.Elections;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.util.ClassUtils;
+
+/** The beans for locks. An application that uses none of them is not affected. */
+@Configuration(proxyBeanMethods = false)
+class LocksConfiguration {
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(ConnectionHolder.class)
+  static class GuardConfiguration {
+
+    @Bean
+    @Lazy // It creates a table.
+    LockGuard primacyLockGuard(Elections elections, ListableBeanFactory beans) {
+      return new LockGuard(FencedDatabase.prepare(LockGuard.FEATURE, elections, beans));
+    }
+  }
+
+  /** Only on request, because it does not exclude the instances that use another registry. */
+  @Configuration(proxyBeanMethods = false)
+  @Conditional(RegistryIsWanted.class)
+  static class RegistryConfiguration {
+
+    @Bean
+    LockRegistry primacyLockRegistry(Elections elections) {
+      return new PrimacyLockRegistry(elections.locks(PrimacyLockRegistry.SET));
+    }
+  }
+
+  static final class RegistryIsWanted implements Condition {
+
+    @Override
+    public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+      boolean isWanted = PrimacyProperties.wantsLockRegistry(context.getEnvironment());
+      String type = "org.springframework.integration.support.locks.LockRegistry";
+      if (isWanted && !ClassUtils.isPresent(type, context.getClassLoader())) {
+        throw new StartupException(
+            PrimacyProperties.LOCK_REGISTRY
+                + " = true needs Spring Integration. Add the dependency"
+                + " org.springframework.integration:spring-integration-core.");
+      }
+      return isWanted;
+    }
+  }
+}

@@ -1,0 +1,121 @@
+package io.primacy.spring;
+
+import io.primacy.election.FencingToken;
+import io.primacy.election.HeldLock;
+import io.primacy.election.LockHolder;
+import io.primacy.election.Locks;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.locks.Lock;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Locks whose release waits for the end of the thread's transaction. A {@code @Transactional}
+ * method releases its locks before Spring commits, so the next holder would not see its writes.
+ */
+final class TransactionalLocks implements Locks {
+
+  private final Locks locks;
+  private final TransactionalKeys keys;
+
+  TransactionalLocks(Locks locks) {
+    this.locks = locks;
+    this.keys = new TransactionalKeys(locks);
+  }
+
+  static boolean isInTransaction() {
+    return TransactionSynchronizationManager.isSynchronizationActive()
+        && TransactionSynchronizationManager.isActualTransactionActive();
+  }
+
+  @Override
+  public String name() {
+    return locks.name();
+  }
+
+  @Override
+  public Optional<HeldLock> tryLock(Set<String> wanted, String owner, Duration wait)
+      throws InterruptedException {
+    return locks.tryLock(wanted, owner, wait).map(Held::new);
+  }
+
+  @Override
+  public CompletionStage<Optional<HeldLock>> tryLockAsync(
+      Set<String> wanted, String owner, Duration wait) {
+    return locks.tryLockAsync(wanted, owner, wait).thenApply(lock -> lock.map(Held::new));
+  }
+
+  @Override
+  public Lock asLock(String key) {
+    return keys.of(key);
+  }
+
+  private record Held(HeldLock lock) implements HeldLock {
+
+    @Override
+    public CompletionStage<Void> release() {
+      pinUntilTheTransactionEnds();
+      return lock.release();
+    }
+
+    @Override
+    public void close() {
+      pinUntilTheTransactionEnds();
+      lock.close();
+    }
+
+    private void pinUntilTheTransactionEnds() {
+      if (isInTransaction()) {
+        lock.pin()
+            .map(Unpin::new)
+            .ifPresent(TransactionSynchronizationManager::registerSynchronization);
+      }
+    }
+
+    @Override
+    public Set<String> keys() {
+      return lock.keys();
+    }
+
+    @Override
+    public boolean isHeld() {
+      return lock.isHeld();
+    }
+
+    @Override
+    public FencingToken token(String key) {
+      return lock.token(key);
+    }
+
+    @Override
+    public CompletionStage<End> ended() {
+      return lock.ended();
+    }
+
+    @Override
+    public LockHolder holder() {
+      return lock.holder();
+    }
+
+    @Override
+    public Optional<Pin> pin() {
+      return lock.pin();
+    }
+
+    @Override
+    public String toString() {
+      return lock.toString();
+    }
+  }
+
+  /** A guarded transaction has a pin of its own, which handles a commit with an unknown outcome. */
+  private record Unpin(HeldLock.Pin pin) implements TransactionSynchronization {
+    @Override
+    public void afterCompletion(int status) {
+      pin.close();
+    }
+  }
+}
