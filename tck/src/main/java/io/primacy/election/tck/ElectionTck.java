@@ -44,7 +44,8 @@ public abstract class ElectionTck {
           Callbacks.class,
           Recovery.class,
           Processes.class,
-          ShardGroups.class);
+          ShardGroups.class,
+          Locking.class);
 
   /** Starts the store or connects to it. The kit calls this method once and closes the result. */
   protected abstract BackendHarness harness() throws Exception;
@@ -124,4 +125,8 @@ public abstract class ElectionTck {
   @Nested
   @Execution(ExecutionMode.CONCURRENT)
   final class ShardGroups extends ShardRules {}
+
+  @Nested
+  @Execution(ExecutionMode.CONCURRENT)
+  final class Locking extends LockingRules {}
 }

@@ -12,6 +12,7 @@ import io.primacy.election.FencingToken;
 import io.primacy.election.HandoverOutcome;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
+import io.primacy.election.Locks;
 import io.primacy.election.Operations;
 import io.primacy.election.SessionView;
 import io.primacy.election.ShardGroup;
@@ -69,6 +70,11 @@ class MutantElections implements Elections {
   @Override
   public Shards shards(ShardGroup group, Function<String, ShardWorker> worker) {
     return right.shards(group, worker);
+  }
+
+  @Override
+  public Locks locks(String name) {
+    return right.locks(name);
   }
 
   @Override

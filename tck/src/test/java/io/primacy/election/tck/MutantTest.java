@@ -27,7 +27,7 @@ class MutantTest {
   private static final String STORE_RULES =
       "WRITE-*,VERSION-*,READ-*,HINT-*,KEY-*,CALL-*,CLOSE-*,FAULT-*";
   private static final String ELECTION_RULES =
-      "LEAD-*,TOKEN-*,STAND-*,HAND-*,ORDER-*,REAP-*,TELL-*,HEAL-*,MEND-*,PROC-*,SHARD-*";
+      "LEAD-*,TOKEN-*,STAND-*,HAND-*,ORDER-*,REAP-*,TELL-*,HEAL-*,MEND-*,PROC-*,SHARD-*,LOCK-*";
 
   private static final Map<String, String> LISTED = listed();
   private static final Logger LOGGER = Logger.getLogger("io.primacy");
@@ -62,7 +62,8 @@ class MutantTest {
             WaitingMutants.all(),
             RecoveryMutants.all(),
             ProcessMutants.all(),
-            ShardGroupMutants.all())
+            ShardGroupMutants.all(),
+            LockMutants.all())
         .flatMap(List::stream)
         .toList();
   }

@@ -11,6 +11,7 @@ import io.primacy.election.Directives.Directive;
 import io.primacy.election.ElectionView;
 import io.primacy.election.HandoverOutcome;
 import io.primacy.election.LeaderElection;
+import io.primacy.election.LockSetView;
 import io.primacy.election.NodeView;
 import io.primacy.election.Operations;
 import io.primacy.election.ReapOutcome;
@@ -120,6 +121,11 @@ final class OperatorMutants {
     @Override
     public CompletionStage<ElectionView> election(String name) {
       return right.election(name);
+    }
+
+    @Override
+    public CompletionStage<LockSetView> locks(String name) {
+      return right.locks(name);
     }
 
     @Override
