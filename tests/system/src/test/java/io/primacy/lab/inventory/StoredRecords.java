@@ -8,6 +8,7 @@ import io.primacy.election.Directives.Directive;
 import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.EndReason;
+import io.primacy.election.HeldLock;
 import io.primacy.election.JobRun;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
@@ -101,10 +102,22 @@ final class StoredRecords implements ElectionProvider {
         ledger.leadership().or(() -> second.election("ledger").leadership()).orElseThrow();
     ledger.jobs(Set.of("report")).replace(leadership, "report", Optional.empty(), run);
     time.advance(LONG);
+    first
+        .locks("coins")
+        .tryLockAsync(Set.of("coin-1"), "flow", LONG)
+        .thenAccept(StoredRecords::lose);
+    time.advance(LONG);
+    first.locks("coins").tryLockAsync(Set.of("coin-1"), "flow", LONG);
+    time.advance(LONG);
     first.closeAsync();
     second.closeAsync();
     time.advance(LONG);
     store.close();
+  }
+
+  /** Leaves a line about a lost generation, and makes the next claim name its own. */
+  private static void lose(Optional<HeldLock> lock) {
+    lock.flatMap(HeldLock::pin).ifPresent(HeldLock.Pin::abandon);
   }
 
   private void set(Operations operations, Directive directive) {
