@@ -17,7 +17,7 @@ expected=$(setting distributionSha512Sum)
 [[ $version && $expected ]] || die "mavenVersion or distributionSha512Sum is missing in $settings"
 
 if [[ ${JAVA_HOME:-} ]]; then
-  [[ -x $JAVA_HOME/bin/java ]] || die "JAVA_HOME is $JAVA_HOME, which holds no bin/java"
+  [[ -x $JAVA_HOME/bin/java ]] || die "JAVA_HOME is $JAVA_HOME, which does not contain bin/java"
 else
   command -v java >/dev/null || die 'no java found: install a JDK, 17 or newer, or set JAVA_HOME'
 fi

@@ -21,7 +21,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- Where the peers and the node ask for different ones. -->
+      <!-- Pins the versions on which the compared libraries and the node disagree. -->
       <dependency>
         <groupId>commons-io</groupId>
         <artifactId>commons-io</artifactId>
@@ -48,7 +48,7 @@
       <artifactId>primacy-election-zookeeper</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <!-- The peers, as they were released. -->
+    <!-- The libraries that Primacy is compared with, in their released versions. -->
     <dependency>
       <groupId>org.apache.curator</groupId>
       <artifactId>curator-recipes</artifactId>
@@ -69,7 +69,7 @@
       <groupId>com.zaxxer</groupId>
       <artifactId>HikariCP</artifactId>
     </dependency>
-    <!-- Curator asks for an older one. -->
+    <!-- Declared here because Curator depends on an older ZooKeeper. -->
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
@@ -91,7 +91,7 @@
       <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- What a ZooKeeper server needs in a test without installed backends. -->
+    <!-- A ZooKeeper server needs these in tests that run without installed backends. -->
     <dependency>
       <groupId>io.dropwizard.metrics</groupId>
       <artifactId>metrics-core</artifactId>
@@ -102,7 +102,8 @@
       <artifactId>snappy-java</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- The benchmarks start it with the class path in its folder. Named here so that it is built before. -->
+    <!-- The benchmarks start this application as a separate process. It is declared only so that Maven builds
+         it first. -->
     <dependency>
       <groupId>io.primacy</groupId>
       <artifactId>primacy-spring-application</artifactId>

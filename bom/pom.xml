@@ -91,7 +91,7 @@
           <artifactId>flatten-maven-plugin</artifactId>
           <version>${flatten-plugin.version}</version>
           <configuration>
-            <!-- Without the libraries that the parent manages. -->
+            <!-- Leaves out the third-party libraries that the parent manages. -->
             <pomElements>
               <dependencyManagement>interpolate</dependencyManagement>
               <dependencies>remove</dependencies>

@@ -55,7 +55,7 @@
   </build>
 
   <profiles>
-    <!-- Without tests, this module builds without the test support. -->
+    <!-- A build that skips the tests does not need the test support module. -->
     <profile>
       <id>test-support</id>
       <activation>

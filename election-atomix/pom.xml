@@ -30,7 +30,7 @@
       <groupId>io.atomix</groupId>
       <artifactId>atomix-raft</artifactId>
     </dependency>
-    <!-- Named here so that applications do not get the versions of 2018 that Atomix asks for. -->
+    <!-- Declared here so that applications do not get the 2018 versions that Atomix depends on. -->
     <dependency>
       <groupId>com.google.guava</groupId>
       <artifactId>guava</artifactId>
@@ -103,7 +103,7 @@
           </systemPropertyVariables>
         </configuration>
       </plugin>
-      <!-- A separate download, because this store is for maintenance only. -->
+      <!-- This store is in maintenance mode, so it is a separate download. -->
       <plugin>
         <artifactId>maven-assembly-plugin</artifactId>
         <executions>

@@ -32,7 +32,7 @@
       <groupId>com.fasterxml.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-yaml</artifactId>
     </dependency>
-    <!-- Jackson alone does not resolve the anchors in such a file. -->
+    <!-- Jackson alone does not resolve YAML anchors in a kubeconfig. -->
     <dependency>
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>

@@ -25,7 +25,7 @@
       <groupId>io.primacy</groupId>
       <artifactId>primacy-election-jdbc</artifactId>
     </dependency>
-    <!-- Applications have one of the two drivers. Nodes of their own get this one. -->
+    <!-- Applications bring either of the two drivers. Standalone nodes use this one. -->
     <dependency>
       <groupId>org.mariadb.jdbc</groupId>
       <artifactId>mariadb-java-client</artifactId>

@@ -15,7 +15,7 @@
   <properties>
     <tests.opens>--add-opens java.base/java.util=ALL-UNNAMED --add-opens java.base/java.util.concurrent.atomic=ALL-UNNAMED</tests.opens>
     <backends>${project.build.directory}/dist/backends</backends>
-    <!-- Not part of the distribution: for maintenance only. -->
+    <!-- Atomix is in maintenance mode, so it is not part of the distribution. -->
     <backends.atomix>${project.build.directory}/dist-atomix</backends.atomix>
     <backends.of.only.store>${backends}</backends.of.only.store>
     <tests.processes>2</tests.processes>
@@ -42,7 +42,8 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
-    <!-- For checks of health and the nearness to a database; DriverManager finds others beside them. -->
+    <!-- Drivers for health checks and database affinity. DriverManager also finds drivers that are put next
+         to them. -->
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
@@ -66,7 +67,7 @@
       <artifactId>prometheus-metrics-exposition-textformats</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <!-- Our libraries log through System.Logger, others through SLF4J: all of it ends in Logback. -->
+    <!-- Primacy logs through System.Logger and other libraries through SLF4J. Both are routed to Logback. -->
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-jdk-platform-logging</artifactId>
@@ -129,7 +130,7 @@
           <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
         </configuration>
         <executions>
-          <!-- The tests of the lab use those of the metrics. -->
+          <!-- The lab's tests reuse the test classes for metrics. -->
           <execution>
             <id>tests</id>
             <goals>
@@ -157,7 +158,8 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Before the tests: they meet the backends as the program does. The profiles say which ones. -->
+      <!-- Runs before the tests, so that they load the backends just as the program does. The profiles select
+           the backends. -->
       <plugin>
         <artifactId>maven-resources-plugin</artifactId>
         <executions>
@@ -176,7 +178,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Most tests that start processes wait for them. -->
+          <!-- Tests that start processes spend most of their time waiting, so several can run at once. -->
           <forkCount>3</forkCount>
           <systemPropertyVariables>
             <primacy.backends>${backends}${path.separator}${backends.atomix}</primacy.backends>
@@ -186,8 +188,8 @@
     </plugins>
   </build>
 
-  <!-- The node loads each backend at run time, from a folder with the libraries that it needs. They are dependencies only
-       so that Maven builds them first; nothing of them is on this module's class path. -->
+  <!-- The node loads each backend at run time, from a folder with the libraries that it needs. They are
+       dependencies only so that Maven builds them first; none of them is on this module's class path. -->
   <profiles>
     <!-- The fence is here because a test reads the classes of all modules. -->
     <profile>
@@ -331,7 +333,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- ./primacy demo builds only the store that it runs on. -->
+    <!-- Lets ./primacy build only the store that a command needs. -->
     <profile>
       <id>one-store</id>
       <activation>

@@ -29,7 +29,7 @@
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
     </dependency>
-    <!-- The compiler warns about annotations of the driver that it cannot read. -->
+    <!-- Without this, the compiler warns that it cannot read the driver's annotations. -->
     <dependency>
       <groupId>org.checkerframework</groupId>
       <artifactId>checker-qual</artifactId>

@@ -58,7 +58,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Most of the time is waiting for real clocks: two classes at once halve it. -->
+          <!-- The tests mostly wait in real time, so running two classes at once halves the duration. -->
           <forkCount>2</forkCount>
           <systemPropertyVariables>
             <java.util.logging.config.file>${project.basedir}/src/test/logging.properties</java.util.logging.config.file>

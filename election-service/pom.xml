@@ -22,7 +22,7 @@
       <groupId>io.primacy</groupId>
       <artifactId>primacy-election-api</artifactId>
     </dependency>
-    <!-- The client for time servers. -->
+    <!-- The NTP client. -->
     <dependency>
       <groupId>commons-net</groupId>
       <artifactId>commons-net</artifactId>

@@ -36,12 +36,12 @@
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
       <exclusions>
-        <!-- Only annotations. -->
+        <!-- It contains only annotations. -->
         <exclusion>
           <groupId>org.apache.yetus</groupId>
           <artifactId>audience-annotations</artifactId>
         </exclusion>
-        <!-- OpenSSL for five platforms. The client uses the TLS of Java. -->
+        <!-- This is OpenSSL for five platforms. The client uses the JDK's TLS instead. -->
         <exclusion>
           <groupId>io.netty</groupId>
           <artifactId>netty-tcnative-boringssl-static</artifactId>
@@ -54,7 +54,8 @@
       <artifactId>primacy-tck</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- What a ZooKeeper server needs beyond what its client brings: tests and the demo run one. -->
+    <!-- The ZooKeeper server needs these in addition to the client's dependencies. The tests and the demo run
+         one. -->
     <dependency>
       <groupId>io.dropwizard.metrics</groupId>
       <artifactId>metrics-core</artifactId>

@@ -71,7 +71,7 @@
       <groupId>com.mysql</groupId>
       <artifactId>mysql-connector-j</artifactId>
     </dependency>
-    <!-- Its proxy, its list of faults and its history checker. -->
+    <!-- The lab uses the kit's proxy, fault list and history checker. -->
     <dependency>
       <groupId>io.primacy</groupId>
       <artifactId>primacy-tck</artifactId>
@@ -141,7 +141,7 @@
   </build>
 
   <profiles>
-    <!-- The launcher builds without tests; then there is no such jar. -->
+    <!-- This test jar does not exist when the launcher builds, because the launcher skips the tests. -->
     <profile>
       <id>tests-of-the-node</id>
       <activation>

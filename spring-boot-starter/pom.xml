@@ -16,7 +16,7 @@
     <japicmp.skip>false</japicmp.skip>
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot-4.version>4.2.0</spring-boot-4.version>
-    <!-- As Spring Boot 3.5 has them. -->
+    <!-- The versions that Spring Boot 3.5 uses. -->
     <logback.version>1.5.34</logback.version>
     <mariadb-driver.version>3.5.8</mariadb-driver.version>
     <micrometer.version>1.15.12</micrometer.version>
@@ -74,7 +74,7 @@
       <artifactId>spring-boot-actuator-autoconfigure</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- The compiler warns about annotations of the actuator that it cannot read. -->
+    <!-- Without this, the compiler warns that it cannot read the actuator's annotations. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-annotations</artifactId>
@@ -85,7 +85,7 @@
       <artifactId>micrometer-core</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- The health indicators of Spring Boot 4 have another package. Not for tests with 3.5. -->
+    <!-- Spring Boot 4 moved the health indicators to another package. The tests with 3.5 must not see it. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-health</artifactId>
@@ -156,7 +156,8 @@
       <artifactId>primacy-election-kubernetes</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- A test runs its commands as another process. Named here so that it is built before. -->
+    <!-- A test runs the node's commands in a separate process. It is declared only so that Maven builds it
+         first. -->
     <dependency>
       <groupId>io.primacy</groupId>
       <artifactId>primacy-election-node</artifactId>

@@ -39,7 +39,7 @@
   </dependencies>
 
   <build>
-    <!-- Reports say what each rule demands and what it is known to catch. -->
+    <!-- The reports quote the specification to say what each rule requires. -->
     <resources>
       <resource>
         <directory>src/main/resources</directory>
@@ -51,7 +51,7 @@
         </includes>
         <targetPath>io/primacy/election/tck</targetPath>
       </resource>
-      <!-- Each project for a new store contains the examples. -->
+      <!-- Every generated store project contains the examples. -->
       <resource>
         <directory>${project.basedir}/../examples</directory>
         <includes>
@@ -80,7 +80,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- The modules of the stores wait for these tests. -->
+          <!-- The store modules cannot start until these tests are done, so they run in two JVMs. -->
           <forkCount>2</forkCount>
         </configuration>
       </plugin>
@@ -113,7 +113,7 @@
   </build>
 
   <profiles>
-    <!-- Without tests, this module builds without the test support. -->
+    <!-- A build that skips the tests does not need the test support module. -->
     <profile>
       <id>test-support</id>
       <activation>

@@ -17,7 +17,7 @@
     <not.published>true</not.published>
   </properties>
 
-  <!-- The libraries of jetcd ask for different versions of these. -->
+  <!-- Pins the versions on which jetcd's dependencies disagree. -->
   <dependencyManagement>
     <dependencies>
       <dependency>

@@ -13,7 +13,7 @@ apiVersion: v1
 kind: Service
 metadata: { name: payments-leader }
 spec:
-  # No selector: with one, Kubernetes would add all pods.
+  # There is no selector, because Kubernetes would then add every pod.
   ports:
     - { name: http, port: 80 }
 ---
@@ -25,7 +25,7 @@ metadata:
     kubernetes.io/service-name: payments-leader
     endpointslice.kubernetes.io/managed-by: primacy.io
 addressType: IPv4
-# The name is that of the Service's port, and the number that of the container's.
+# The name must match the Service's port, and the number must match the container's port.
 ports:
   - { name: http, port: 8080 }
 # The leader writes the endpoints. If this file listed them, applying it again would remove the leader.

@@ -21,7 +21,8 @@ spec:
       labels: { app.kubernetes.io/name: payments }
     spec:
       serviceAccountName: payments
-      # On SIGTERM, running methods of the leader finish (at most 10 s by default), then requests (30 s).
+      # On SIGTERM, the leader first finishes its running methods (at most 10 s by default), then its requests
+      # (30 s).
       # Increase this together with primacy.election.timing.drain-limit.
       terminationGracePeriodSeconds: 60
       # The loss of one machine must not stop both instances.
@@ -54,7 +55,7 @@ spec:
             timeoutSeconds: 5
           resources:
             requests: { cpu: 250m, memory: 512Mi }
-            # No limit for the processor: it would suspend the leader, for longer than its lease in the worst case.
+            # There is no CPU limit, because throttling could stall the leader for longer than its lease.
             limits: { memory: 512Mi }
 ---
 apiVersion: policy/v1
@@ -62,7 +63,7 @@ kind: PodDisruptionBudget
 metadata:
   name: payments
 spec:
-  # While a machine is emptied for maintenance, one instance continues.
+  # One instance keeps running while a machine is drained for maintenance.
   maxUnavailable: 1
   selector:
     matchLabels: { app.kubernetes.io/name: payments }

@@ -18,7 +18,8 @@ spec:
     metadata:
       labels: { app.kubernetes.io/name: payments }
     spec:
-      # On SIGTERM, running methods of the leader finish (at most 10 s by default), then requests (30 s).
+      # On SIGTERM, the leader first finishes its running methods (at most 10 s by default), then its requests
+      # (30 s).
       # Increase this together with primacy.election.timing.drain-limit.
       terminationGracePeriodSeconds: 60
       # The loss of one machine must not stop both instances.
@@ -32,8 +33,8 @@ spec:
         - name: payments
           image: registry.example.com/payments:1.0.0
           env:
-            # Name all servers of the database. Do not set PRIMACY_ELECTION_NODE to the name of the pod: each pod takes
-            # the lowest free name, payments-1 or payments-2, and logs it.
+            # List all database servers. Do not set PRIMACY_ELECTION_NODE to the pod name: each pod takes the
+            # lowest free name, payments-1 or payments-2, and logs it.
             - { name: SPRING_DATASOURCE_URL, value: "jdbc:postgresql://db1,db2/payments?targetServerType=primary" }
             - { name: SPRING_DATASOURCE_USERNAME, value: payments }
             - name: SPRING_DATASOURCE_PASSWORD
@@ -56,7 +57,7 @@ spec:
             timeoutSeconds: 5
           resources:
             requests: { cpu: 250m, memory: 512Mi }
-            # No limit for the processor: it would suspend the leader, for longer than its lease in the worst case.
+            # There is no CPU limit, because throttling could stall the leader for longer than its lease.
             limits: { memory: 512Mi }
 ---
 apiVersion: policy/v1
@@ -64,7 +65,7 @@ kind: PodDisruptionBudget
 metadata:
   name: payments
 spec:
-  # While a machine is emptied for maintenance, one instance continues.
+  # One instance keeps running while a machine is drained for maintenance.
   maxUnavailable: 1
   selector:
     matchLabels: { app.kubernetes.io/name: payments }

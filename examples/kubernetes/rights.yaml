@@ -1,4 +1,4 @@
-# The rights for elections in Lease objects (docs/stores/kubernetes.md), in the namespace of the application:
+# Permissions for elections in Lease objects (docs/stores/kubernetes.md). Apply them in the application's namespace:
 #
 #   kubectl apply -f rights.yaml
 #
@@ -40,5 +40,5 @@ metadata: { name: payments-elections }
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: primacy-node }
 subjects:
   - { kind: ServiceAccount, name: payments }
-# Bind people with the name that 'kubectl auth whoami' prints:
+# To add a person, use the name that 'kubectl auth whoami' prints:
 #  - { kind: User, name: alice, apiGroup: rbac.authorization.k8s.io }

@@ -1,5 +1,5 @@
 # Primacy as a sidecar, for a program in any language (docs/stores/kubernetes.md). Needs Kubernetes 1.29 or later.
-# Before each piece of work, the program asks http://127.0.0.1:8440/leader: 200 means that its pod leads.
+# Before each unit of work, the program calls http://127.0.0.1:8440/leader: 200 means that its pod leads.
 #
 #   kubectl apply -f rights.yaml -f leader-service.yaml -f sidecar.yaml
 apiVersion: v1
@@ -18,7 +18,7 @@ data:
       }
       elections = [ { name = payments } ]
 
-      # The pod leads only while its program accepts connections. So close the port only after the work has ended.
+      # The pod leads only while its program accepts connections, so finish the work before closing the port.
       health.checks.program { type = tcp, address = "127.0.0.1:8080", every = 2s, timeout = 1s }
 
       # The kubelet's probes come from outside the pod.
@@ -48,7 +48,7 @@ spec:
         # With this restartPolicy, the sidecar starts before the program, and stops after it.
         - name: primacy
           restartPolicy: Always
-          # 'packaging/build --image' builds it.
+          # Build this image with 'packaging/build --image'.
           image: registry.example.com/primacy:0.1.0
           args: [run, --config, /etc/primacy/node.conf]
           env:
@@ -69,7 +69,7 @@ spec:
             timeoutSeconds: 5
           resources:
             requests: { cpu: 100m, memory: 256Mi }
-            # No limit for the processor: it would suspend the leader, for longer than its lease in the worst case.
+            # There is no CPU limit, because throttling could stall the leader for longer than its lease.
             limits: { memory: 256Mi }
       containers:
         - name: payments

@@ -17,7 +17,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <not.published>true</not.published>
     <spring-boot.version>3.5.16</spring-boot.version>
-    <!-- As Spring Boot 3.5 has them. -->
+    <!-- The versions that Spring Boot 3.5 uses. -->
     <logback.version>1.5.34</logback.version>
     <micrometer.version>1.15.12</micrometer.version>
     <slf4j.version>2.0.18</slf4j.version>
@@ -45,7 +45,7 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-jdbc</artifactId>
     </dependency>
-    <!-- A peer, as it was released. -->
+    <!-- A library that Primacy is compared with, in its released version. -->
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-spring</artifactId>

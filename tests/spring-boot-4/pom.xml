@@ -17,7 +17,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <not.published>true</not.published>
     <spring-boot.version>4.2.0</spring-boot.version>
-    <!-- As Spring Boot 4 has them. -->
+    <!-- The versions that Spring Boot 4 uses. -->
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <logback.version>1.6.6</logback.version>
@@ -25,7 +25,7 @@
     <micrometer.version>1.18.0</micrometer.version>
     <mysql-driver.version>26.10.0</mysql-driver.version>
     <tests.processes>2</tests.processes>
-    <!-- They take long, and run with Spring Boot 3.5 in every build. -->
+    <!-- These tests are slow, and every build already runs them with Spring Boot 3.5. -->
     <tests.excluded>%regex[.*(DocumentationTest|FencedTransactionsTest|RolloutTest).*]</tests.excluded>
   </properties>
 
@@ -126,7 +126,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- The tests read files of the project in the folder above. -->
+          <!-- The tests read project files relative to the parent folder. -->
           <workingDirectory>${project.basedir}/..</workingDirectory>
           <excludes>
             <exclude>${tests.excluded}</exclude>

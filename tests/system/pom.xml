@@ -25,7 +25,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- Where the libraries of the tests and the node ask for different ones. -->
+      <!-- Pins the versions on which the test libraries and the node disagree. -->
       <dependency>
         <groupId>commons-io</groupId>
         <artifactId>commons-io</artifactId>
@@ -48,7 +48,8 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- A test reads its classes. Named here so that it is built before; nothing of it is on the class path. -->
+    <!-- A test reads its class files. It is declared only so that Maven builds it first, and is not on the
+         class path. -->
     <dependency>
       <groupId>io.primacy</groupId>
       <artifactId>primacy-spring-boot-starter</artifactId>
@@ -88,7 +89,7 @@
       <artifactId>snakeyaml</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Knows the fields of examples/kubernetes. -->
+    <!-- Used to check the fields in examples/kubernetes. -->
     <dependency>
       <groupId>io.fabric8</groupId>
       <artifactId>kubernetes-model-apps</artifactId>
@@ -134,7 +135,7 @@
               <groups>smoke</groups>
               <forkCount>1</forkCount>
               <failIfNoTests>true</failIfNoTests>
-              <!-- Each store mostly waits for a lease to end. -->
+              <!-- The stores are tested in parallel, because each test mostly waits for a lease to expire. -->
               <properties>
                 <configurationParameters>
                   junit.jupiter.execution.parallel.enabled = true

@@ -1,14 +1,14 @@
 -- Lets each guarded transaction lock a row of its own, so that the fence creates no MultiXacts.
 -- For PostgreSQL 10 and later. JdbcFence.migrate applies this if its role owns primacy_fence.
 -- Otherwise, run it as the owner after V1__primacy_fence.sql, or add it to your migrations.
--- It can be repeated, and is safe while nodes of any version run.
+-- It is idempotent, and safe to run while nodes of any version are running.
 do $script$
 declare
   fence pg_class;
   home text;
   writer text;
 begin
-  -- One script at a time. This delays new leaders, but not the transactions of a leader.
+  -- Serializes runs of this script. The lock delays new leaders, but not a leader's transactions.
   lock table primacy_fence in share row exclusive mode;
   select * into fence from pg_class where oid = 'primacy_fence'::regclass;
   home := fence.relnamespace::regnamespace::text;
@@ -22,7 +22,7 @@ begin
     comment on table %1$s.primacy_fence_slot is
       'Rows that guarded transactions lock instead of the row in primacy_fence';
 
-    -- Runs with the rights of the owner, so that a role with rights on primacy_fence alone can enter.
+    -- Runs as the owner, so that a new leader needs privileges only on primacy_fence.
     create or replace function %1$s.primacy_fence_revoke_slots() returns trigger
     language plpgsql security definer set search_path = pg_catalog, pg_temp as $function$
     declare
@@ -47,7 +47,7 @@ begin
     alter function %1$s.primacy_fence_revoke_slots() owner to %2$s
   $$, home, fence.relowner::regrole);
 
-  -- Only if necessary, because this waits for all transactions that hold a slot.
+  -- Changes the owner only if necessary, because that waits for all transactions that hold a slot.
   if fence.relowner <> (
     select relowner from pg_class where oid = (home || '.primacy_fence_slot')::regclass
   ) then
@@ -61,7 +61,7 @@ begin
       'create trigger primacy_fence_revoke_slots after update or delete on primacy_fence'
         || ' for each row execute procedure %s.primacy_fence_revoke_slots()', home);
   end if;
-  -- Even in a session with session_replication_role = replica.
+  -- The trigger must fire even in a session with session_replication_role = replica.
   alter table primacy_fence enable always trigger primacy_fence_revoke_slots;
 
   for writer in

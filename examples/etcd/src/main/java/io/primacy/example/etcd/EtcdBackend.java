@@ -45,7 +45,7 @@ import java.util.function.Function;
 /** Reads, writes and watches records in etcd. One watch reports the changes of all records. */
 final class EtcdBackend implements ElectionBackend {
 
-  private static final int LONGEST_SILENCE = 4; // Call timeouts.
+  private static final int LONGEST_SILENCE = 4; // In call timeouts.
 
   private final List<URI> endpoints;
   private final String prefix;
@@ -109,8 +109,8 @@ final class EtcdBackend implements ElectionBackend {
   }
 
   /*
-   * After each failed attempt to connect, gRPC pauses longer, up to two minutes. It also notices
-   * late that a firewall has dropped a connection. A new client connects at once.
+   * gRPC backs off for up to two minutes between connection attempts, and is slow to notice that a
+   * firewall has dropped a connection. A new client connects immediately.
    */
   private synchronized void replaceSilentClient() {
     long silence = time.nanoTime() - lastAnswer;
@@ -156,7 +156,7 @@ final class EtcdBackend implements ElectionBackend {
     return watchers.add(prefix + key, hint);
   }
 
-  /* Without a leader, a server would accept the watch and report nothing. */
+  /* The watch requires a leader, because a server without one would silently report nothing. */
   private void watch(Client watching) {
     if (!closed && watching == client) {
       WatchOption option =
@@ -171,7 +171,7 @@ final class EtcdBackend implements ElectionBackend {
     }
   }
 
-  /* The first response after each connection has no events: changes may have been missed. */
+  /* The first response on each connection has no events, and changes may have been missed. */
   private void changed(WatchResponse response) {
     if (response.getEvents().isEmpty()) {
       watchers.hintAll();
@@ -184,7 +184,7 @@ final class EtcdBackend implements ElectionBackend {
     }
   }
 
-  /* jetcd continues a watch after a lost connection, but ends it after other errors. */
+  /* jetcd resumes a watch after a lost connection, but closes it after any other error. */
   private void watchAgain(Client watching) {
     if (!closed) {
       loop.schedule(callTimeout, () -> watch(watching));
@@ -194,7 +194,7 @@ final class EtcdBackend implements ElectionBackend {
   @Override
   public void close() {
     synchronized (this) {
-      closed = true; // From now on, no client replaces this one.
+      closed = true; // The client is no longer replaced after this.
     }
     watchers.clear();
     calls.close("etcd-close", client::close);
@@ -205,8 +205,8 @@ final class EtcdBackend implements ElectionBackend {
   }
 
   /**
-   * Ends each call on time. Without a deadline, a write waits for a connection and can take effect
-   * long after its outcome was reported as unknown. A watch has no end.
+   * Sets a deadline on every call except watches. Without one, a write would wait for a connection
+   * and could take effect long after its outcome was reported as unknown.
    */
   private record Deadline(Duration limit) implements ClientInterceptor {
 

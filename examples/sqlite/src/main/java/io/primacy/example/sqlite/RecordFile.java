@@ -19,9 +19,9 @@ import org.sqlite.SQLiteConfig;
 final class RecordFile implements RecordConnection {
 
   /*
-   * The version of a record is the number of its row. AUTOINCREMENT never uses a number twice in
-   * the life of the file, even after the row was deleted, and a replaced row gets a new number. So
-   * versions increase with every write, across restarts and deletions by an operator.
+   * * A record's version is its row id. AUTOINCREMENT never reuses an id in the same file, even
+   * after the row was deleted, and a replaced row gets a new id. So versions increase with every
+   * write, across restarts and deletions by an operator.
    */
   private static final String SCHEMA =
       "CREATE TABLE IF NOT EXISTS record (version INTEGER PRIMARY KEY AUTOINCREMENT,"

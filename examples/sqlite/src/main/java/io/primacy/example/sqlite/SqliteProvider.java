@@ -47,7 +47,7 @@ public final class SqliteProvider implements ElectionProvider {
       throw new BackendException(
           "Cannot use election.sqlite.file = " + file + ". Write a file in a writable directory.");
     }
-    // A write waits for a lock at most twice, when it opens the file and when it begins.
+    // A write waits for a lock at most twice: to open the file, and to begin its transaction.
     Duration lockTimeout = context.callTimeout().dividedBy(3);
     return new BlockingBackend(
         context,

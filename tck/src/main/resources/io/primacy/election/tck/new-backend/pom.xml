@@ -7,9 +7,9 @@
 
   <properties>
     <primacy.version>@version@</primacy.version>
-    <!-- Write * when the store is complete. Then each build certifies it with all rules. -->
+    <!-- Change this to * when the store is complete. Each build then certifies it with all rules. -->
     <tck.rules>READ-1</tck.rules>
-    <!-- The command of mvn exec:java: lists the stores in target/backends. -->
+    <!-- The command that mvn exec:java runs. The default lists the stores in target/backends. -->
     <exec.args>backends</exec.args>
 
     <maven.compiler.release>17</maven.compiler.release>
@@ -47,12 +47,12 @@
         <version>3.5.4</version>
         <configuration>
           <failIfNoTests>true</failIfNoTests>
-          <!-- Without the number of tests in each class: Surefire counts tests that run at the same time for the wrong
+          <!-- Hides the test count per class, because Surefire attributes concurrent tests to the wrong
                class. The total at the end is correct. -->
           <statelessTestsetInfoReporter implementation="org.apache.maven.plugin.surefire.extensions.junit5.JUnit5StatelessTestsetInfoReporter">
             <disable>true</disable>
           </statelessTestsetInfoReporter>
-          <!-- To target/surefire-reports. -->
+          <!-- Test output goes to target/surefire-reports. -->
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <systemPropertyVariables>
             <tck.rules>${tck.rules}</tck.rules>
@@ -60,7 +60,8 @@
           </systemPropertyVariables>
         </configuration>
       </plugin>
-      <!-- Creates the folder target/backends/shelf, which a node can load: the jar of the store and those that it needs. -->
+      <!-- Creates the folder target/backends/shelf, which a node can load: the store's jar and its
+           dependencies. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <version>3.5.0</version>
@@ -84,7 +85,7 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <!-- The node has these. -->
+              <!-- The node already provides these. -->
               <excludeArtifactIds>primacy-election-api,slf4j-api</excludeArtifactIds>
               <outputDirectory>${project.build.directory}/backends/shelf</outputDirectory>
             </configuration>
