@@ -73,7 +73,7 @@ final class SpringEndpoint {
     try {
       Constructor<?> status =
           loader
-              .loadClass("io.primacy.spring.JobRunner$Status")
+              .loadClass("io.primacy.spring.JobStatus")
               .getDeclaredConstructor(String.class, Optional.class, long.class, long.class);
       status.setAccessible(true);
       return status.newInstance("report", Optional.of(run), 2L, 2L);
