@@ -4,7 +4,7 @@ import io.primacy.election.ElectionException;
 import io.primacy.election.JobRun;
 import io.primacy.election.Leadership;
 import io.primacy.election.spi.TimeSource;
-import io.primacy.spring.JobContext.Situation;
+import io.primacy.spring.JobHost.Situation;
 import io.primacy.spring.JobRules.Decision;
 import io.primacy.spring.JobRules.Memory;
 import io.primacy.spring.JobRules.Outcome;
@@ -35,7 +35,7 @@ final class Job {
   static final long RETRY = Duration.ofSeconds(10).toMillis();
 
   private final String name;
-  private final JobContext context;
+  private final JobHost host;
   private final LeaderMethods methods;
   private final TimeSource time;
   private volatile Definition definition;
@@ -58,11 +58,11 @@ final class Job {
       String name,
       JobRules rules,
       SpringTask task,
-      JobContext context,
+      JobHost host,
       LeaderMethods methods,
       TimeSource time) {
     this.name = name;
-    this.context = context;
+    this.host = host;
     this.methods = methods;
     this.time = time;
     this.definition = define(rules, task);
@@ -99,7 +99,7 @@ final class Job {
     if (busy.get() || job.handle().isDone() || job.handle().isSubmitted()) {
       return;
     }
-    Situation now = context.situation(name, job.since()).orElse(null);
+    Situation now = host.situation(name, job.since()).orElse(null);
     if (now == null || isPausedAfterFailure(now.leadership())) {
       return;
     }
@@ -107,7 +107,7 @@ final class Job {
     long wait = decision.nextAt() - now.moment().now();
     if (decision.runs() || !decision.last().equals(now.stored())) {
       job.handle().submit(this::attempt, 0);
-    } else if (wait <= JobContext.CHECK_EVERY) {
+    } else if (wait <= JobHost.CHECK_EVERY) {
       job.handle().submit(this::attempt, wait + 1); // The two clocks round differently.
     }
   }
@@ -135,7 +135,7 @@ final class Job {
 
   private void attempt(Leadership leadership) {
     Definition job = definition;
-    Situation now = context.situation(name, job.since()).orElse(null);
+    Situation now = host.situation(name, job.since()).orElse(null);
     if (now == null
         || job.handle().isDone()
         || !now.leadership().token().equals(leadership.token())) {
@@ -155,7 +155,7 @@ final class Job {
     }
     failure = null;
     written = Optional.of(new Memory(leadership.token().value(), next));
-    decision.notices().forEach(notice -> log(name, context, notice));
+    decision.notices().forEach(notice -> log(name, host, notice));
     if (decision.runs()) {
       Run run = new Run(leadership, job.rules(), next);
       lastRun = run;
@@ -216,8 +216,7 @@ final class Job {
       if (!leadership.isHeld()) {
         return CompletableFuture.completedStage(reportUnrecorded("The leadership has ended."));
       }
-      return context
-          .history()
+      return host.history()
           .replace(leadership, name, Optional.of(begun), withEnd(begun))
           .handle((stored, why) -> why == null || reportUnrecorded(why.getMessage()));
     }
@@ -228,7 +227,7 @@ final class Job {
           "The store does not contain the outcome of job {0} of {1}, so another leader"
               + " would report this run as unfinished. {2}",
           name,
-          context.election(),
+          host.election(),
           why);
       return false;
     }
@@ -236,10 +235,9 @@ final class Job {
 
   /** Replaces the job's record. Returns false if the store did not contain the expected run. */
   private boolean replace(Leadership leadership, Optional<JobRun> expected, JobRun run) {
-    Duration limit = context.timing().callTimeout().multipliedBy(20);
+    Duration limit = host.timing().callTimeout().multipliedBy(20);
     try {
-      return context
-          .history()
+      return host.history()
           .replace(leadership, name, expected, run)
           .toCompletableFuture()
           .get(limit.toNanos(), TimeUnit.NANOSECONDS)
@@ -263,19 +261,19 @@ final class Job {
           "Job {0} of {1} {2}, because the store cannot be changed. Primacy keeps retrying."
               + " {3}",
           name,
-          context.election(),
+          host.election(),
           due ? "is due and does not begin" : "is not recorded",
           why.getMessage());
     }
     failure = new Failure(leadership, time.nanoTime());
   }
 
-  static void log(String name, JobContext context, JobRules.Notice notice) {
+  static void log(String name, JobHost host, JobRules.Notice notice) {
     LOG.log(
         notice.warning() ? Level.WARNING : Level.INFO,
         "Job {0} of {1}: {2}",
         name,
-        context.election(),
+        host.election(),
         notice.text());
   }
 
@@ -297,7 +295,7 @@ final class Job {
   }
 
   private Optional<JobRun> stored() {
-    return context.history().latest().map(all -> all.get(name));
+    return host.history().latest().map(all -> all.get(name));
   }
 
   private long millisSince(long nanoTime) {

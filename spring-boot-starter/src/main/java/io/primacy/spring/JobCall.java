@@ -115,7 +115,7 @@ final class JobCall {
     while (!recorded.isDone() && (!hasEnded() || leadership.isHeld())) {
       poll();
       try {
-        recorded.get(JobContext.CHECK_EVERY, TimeUnit.MILLISECONDS);
+        recorded.get(JobHost.CHECK_EVERY, TimeUnit.MILLISECONDS);
       } catch (ExecutionException | TimeoutException e) {
         // The loop condition handles both cases, and the job logs a failure.
       }

@@ -49,7 +49,8 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
    * @param startedFor how long ago the application scheduled the job
    * @param afterUnrecorded whether earlier leaders may have run jobs without recording them, as the
    *     first Primacy versions did
-   * @param failover how long a failover can take; a cron job that is at most this late still runs
+   * @param failover how long a failover can take; a cron run that was due at most this long before
+   *     this leadership began still starts
    * @param recoveredAt when the store was last recovered; it may have lost runs before that time
    */
   record Moment(
@@ -252,12 +253,13 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
     }
 
     /*
-     * Decides for a job without a record. An initial delay of a whole period or more applies only
+     * Decides for a job without a record. A cron time before this leadership is neither run nor
+     * counted as missed, because the job may not have existed then. An initial delay of a whole period or more applies only
      * to the very first run, so the job runs even if no instance lives that long.
      */
     Decision first() {
       if (!(schedule instanceof Every every)) {
-        return cron(found(leadingSince));
+        return cron(neverRun(leadingSince));
       }
       boolean isWholePeriod = every.initialDelay() >= every.period();
       long first = isWholePeriod ? now + every.initialDelay() - moment.startedFor() : notBefore;
@@ -275,10 +277,10 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
       }
       return first <= now && !isWholePeriod
           ? start(Result.RUNNING, 0, now)
-          : later(found(Math.max(0, first - every.period())), first);
+          : later(neverRun(Math.max(0, first - every.period())), first);
     }
 
-    private JobRun found(long settledAt) {
+    private JobRun neverRun(long settledAt) {
       return settle(
           new JobRun(moment.node(), moment.token(), 0, Result.WAITING, 0, 0, 0), 0, settledAt);
     }
@@ -417,6 +419,10 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
       return schedule.next(Math.max(run.settledAt(), leadingSince - moment.failover() - 1));
     }
 
+    /*
+     * A run that fell due during this leadership starts however late it is. If several are due, one
+     * run replaces them all.
+     */
     private Decision cron(JobRun run) {
       Times due = times(run.settledAt(), now);
       if (due.count() == 0) {

@@ -37,9 +37,10 @@ import org.springframework.core.NestedExceptionUtils;
 /**
  * While this instance leads, checks several times a second which of an election's jobs are due, and
  * hands them to the application's scheduler. No check depends on an earlier one, so a wake-up
- * cannot be lost. The checks have their own thread, because a long job can occupy the scheduler.
+ * cannot be lost. The checks have their own thread, because a long job can occupy the scheduler. It
+ * is {@link Job} that calls the method.
  */
-final class JobRunner implements Component, JobContext {
+final class JobRunner implements Component, JobHost {
 
   private static final Logger LOG = System.getLogger(JobRunner.class.getName());
 
@@ -60,8 +61,11 @@ final class JobRunner implements Component, JobContext {
     final long since = time.nanoTime();
     final ScheduledExecutorService checks = StarterThreads.scheduler("jobs-" + election);
 
-    /* The time of the last recovery of the store. No job runs before it is known. */
-    volatile @Nullable CompletableFuture<Optional<Instant>> recovery;
+    /*
+     * The first read of the last runs in this leadership. No job runs before it has succeeded. Its
+     * result is the time of the last recovery of the store.
+     */
+    volatile @Nullable CompletableFuture<Optional<Instant>> firstRead;
 
     /* Accessed only by the thread that runs the checks. */
     long askedAt;
@@ -215,7 +219,7 @@ final class JobRunner implements Component, JobContext {
   }
 
   private void readStore(Term present) {
-    CompletableFuture<Optional<Instant>> asked = present.recovery;
+    CompletableFuture<Optional<Instant>> asked = present.firstRead;
     if (asked != null
         && !(asked.isCompletedExceptionally() && millisSince(present.askedAt) >= Job.RETRY)) {
       return;
@@ -223,7 +227,7 @@ final class JobRunner implements Component, JobContext {
     boolean isFirst = asked == null;
     present.askedAt = time.nanoTime();
     CompletableFuture<Optional<Instant>> answer = history().refresh().toCompletableFuture();
-    present.recovery = answer;
+    present.firstRead = answer;
     answer.whenComplete(
         (recoveredAt, failure) -> {
           if (failure == null) {
@@ -241,11 +245,11 @@ final class JobRunner implements Component, JobContext {
   @Override
   public Optional<Situation> situation(String job, long scheduledAt) {
     Term present = term;
-    CompletableFuture<Optional<Instant>> recovery = present == null ? null : present.recovery;
+    CompletableFuture<Optional<Instant>> firstRead = present == null ? null : present.firstRead;
     if (present == null
-        || recovery == null
-        || !recovery.isDone()
-        || recovery.isCompletedExceptionally()) {
+        || firstRead == null
+        || !firstRead.isDone()
+        || firstRead.isCompletedExceptionally()) {
       return Optional.empty();
     }
     Leadership leadership = present.leadership;
@@ -265,7 +269,7 @@ final class JobRunner implements Component, JobContext {
             scheduledFor,
             isAfterUnrecorded(view.get(), runs.get().values()),
             failover(timing()).toMillis(),
-            recovery.join());
+            firstRead.join());
     return Optional.of(new Situation(leadership, moment, Optional.ofNullable(runs.get().get(job))));
   }
 

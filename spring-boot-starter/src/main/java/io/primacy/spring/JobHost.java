@@ -7,8 +7,8 @@ import io.primacy.election.Timing;
 import io.primacy.spring.JobRules.Moment;
 import java.util.Optional;
 
-/** What a {@link Job} needs to know about its election. */
-interface JobContext {
+/** What a {@link Job} needs from the {@link JobRunner} of its election. */
+interface JobHost {
 
   /** The time between two checks. It does not delay a job: each check looks this far ahead. */
   long CHECK_EVERY = 250;
