@@ -525,8 +525,7 @@ public final class BlockingBackend implements ElectionBackend {
       Map<String, CompletableFuture<WriteOutcome>> results = new HashMap<>();
       awaitRenewal();
       synchronized (BlockingBackend.this) {
-        slow.nextBatch(writes.values(), MAX_BATCH)
-            .forEach(write -> batch.put(write.path, write));
+        slow.nextBatch(writes.values(), MAX_BATCH).forEach(write -> batch.put(write.path, write));
         // A second write of the same record waits for the next batch.
         writes.forEach(
             (result, write) -> {

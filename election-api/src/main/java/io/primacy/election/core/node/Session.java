@@ -41,6 +41,12 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>{@link SentWrites} knows when each write was sent, {@link SessionLease} turns a confirmed
  * write into a lease, and {@link RenewalPace} sets the length of the next lease.
+ *
+ * <p>If a renewal gets no answer in time, {@link RecordClient#renew} reports an unknown outcome,
+ * and the session sends another one that expects the same version, so at most one of them takes
+ * effect. Either the late answer or the conflict of the retry then reaches {@link #recordSeen}, and
+ * the sequence number in the record shows which write it was. The lease counts from when that write
+ * was sent. If the lease has expired by then, the session is lost even though the write succeeded.
  */
 final class Session implements RecordClient.Listener<SessionRecord> {
 
@@ -414,7 +420,7 @@ final class Session implements RecordClient.Listener<SessionRecord> {
 
   @Override
   public void outcomeUnknown(long expectedVersion) {
-    mustRead = true;
+    mustRead = true; // Matters only without an open session. An open one retries without a read.
     renewDue = record.readyAt();
   }
 

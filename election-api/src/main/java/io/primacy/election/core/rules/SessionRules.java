@@ -37,7 +37,9 @@ public record SessionRules(
    * @param lostIncarnation the last session of this process that is over; 0 if none
    * @param seen the session record
    * @param other another process that has written the record
-   * @param outcomeUnknown whether a write may still take effect that could have opened a session
+   * @param mustRead whether the record must be read before a session is opened, because the last
+   *     one was lost or the outcome of a write is unknown. An open session ignores this, and
+   *     repeats its renewal
    * @param answerPending whether a call to the store is in flight; its answer triggers the next
    *     decision
    * @param unreadable whether the record cannot be read
@@ -55,7 +57,7 @@ public record SessionRules(
       long lostIncarnation,
       Peer seen,
       Optional<OtherProcess> other,
-      boolean outcomeUnknown,
+      boolean mustRead,
       boolean answerPending,
       boolean unreadable,
       long renewDue,
@@ -143,7 +145,7 @@ public record SessionRules(
     if (state.unreadable()) {
       return readWhenDue(state, Timer.NEVER); // It may have been repaired.
     }
-    if (state.outcomeUnknown()) {
+    if (state.mustRead()) {
       return new Decision.Read();
     }
     if (!state.seen().seen()) {

@@ -142,7 +142,8 @@ public final class RecordClient<T> extends RecordReader {
 
   /**
    * As {@link #write}, for a renewal of the session. If there is no answer in time, the outcome
-   * counts as unknown, so that another attempt can follow. An answer that comes later still counts.
+   * counts as unknown, so that another attempt can follow. An answer that comes later still counts,
+   * unless the call itself has timed out by then, see {@link StoreCalls}.
    */
   public void renew(Attempt attempt, long expectedVersion, T wanted) {
     byte[] encoded = format.encoder().apply(wanted);

@@ -1,5 +1,13 @@
 /**
- * One record in the store: read it, follow its changes, write it.
+ * How the core reaches the store. A call passes through three layers:
+ *
+ * <ol>
+ *   <li>{@code RecordClient} reads, follows and writes one record, and ignores outdated answers.
+ *   <li>{@code StoreClient} rejects impossible answers, and notes failures in {@code
+ *       StoreFailures}.
+ *   <li>{@code StoreCalls} limits the number and duration of calls to the backend, and delivers
+ *       each answer on the event loop.
+ * </ol>
  *
  * <p>Not exported; no other module may use it.
  */

@@ -72,7 +72,7 @@ class SessionRulesTest {
     ignored.put("the end of the lease", s -> with(s, d -> d.leaseLeft = LEASE));
     ignored.put("the wish to end", s -> with(s, d -> d.wish = Wish.SESSION));
     ignored.put("a write without an answer", s -> with(s, d -> d.answerPending = false));
-    ignored.put("a write with an unknown outcome", s -> with(s, d -> d.outcomeUnknown = false));
+    ignored.put("a write with an unknown outcome", s -> with(s, d -> d.mustRead = false));
     ignored.put("a record that cannot be read", s -> with(s, d -> d.unreadable = false));
     ignored.put("another process", s -> with(s, d -> d.other = Optional.empty()));
     ignored.put("a pause after a failure", s -> with(s, d -> d.accessibleFrom = LONG_AGO));
@@ -129,7 +129,7 @@ class SessionRulesTest {
   }
 
   private static void judgeOpening(State state, Decision decision) {
-    boolean known = state.seen().seen() && !state.outcomeUnknown() && !state.unreadable();
+    boolean known = state.seen().seen() && !state.mustRead() && !state.unreadable();
     if (decision instanceof Decision.Read) {
       require(!known || state.readDue() <= NOW, "reads too often", state, decision);
       return;
@@ -224,7 +224,7 @@ class SessionRulesTest {
     long lostIncarnation;
     Peer seen;
     Optional<OtherProcess> other;
-    boolean outcomeUnknown;
+    boolean mustRead;
     boolean answerPending;
     boolean unreadable;
     long renewDue;
@@ -240,7 +240,7 @@ class SessionRulesTest {
       lostIncarnation = state.lostIncarnation();
       seen = state.seen();
       other = state.other();
-      outcomeUnknown = state.outcomeUnknown();
+      mustRead = state.mustRead();
       answerPending = state.answerPending();
       unreadable = state.unreadable();
       renewDue = state.renewDue();
@@ -258,7 +258,7 @@ class SessionRulesTest {
           lostIncarnation,
           seen,
           other,
-          outcomeUnknown,
+          mustRead,
           answerPending,
           unreadable,
           renewDue,
@@ -303,7 +303,7 @@ class SessionRulesTest {
     open.replaceAll(state -> with(state, draft -> draft.open = Optional.of(SESSION)));
     all.addAll(open);
     List<Boolean> either = List.of(false, true);
-    all = each(all, either, (draft, unknown) -> draft.outcomeUnknown = unknown);
+    all = each(all, either, (draft, unknown) -> draft.mustRead = unknown);
     all = each(all, either, (draft, pending) -> draft.answerPending = pending);
     all = each(all, either, (draft, unreadable) -> draft.unreadable = unreadable);
     List<Long> times = List.of(LONG_AGO, SOON);
@@ -311,8 +311,7 @@ class SessionRulesTest {
     all = each(all, times, (draft, due) -> draft.readDue = due);
     all = each(all, times, (draft, from) -> draft.accessibleFrom = from);
     List<State> changing = new ArrayList<>(all); // Those that can lead to a write.
-    changing.removeIf(
-        state -> state.answerPending() || state.outcomeUnknown() || state.unreadable());
+    changing.removeIf(state -> state.answerPending() || state.mustRead() || state.unreadable());
     changing.removeIf(state -> state.readDue() != LONG_AGO || state.accessibleFrom() != LONG_AGO);
     changing.replaceAll(state -> with(state, draft -> draft.wantedMillis = SHORT_LEASE));
     List<Long> promises = List.of(0L, SHORT_LEASE * MILLI, LEASE * MILLI - 1);
