@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the pending calls of a backend. Each call ends within the call timeout, and when the
@@ -52,7 +53,7 @@ public final class Calls {
   /**
    * Starts a call that takes its result from another future. It completes on the loop, so that
    * dependent actions never run on the library's threads. The other future is cancelled when the
-   * call ends without it.
+   * call ends without it. If it fails, its exception is the cause of the call's failure.
    *
    * @param request what is requested, for messages: "write elections/ledger"
    * @param result converts the result, on the loop; a {@link BackendException} that it throws fails
@@ -72,8 +73,7 @@ public final class Calls {
           if (error == null) {
             loop.execute(() -> complete(call, () -> result.apply(value)));
           } else {
-            boolean refused = error instanceof BackendException e && e.isRefusal();
-            loop.execute(() -> end.because(String.valueOf(error.getMessage()), refused));
+            loop.execute(() -> end.because(String.valueOf(error.getMessage()), error));
           }
         });
     return call;
@@ -111,16 +111,14 @@ public final class Calls {
       CompletableFuture<T> call, String request, Function<BackendException, T> unanswered) {
     End end =
         new End(
-            (why, refused) ->
-                complete(call, () -> unanswered.apply(failure(request, why, refused))));
+            (why, cause) -> complete(call, () -> unanswered.apply(failure(request, why, cause))));
     open.add(end);
     Registration timer =
         loop.schedule(
             timeout,
             () ->
                 end.because(
-                    "no answer within " + timeout.toMillis() + " ms; " + serviceState.get(),
-                    false));
+                    "no answer within " + timeout.toMillis() + " ms; " + serviceState.get(), null));
     call.whenComplete(
         (value, error) -> {
           open.remove(end);
@@ -141,16 +139,21 @@ public final class Calls {
   }
 
   private static void endAsClosed(End end) {
-    end.because("this backend is closed. Open a new one.", false);
+    end.because("this backend is closed. Open a new one.", null);
   }
 
-  private static BackendException failure(String request, String why, boolean refused) {
+  private static BackendException failure(String request, String why, @Nullable Throwable cause) {
     String message = "Request '" + request + "' failed: " + why;
-    return refused ? BackendException.refused(message) : new BackendException(message);
+    if (cause == null) {
+      return new BackendException(message);
+    }
+    return cause instanceof BackendException e && e.isRefusal()
+        ? BackendException.refused(message, cause)
+        : new BackendException(message, cause);
   }
 
   private interface Ending {
-    void because(String why, boolean refused);
+    void because(String why, @Nullable Throwable cause);
   }
 
   /** Ends an unanswered call. Compared by identity. */
@@ -162,8 +165,8 @@ public final class Calls {
       this.action = action;
     }
 
-    void because(String why, boolean refused) {
-      action.because(why, refused);
+    void because(String why, @Nullable Throwable cause) {
+      action.because(why, cause);
     }
   }
 }

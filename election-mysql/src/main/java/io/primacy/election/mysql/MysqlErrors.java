@@ -9,6 +9,7 @@ import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
 import java.sql.SQLException;
+import java.sql.SQLInvalidAuthorizationSpecException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -77,7 +78,12 @@ final class MysqlErrors {
             || isMissingRight(e)
             || ONLY_READS.contains(e.getErrorCode())
             || Set.of(1049, 1665).contains(e.getErrorCode());
-    return isRefusal ? BackendException.refused(text, e) : new BackendException(text, e);
+    SQLException cause =
+        isWrongLogin(e)
+            ? new SQLInvalidAuthorizationSpecException(
+                e.getMessage(), e.getSQLState(), e.getErrorCode(), e)
+            : e;
+    return isRefusal ? BackendException.refused(text, cause) : new BackendException(text, cause);
   }
 
   /* MySQL Connector/J has one message for all problems of the network and of TLS. */

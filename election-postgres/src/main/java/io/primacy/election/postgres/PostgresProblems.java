@@ -3,6 +3,7 @@ package io.primacy.election.postgres;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.embedded.TlsFiles;
 import java.sql.SQLException;
+import java.sql.SQLInvalidAuthorizationSpecException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,9 +48,22 @@ final class PostgresProblems {
 
   /** The same as an exception, which is a refusal if a person must change something first. */
   static BackendException failure(SQLException e) {
+    SQLException cause =
+        lacksPassword(e) || (isWrongLogin(e) && !isAddressRejected(e))
+            ? new SQLInvalidAuthorizationSpecException(e.getMessage(), e.getSQLState(), e)
+            : e;
     return isRefusal(e)
-        ? BackendException.refused(explain(e), e)
-        : new BackendException(explain(e), e);
+        ? BackendException.refused(explain(e), cause)
+        : new BackendException(explain(e), cause);
+  }
+
+  /* The driver gives this the same SQL state as other rejected connections. */
+  private static boolean lacksPassword(SQLException e) {
+    return String.valueOf(e.getMessage()).contains("no password was provided");
+  }
+
+  private static boolean isAddressRejected(SQLException e) {
+    return String.valueOf(e.getMessage()).contains("pg_hba.conf");
   }
 
   static boolean isWrongLogin(SQLException e) {
@@ -64,10 +78,10 @@ final class PostgresProblems {
   }
 
   private static String remedy(SQLException e) {
-    if (String.valueOf(e.getMessage()).contains("no password was provided")) {
+    if (lacksPassword(e)) {
       return "Set the password of the role.";
     }
-    if (String.valueOf(e.getMessage()).contains("pg_hba.conf")) {
+    if (isAddressRejected(e)) {
       return "Permit the address of this machine in pg_hba.conf.";
     }
     if (String.valueOf(e.getMessage()).contains("alert: certificate_")) {

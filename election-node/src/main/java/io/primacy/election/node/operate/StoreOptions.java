@@ -3,18 +3,22 @@ package io.primacy.election.node.operate;
 import io.primacy.election.Providers;
 import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.election.node.config.CommandConfig;
-import io.primacy.election.node.console.CommandException;
 import java.io.Console;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.sql.SQLInvalidAuthorizationSpecException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that tell a command where the store is: a URL or a configuration file. */
 final class StoreOptions {
+
+  private static final int MAX_CAUSES = 20; // Causes can form a cycle.
 
   @Option(
       names = "--url",
@@ -112,12 +116,14 @@ final class StoreOptions {
   }
 
   /* Like psql, this tries without a password first: many databases trust a certificate or the host. */
-  private static boolean asksForPassword(CommandConfig config) {
+  static boolean asksForPassword(CommandConfig config) {
     try (StoreListing listing = new StoreListing(config)) {
-      Namespaces.list(config, listing, Duration.ZERO);
+      listing.ask().join();
       return false;
-    } catch (CommandException e) {
-      return String.valueOf(e.getMessage()).contains("password");
+    } catch (CompletionException e) {
+      return Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+          .limit(MAX_CAUSES)
+          .anyMatch(SQLInvalidAuthorizationSpecException.class::isInstance);
     }
   }
 
