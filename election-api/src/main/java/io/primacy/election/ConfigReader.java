@@ -17,6 +17,7 @@ import static io.primacy.election.internal.GeneralSettings.SHORTEST_LEASE;
 import static io.primacy.election.internal.GeneralSettings.STAGGER;
 
 import io.primacy.election.ConfigurationException.Problem;
+import io.primacy.election.ElectionsConfig.OldStore;
 import io.primacy.election.internal.GeneralSettings;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Nearest;
@@ -50,6 +51,7 @@ final class ConfigReader {
   private final @Nullable Timing givenTiming;
   private final @Nullable Duration givenShortestLease;
   private final @Nullable String givenIdentity;
+  private final @Nullable ElectionProvider givenOldProvider;
   private final List<Problem> problems = new ArrayList<>();
   private @Nullable Providers found;
 
@@ -59,19 +61,22 @@ final class ConfigReader {
       @Nullable ElectionProvider givenProvider,
       @Nullable Timing givenTiming,
       @Nullable Duration givenShortestLease,
-      @Nullable String givenIdentity) {
+      @Nullable String givenIdentity,
+      @Nullable ElectionProvider givenOldProvider) {
     this.raw = new TreeMap<>(raw);
     this.search = search;
     this.givenProvider = givenProvider;
     this.givenTiming = givenTiming;
     this.givenShortestLease = givenShortestLease;
     this.givenIdentity = givenIdentity;
+    this.givenOldProvider = givenOldProvider;
   }
 
   ElectionsConfig read() {
     String providerName = raw.getOrDefault(PREFIX + PROVIDER.name(), "").strip();
     Map<String, String> ofProvider =
         providerName.isEmpty() ? Map.of() : take(PREFIX + providerName + ".");
+    Map<String, String> ofOldStore = take(OldStoreReader.PREFIX);
     Map<String, String> ofElection = take(PREFIX);
     raw.keySet().forEach(key -> problem(key, unknownKeyMessage(key)));
     List<Problem> whyNoProvider = new ArrayList<>();
@@ -86,6 +91,9 @@ final class ConfigReader {
             : Settings.check(
                 PREFIX + providerName + ".", provider.settings(), ofProvider, this::problem);
     Timing timing = timing(general, ofElection.keySet(), timesRead);
+    Optional<OldStore> oldStore =
+        new OldStoreReader(ofOldStore, this::providers, this::problem)
+            .read(Optional.ofNullable(givenOldProvider), general.get(NAMESPACE));
     if (!problems.isEmpty() || provider == null || timing == null) {
       throw ConfigurationException.of(problems);
     }
@@ -101,12 +109,13 @@ final class ConfigReader {
         shortestLease(general),
         provider,
         settings,
+        oldStore,
         false,
         true);
   }
 
   /* Warns instead of trimming silently, because a space can be part of a value such as a path. */
-  private static void reportSpaces(
+  static void reportSpaces(
       String prefix, List<Setting<?>> declared, Settings read, Map<String, String> given) {
     for (Setting<?> setting : declared) {
       String written = given.getOrDefault(setting.name(), "");
@@ -145,6 +154,13 @@ final class ConfigReader {
     GeneralSettings.ALL.forEach(setting -> general.add(setting.name()));
     for (String key : List.copyOf(keys.keySet())) {
       int dot = key.indexOf('.');
+      String section = dot < 0 ? key : key.substring(0, dot);
+      if (Nearest.to(section, Set.of(OldStoreReader.SECTION)).isPresent()) {
+        String closest = OldStoreReader.PREFIX + (dot < 0 ? "provider" : key.substring(dot + 1));
+        problem(PREFIX + key, PREFIX + key + " is not a setting. Closest: " + closest + ".");
+        keys.remove(key);
+        continue;
+      }
       if (dot < 0 || general.contains(key) || Nearest.to(key, general).isPresent()) {
         continue;
       }

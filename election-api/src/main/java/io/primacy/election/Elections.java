@@ -65,6 +65,17 @@ public interface Elections extends AutoCloseable {
   ElectionsConfig config();
 
   /**
+   * The namespace that these elections had before they first {@linkplain Operations#move moved},
+   * which is the configured one if they never did. Name fences after it: a leader must also shut
+   * out a predecessor that still has the configuration from before a move.
+   *
+   * <p>It comes from the store, so ask for it only once this node leads or holds a lock.
+   */
+  default String originalNamespace() {
+    return config().namespace();
+  }
+
+  /**
    * The election with the given name. Returns the same object for the same name.
    *
    * @throws IllegalArgumentException if the name is not valid, see {@link Names}

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * is complete and valid, and its provider exists.
  *
  * <p>Keys: {@code election.provider}, {@code election.node} or {@code election.application}, {@code
- * election.namespace}, {@code election.shared}, {@code election.timing.*}, and {@code
- * election.<provider>.*} as the provider declares.
+ * election.namespace}, {@code election.shared}, {@code election.timing.*}, {@code
+ * election.move-from.*}, and {@code election.<provider>.*} as the provider declares.
  */
 public final class ElectionsConfig {
 
@@ -32,8 +32,12 @@ public final class ElectionsConfig {
   private final Optional<Duration> shortestLease;
   private final ElectionProvider provider;
   private final Settings settings;
+  private final Optional<OldStore> oldStore;
   private final boolean clientOnly;
   private final boolean closesAtShutdown;
+
+  /** The store of {@code election.move-from}. */
+  record OldStore(ElectionProvider provider, Settings settings, String namespace) {}
 
   ElectionsConfig(
       String node,
@@ -44,6 +48,7 @@ public final class ElectionsConfig {
       Optional<Duration> shortestLease,
       ElectionProvider provider,
       Settings settings,
+      Optional<OldStore> oldStore,
       boolean clientOnly,
       boolean closesAtShutdown) {
     this.node = node;
@@ -54,6 +59,7 @@ public final class ElectionsConfig {
     this.shortestLease = shortestLease;
     this.provider = provider;
     this.settings = settings;
+    this.oldStore = oldStore;
     this.clientOnly = clientOnly;
     this.closesAtShutdown = closesAtShutdown;
   }
@@ -75,7 +81,7 @@ public final class ElectionsConfig {
    */
   public static ElectionsConfig parse(Map<String, String> keysAndValues, Providers providers) {
     requireNonNull(providers, "providers");
-    return new ConfigReader(keysAndValues, () -> providers, null, null, null, null).read();
+    return new ConfigReader(keysAndValues, () -> providers, null, null, null, null, null).read();
   }
 
   public static Builder builder() {
@@ -138,6 +144,29 @@ public final class ElectionsConfig {
   }
 
   /**
+   * The store from which the elections move to the configured one, see {@link Operations#move}.
+   *
+   * @return this configuration with the provider, the settings and the namespace of the old store;
+   *     empty without {@code election.move-from}
+   */
+  public Optional<ElectionsConfig> moveFrom() {
+    return oldStore.map(
+        old ->
+            new ElectionsConfig(
+                node,
+                takesFreeName,
+                identity,
+                old.namespace,
+                timing,
+                shortestLease,
+                old.provider,
+                old.settings,
+                Optional.empty(),
+                clientOnly,
+                closesAtShutdown));
+  }
+
+  /**
    * The same configuration for a process other than the node itself, for example an operator
    * command. Such a process never becomes a voter of the store and never changes access rights.
    */
@@ -177,6 +206,7 @@ public final class ElectionsConfig {
         shortestLease,
         provider,
         settings,
+        oldStore,
         isClientOnly,
         closesItself);
   }
@@ -205,7 +235,13 @@ public final class ElectionsConfig {
         + timing
         + shortestLease.map(shortest -> ", shortest-lease " + Timing.text(shortest)).orElse("")
         + "\n"
-        + settings;
+        + settings
+        + oldStore
+            .map(
+                old ->
+                    "\nmove-from namespace %s, provider %s\n%s"
+                        .formatted(old.namespace, old.provider.name(), old.settings))
+            .orElse("");
   }
 
   /** Collects the keys and values for {@link ElectionsConfig#parse(Map)}. */
@@ -216,6 +252,7 @@ public final class ElectionsConfig {
     private @Nullable Timing timing;
     private @Nullable Duration shortestLease;
     private @Nullable String identity;
+    private @Nullable ElectionProvider oldProvider;
 
     private Builder() {}
 
@@ -264,6 +301,17 @@ public final class ElectionsConfig {
       provider(given.name());
       provider = given;
       return this;
+    }
+
+    /**
+     * The store from which the elections will {@linkplain Operations#move move}, as a provider that
+     * need not be on the class path. Its settings have the keys {@code
+     * election.move-from.<provider>.*}. For any other provider, set {@code
+     * election.move-from.provider} instead.
+     */
+    public Builder moveFrom(ElectionProvider given) {
+      oldProvider = given;
+      return set("election.move-from.provider", given.name());
     }
 
     /**
@@ -321,7 +369,7 @@ public final class ElectionsConfig {
      */
     public ElectionsConfig build() {
       return new ConfigReader(
-              raw, Providers::onClassPath, provider, timing, shortestLease, identity)
+              raw, Providers::onClassPath, provider, timing, shortestLease, identity, oldProvider)
           .read();
     }
   }

@@ -9,6 +9,7 @@ import java.util.Map;
  * after its last transaction, or has a generation that is covered by {@code lost} or {@code floor}.
  * So a fence needs one row for each node, however many keys there are.
  *
+ * @param namespace the {@linkplain Elections#originalNamespace original} one, which no move changes
  * @param generation rises with each session of the node, and after each {@linkplain
  *     HeldLock.Pin#abandon abandoned pin}
  * @param lost for other nodes, or this one: the generation up to which they must be shut out

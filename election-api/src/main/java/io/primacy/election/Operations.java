@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntConsumer;
 
 /**
  * Administrative operations on the elections in a namespace. See {@link Elections#operations}. They
@@ -198,5 +199,33 @@ public interface Operations {
   /** Reads when and why the store was last recovered; empty if it never was. */
   default CompletionStage<Optional<LastRecovery>> lastRecovery() {
     return CompletableFuture.completedStage(Optional.empty());
+  }
+
+  /**
+   * Finds out how far the move to another store has come. Changes nothing.
+   *
+   * @return completes with the state of the move, or empty if this process is not {@linkplain
+   *     ElectionsConfig#moveFrom configured for one}; fails if the two stores do not allow it
+   */
+  default CompletionStage<Optional<StoreMove>> pendingMove() {
+    return CompletableFuture.completedStage(Optional.empty());
+  }
+
+  /**
+   * Moves all records of the namespace from the {@linkplain ElectionsConfig#moveFrom old store} to
+   * the configured one. Leaders and their tokens stay as they are, and the old store can never be
+   * used for these elections again. If this fails or the process ends, the elections continue on
+   * both stores until it is called again. It takes a few calls to the stores for each record.
+   *
+   * @param by the operator and the reason, which nodes with the old configuration report
+   * @param force whether to move even if nodes are not ready, which then lose their leaderships, or
+   *     if the new store already contains some of the records, which then stay as they are there
+   * @param progress receives the number of records that have moved so far, on threads for user code
+   *     and not always in order
+   * @return completes when all records are in the new store, also if they were already; fails with
+   *     the reason if a node is not ready, the new store is in use, or a store does not answer
+   */
+  default CompletionStage<Void> move(Actor by, boolean force, IntConsumer progress) {
+    return CompletableFuture.failedStage(new ElectionException("These elections cannot move."));
   }
 }

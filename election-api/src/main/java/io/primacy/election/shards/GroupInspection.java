@@ -52,6 +52,15 @@ public final class GroupInspection {
                     .thenApply(sessions -> view(group, places, elections, sessions)));
   }
 
+  /** The shards that the record of a plan names, in order; none if it cannot be read. */
+  public static Set<String> shardsIn(byte[] plan) {
+    try {
+      return new TreeSet<>(Plan.decode(plan).places().keySet());
+    } catch (Plan.UnreadablePlanException e) {
+      return Set.of();
+    }
+  }
+
   private static <T> CompletionStage<Map<String, T>> all(
       Collection<String> names, Function<String, CompletionStage<T>> read) {
     Map<String, CompletableFuture<T>> reads = new TreeMap<>();

@@ -12,6 +12,7 @@ import io.primacy.election.core.store.RecordUpdate;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 
 /**
  * What a fence needs to know about the present session of this node: its generation, and the floor
@@ -23,7 +24,7 @@ import java.util.OptionalLong;
  */
 final class LockSession {
 
-  private final String namespace;
+  private final Supplier<String> namespace;
   private final LockHost host;
   private final CoreContext context;
   private final WriteWindow window;
@@ -41,7 +42,7 @@ final class LockSession {
    * @param nextGeneration called when a generation was given up
    */
   LockSession(
-      String namespace,
+      Supplier<String> namespace,
       LockHost host,
       CoreContext context,
       WriteWindow window,
@@ -74,7 +75,7 @@ final class LockSession {
 
   /** Only while there is a {@link #claimant}. */
   LockHolder holder(String node, Map<String, Long> lost) {
-    return new LockHolder(namespace, node, generation, lost, floor.orElseThrow());
+    return new LockHolder(namespace.get(), node, generation, lost, floor.orElseThrow());
   }
 
   /** From now on, the claims of this generation count as lost when they are removed. */

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** All sets of locks of one node. Confined to the event loop, except {@link #named}. */
 public final class NodeLocks {
@@ -18,7 +19,7 @@ public final class NodeLocks {
   private final Map<String, LockSet> sets = new TreeMap<>(); // Guarded by itself.
 
   /** Does not access the store before the first request. */
-  public NodeLocks(String namespace, LockHost host, CoreContext context) {
+  public NodeLocks(Supplier<String> namespace, LockHost host, CoreContext context) {
     WriteWindow window = new WriteWindow(host, context);
     LockSession session =
         new LockSession(

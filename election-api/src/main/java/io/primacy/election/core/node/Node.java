@@ -21,6 +21,7 @@ import io.primacy.election.core.locks.NodeLocks;
 import io.primacy.election.core.loop.CallbackExecutor;
 import io.primacy.election.core.loop.NodeLoop;
 import io.primacy.election.core.loop.Timer;
+import io.primacy.election.core.move.MoveAwareBackend;
 import io.primacy.election.core.rules.ElectionRules;
 import io.primacy.election.core.rules.LeaseRules;
 import io.primacy.election.core.rules.Safety;
@@ -54,7 +55,7 @@ public final class Node implements Elections, NodeScope {
   private final ElectionsConfig config;
   private final String run;
   private final NodeLoop loop;
-  private final ElectionBackend backend;
+  private final MoveAwareBackend backend;
   private final CoreContext context;
   private final NodeLifecycle lifecycle = new NodeLifecycle(this::node);
   private final NodeCalls calls;
@@ -80,7 +81,7 @@ public final class Node implements Elections, NodeScope {
       ElectionsConfig config,
       Environment environment,
       NodeLoop loop,
-      ElectionBackend backend,
+      MoveAwareBackend backend,
       Safety safety,
       Function<LeaseRules.State, LeaseRules.Choice> leases) {
     this.config = config;
@@ -105,12 +106,22 @@ public final class Node implements Elections, NodeScope {
     this.storeWarnings = new StoreWarnings(this::node, lifecycle, context);
     boolean isNode = !config.backendContext(environment).clientOnly();
     Optional<Recovery> recovery =
-        backend.recovery().map(of -> new Recovery(of, context, run, environment::nonce, isNode));
+        backend
+            .recovery()
+            .map(
+                of ->
+                    new Recovery(
+                        of,
+                        context,
+                        run,
+                        environment::nonce,
+                        isNode,
+                        backend::needsOperatorForRecovery));
     recovery.ifPresent(store::diagnoseWith);
     recovery.ifPresent(Recovery::watch);
-    this.operator = new Operator(this, context, environment::nonce, recovery);
+    this.operator = new Operator(this, context, environment::nonce, recovery, backend.mover());
     this.list = new ElectionList(context);
-    NodeLockHost lockHost = new NodeLockHost(config.namespace(), this, context);
+    NodeLockHost lockHost = new NodeLockHost(backend::originalNamespace, this, context);
     this.locks = lockHost.locks();
     NodeShutdown.Resources resources =
         new NodeShutdown.Resources(list, recovery, backend, callbacks);
@@ -133,7 +144,7 @@ public final class Node implements Elections, NodeScope {
     return new Session(
         config.node(),
         config.takesFreeName(),
-        new ProcessInfo(run, process, this::application, refusedWrites),
+        new ProcessInfo(run, process, this::application, refusedWrites, backend::readyFor),
         pace,
         context.withLoop(loop.urgent()),
         new SessionEvents());
@@ -163,9 +174,16 @@ public final class Node implements Elections, NodeScope {
       Function<LeaseRules.State, LeaseRules.Choice> leases) {
     NodeLoop loop =
         new NodeLoop(environment.newLoop(ThreadNames.eventLoop(config.node())), environment.time());
-    ElectionBackend backend = null;
+    MoveAwareBackend backend = null;
     try {
-      backend = openBackend(config, loop.reportingErrorsOf(environment));
+      Environment reporting = loop.reportingErrorsOf(environment);
+      backend =
+          MoveAwareBackend.open(
+              config,
+              config.backendContext(environment),
+              loop,
+              safety.move(),
+              store -> openBackend(store, reporting));
       Node node = new Node(config, environment, loop, backend, safety, leases);
       if (config.closesAtShutdown()) {
         node.shutdown.setShutdownHook(environment.atShutdown(node::close));
@@ -207,6 +225,11 @@ public final class Node implements Elections, NodeScope {
   @Override
   public ElectionsConfig config() {
     return config;
+  }
+
+  @Override
+  public String originalNamespace() {
+    return backend.originalNamespace();
   }
 
   @Override

@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Connects the locks of a node with its session, and with what it knows of other nodes. */
 final class NodeLockHost implements LockHost, NodeScope.Part {
@@ -21,7 +22,7 @@ final class NodeLockHost implements LockHost, NodeScope.Part {
   private final NodeScope node;
   private final NodeLocks locks;
 
-  NodeLockHost(String namespace, NodeScope node, CoreContext context) {
+  NodeLockHost(Supplier<String> namespace, NodeScope node, CoreContext context) {
     this.node = node;
     this.locks = new NodeLocks(namespace, this, context);
   }

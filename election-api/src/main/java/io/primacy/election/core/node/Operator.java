@@ -15,8 +15,10 @@ import io.primacy.election.NodeView;
 import io.primacy.election.Operations;
 import io.primacy.election.ReapOutcome;
 import io.primacy.election.ShardGroupView;
+import io.primacy.election.StoreMove;
 import io.primacy.election.Timing;
 import io.primacy.election.core.locks.LockInspection;
+import io.primacy.election.core.move.Mover;
 import io.primacy.election.core.record.ElectionRecord;
 import io.primacy.election.core.record.ElectionText;
 import io.primacy.election.core.record.HandoverRequest;
@@ -35,12 +37,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -55,12 +60,22 @@ final class Operator implements Operations {
       "This kind of store has no recovery, because it does not notice lost writes. Its page in the"
           + " manual says what to do after a restore.";
 
+  private static final String NO_MOVE =
+      "There is nothing to move: configure the new store, and the old one as election.move-from.";
+
   private final NodeScope node;
   private final CoreContext context;
   private final LongSupplier nonces;
   private final Optional<Recovery> recovery;
+  private final Optional<Mover> mover;
 
-  Operator(NodeScope node, CoreContext context, LongSupplier nonces, Optional<Recovery> recovery) {
+  Operator(
+      NodeScope node,
+      CoreContext context,
+      LongSupplier nonces,
+      Optional<Recovery> recovery,
+      Optional<Mover> mover) {
+    this.mover = mover;
     this.recovery = recovery;
     this.node = node;
     this.context = context;
@@ -338,6 +353,38 @@ final class Operator implements Operations {
   @Override
   public CompletionStage<Optional<LastRecovery>> lastRecovery() {
     return read(RecoveryRecord.KEY, RecoveryRecord.FORMAT, Found::content);
+  }
+
+  @Override
+  public CompletionStage<Optional<StoreMove>> pendingMove() {
+    return mover.isEmpty()
+        ? Operations.super.pendingMove()
+        : follow(() -> mover.get().inspect().thenApply(Optional::of));
+  }
+
+  @Override
+  public CompletionStage<Void> move(Actor by, boolean force, IntConsumer progress) {
+    requireNonNull(by, "by");
+    requireNonNull(progress, "progress");
+    IntConsumer report = moved -> node.callbacks().execute(() -> progress.accept(moved));
+    return mover.isEmpty()
+        ? CompletableFuture.failedStage(new ElectionException(NO_MOVE))
+        : follow(() -> mover.get().run(by, force, report));
+  }
+
+  /** Starts work that fails only with an {@link ElectionException}. */
+  private <T> CompletionStage<T> follow(Supplier<CompletionStage<T>> work) {
+    return call(
+        (done, failed) ->
+            work.get()
+                .whenComplete(
+                    (result, failure) -> {
+                      if (failure == null) {
+                        done.accept(result);
+                      } else {
+                        failed.accept((ElectionException) requireNonNull(failure.getCause()));
+                      }
+                    }));
   }
 
   // ---- Helpers

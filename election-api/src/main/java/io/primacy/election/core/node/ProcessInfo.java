@@ -19,19 +19,22 @@ import java.util.function.Supplier;
  * @param run the run id, which identifies this process
  * @param name a description of the process for people; empty if there is none
  * @param application the application that it belongs to, if that is known
+ * @param movesTo the id of the store to which it is ready to move, if there is one
  */
 record ProcessInfo(
     String run,
     String name,
     Supplier<Optional<Application>> application,
-    RefusedWrites refusedWrites) {
+    RefusedWrites refusedWrites,
+    Supplier<Optional<String>> movesTo) {
 
   /** Adds this information to a record that is about to be written. */
   SessionRecord addTo(SessionRecord record, OptionalLong previousLastWrite) {
     return record
         .writtenBy(name, application.get())
         .after(previousLastWrite)
-        .withRefusedWrites(refusedWrites.most());
+        .withRefusedWrites(refusedWrites.most())
+        .readyFor(movesTo.get());
   }
 
   /** This node as other nodes see it. Any thread may call this. */

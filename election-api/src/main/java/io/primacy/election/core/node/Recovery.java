@@ -4,6 +4,7 @@ import io.primacy.election.Actor;
 import io.primacy.election.ElectionException;
 import io.primacy.election.Operations;
 import io.primacy.election.core.loop.Timer;
+import io.primacy.election.core.record.StoreState;
 import io.primacy.election.core.rules.RecoveryRules;
 import io.primacy.election.core.rules.RecoveryRules.Decision;
 import io.primacy.election.core.rules.SuspectRecords;
@@ -17,11 +18,13 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +47,7 @@ final class Recovery implements StoreClient.Diagnosis {
   private final String run;
   private final LongSupplier nonces;
   private final boolean isNode;
+  private final Predicate<Map<String, StoreState>> concernsMove;
   private final Timer nextInspection;
   private final Timer answerLimit;
   private final QuietPeriod quiet = new QuietPeriod();
@@ -78,14 +82,21 @@ final class Recovery implements StoreClient.Diagnosis {
 
   /**
    * @param isNode false for a process that only reports the state, unless an operator accepts
+   * @param concernsMove whether these states of namespaces leave the recovery to an operator
    */
   Recovery(
-      StoreRecovery store, CoreContext context, String run, LongSupplier nonces, boolean isNode) {
+      StoreRecovery store,
+      CoreContext context,
+      String run,
+      LongSupplier nonces,
+      boolean isNode,
+      Predicate<Map<String, StoreState>> concernsMove) {
     this.store = store;
     this.context = context;
     this.run = run;
     this.nonces = nonces;
     this.isNode = isNode;
+    this.concernsMove = concernsMove;
     this.nextInspection = context.timer(this::inspect);
     this.answerLimit = context.timer(() -> failed("The store did not answer in time."));
   }
@@ -160,6 +171,7 @@ final class Recovery implements StoreClient.Diagnosis {
 
   private void inspected(Inspection inspection, long began) {
     Acceptance asked = acceptanceOf(inspection);
+    SuspectRecords records = SuspectRecords.of(inspection.findings().records());
     RecoveryRules rules =
         new RecoveryRules(
             context.timing(),
@@ -168,7 +180,8 @@ final class Recovery implements StoreClient.Diagnosis {
             run,
             Optional.ofNullable(asked).map(command -> command.by),
             inspection.findings(),
-            SuspectRecords.of(inspection.findings().records()));
+            records,
+            concernsMove.test(records.states()));
     quiet.observe(rules, context.now());
     Optional<String> cause = inspection.findings().cause();
     if (asked != null && asked.forces) {

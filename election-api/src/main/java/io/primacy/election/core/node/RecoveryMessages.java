@@ -63,6 +63,11 @@ final class RecoveryMessages {
               + " or a former primary. Bring the primary back. If this server has replaced it, "
               + ACCEPT;
       case MANUAL -> "The setting recovery is manual, so " + ACCEPT;
+      case MOVE ->
+          "Elections are moving between this store and another one, or have left this one, so the"
+              + " lost commits may belong to the move. Stop all nodes of these elections, "
+              + ACCEPT
+              + " Then complete the move with 'primacy move --force' before you start them.";
       case MISSING_NODES ->
           "The previous server could still be serving "
               + nodes(blocked.names())

@@ -85,6 +85,9 @@ public record SessionRecord(
   /** The note with the recovery for which the process of this session has checked in. */
   private static final String CHECKED_IN = "checked-in";
 
+  /** The note with the run of a process that is ready for a move, and the id of the new store. */
+  private static final String MOVES_TO = "moves-to";
+
   /** The word for the first incarnation. It is stored, so it cannot change. */
   private static final String FIRST_INCARNATION = "floor";
 
@@ -153,6 +156,28 @@ public record SessionRecord(
    */
   public boolean knowsRecovery() {
     return run.equals(notes.get(RECOVERS));
+  }
+
+  /**
+   * This record, with the store to which its process is ready to move.
+   *
+   * @param store its id; empty if there is none
+   */
+  public SessionRecord readyFor(Optional<String> store) {
+    if (store.isPresent()) {
+      return withNote(MOVES_TO, run + ":" + store.get());
+    }
+    if (!notes.containsKey(MOVES_TO)) {
+      return this;
+    }
+    Map<String, String> kept = new TreeMap<>(notes);
+    kept.remove(MOVES_TO);
+    return withNotes(kept);
+  }
+
+  /** False for an earlier release, which preserves the note of the process before it. */
+  public boolean isReadyFor(String store) {
+    return (run + ":" + store).equals(notes.get(MOVES_TO));
   }
 
   public SessionRecord checkedIn(String recovery) {

@@ -8,6 +8,7 @@ import io.primacy.election.core.record.RecoveryProgress;
 import io.primacy.election.core.record.RecoveryProgress.Floor;
 import io.primacy.election.core.record.RecoveryRecord;
 import io.primacy.election.core.record.SessionRecord;
+import io.primacy.election.core.record.StoreState;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.StoreRecovery.Findings;
 import io.primacy.election.spi.StoreRecovery.Policy;
@@ -34,6 +35,7 @@ import java.util.TreeSet;
  * @param run identifies this process
  * @param acceptance the operator who declares, through this process, that the previous server is
  *     isolated
+ * @param concernsMove whether the lost writes may include those of a move to or from this store
  */
 public record RecoveryRules(
     Timing timing,
@@ -42,7 +44,8 @@ public record RecoveryRules(
     String run,
     Optional<Actor> acceptance,
     Findings found,
-    SuspectRecords records) {
+    SuspectRecords records,
+    boolean concernsMove) {
 
   /** JSON parsers and Prometheus represent only numbers below this limit exactly. */
   private static final long LIMIT = 1L << 53;
@@ -82,6 +85,8 @@ public record RecoveryRules(
     MAY_BE_REPLICA,
     /** The settings ask for an operator. */
     MANUAL,
+    /** Elections are moving into or out of the store, or have left it. */
+    MOVE,
     /** The named sessions have not checked in. */
     MISSING_NODES,
     /** The named sessions belong to an older release, which would not wait for the recovery. */
@@ -206,7 +211,7 @@ public record RecoveryRules(
       return new Decision.Wait(wait);
     }
     long floor = floor(progress);
-    return floor < LIMIT
+    return floor + records.highestBase() < LIMIT
         ? new Decision.Save(progress.withFloor(new Floor(floor, now())))
         : new Decision.Blocked(Obstacle.NO_TOKENS_LEFT, List.of());
   }
@@ -215,6 +220,9 @@ public record RecoveryRules(
     if (acceptance.isPresent()) {
       Actor by = acceptance.get();
       return save(progress, by.name() + " accepted the server: " + by.reason());
+    }
+    if (concernsMove) {
+      return new Decision.Blocked(Obstacle.MOVE, List.of());
     }
     if (policy == Policy.MANUAL) {
       return new Decision.Blocked(Obstacle.MANUAL, List.of());
@@ -259,19 +267,18 @@ public record RecoveryRules(
    * has to start again.
    */
   private Decision raise(RecoveryProgress progress, Floor floor) {
-    byte[] note =
-        RecoveryRecord.encode(
-            new LastRecovery(
-                floor.wallMillis(),
-                progress.cause(),
-                progress.evidence().orElseThrow(),
-                floor.version()));
     SortedSet<String> notes = new TreeSet<>();
     records.namespaces().forEach(namespace -> notes.add(namespace + "/" + RecoveryRecord.KEY));
     List<Rewrite> rewrites = new ArrayList<>();
     for (String path : notes) {
       if (version(path) <= floor.version()) {
-        rewrites.add(rewrite(path, Optional.of(note)));
+        LastRecovery note =
+            new LastRecovery(
+                floor.wallMillis(),
+                progress.cause(),
+                progress.evidence().orElseThrow(),
+                tokenFloor(path, floor));
+        rewrites.add(rewrite(path, Optional.of(RecoveryRecord.encode(note))));
       }
     }
     for (String path : records.stored().keySet()) {
@@ -289,21 +296,32 @@ public record RecoveryRules(
     if (session != null) {
       // A session that has checked in stays open, so that a second failover must wait for it again.
       boolean staysOpen = session.open() && session.hasCheckedIn(progress.id());
-      return Optional.of(session.recovered(floor.version(), staysOpen).encode());
+      return Optional.of(session.recovered(tokenFloor(path, floor), staysOpen).encode());
     }
     ElectionRecord election = records.elections().get(path);
     if (election == null) {
       return Optional.empty();
     }
     // Only raiseAbove can have lifted an epoch above the versions.
+    long base = records.stateAt(path).base();
+    long lifted = election.epoch() - base;
     long epoch =
-        election.epoch() > version(path)
-            ? Math.max(floor.version(), above(election.epoch()))
-            : floor.version();
+        Math.max(
+            tokenFloor(path, floor),
+            lifted > version(path) ? above(lifted) + base : election.epoch());
     // A record without room for the change is safe as it is: the next epoch follows its version.
     return Optional.of(election.recovered(epoch, floor.wallMillis()))
         .filter(changed -> changed.mayReplace(Optional.of(election)))
         .map(ElectionRecord::encode);
+  }
+
+  /**
+   * The floor for epochs and incarnations, which include the base of an earlier move. In a store
+   * that is being left, nodes have seen nothing above the base of the next one.
+   */
+  private long tokenFloor(String path, Floor floor) {
+    StoreState state = records.stateAt(path);
+    return state.isAbandoned() ? state.ceiling() : floor.version() + state.base();
   }
 
   private Rewrite rewrite(String path, Optional<byte[]> value) {

@@ -33,6 +33,11 @@ public class Safety {
     return LockSafety.CHECKS;
   }
 
+  /** The checks for a move to another store. */
+  public MoveSafety move() {
+    return MoveSafety.CHECKS;
+  }
+
   /**
    * Whether a session record proves that an incarnation of its node is gone. A record that is
    * absent, or shows an earlier incarnation, may be a stale read. A record that was deleted and

@@ -3,9 +3,11 @@ package io.primacy.election.core.rules;
 import io.primacy.election.LastRecovery;
 import io.primacy.election.Timing;
 import io.primacy.election.core.record.ElectionRecord;
+import io.primacy.election.core.record.MoveMark;
 import io.primacy.election.core.record.RecordFormat;
 import io.primacy.election.core.record.RecoveryRecord;
 import io.primacy.election.core.record.SessionRecord;
+import io.primacy.election.core.record.StoreState;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.util.Map;
 import java.util.Optional;
@@ -19,19 +21,48 @@ import java.util.stream.LongStream;
 /**
  * The records of a store that may have lost writes, by path, and what a recovery needs to know
  * about them. Records that cannot be read are only in {@link #stored}.
+ *
+ * @param states of the namespaces that have taken part in a move, by namespace
  */
 public record SuspectRecords(
     SortedMap<String, StoredRecord> stored,
     SortedMap<String, SessionRecord> sessions,
     SortedMap<String, ElectionRecord> elections,
-    SortedMap<String, LastRecovery> recoveries) {
+    SortedMap<String, LastRecovery> recoveries,
+    SortedMap<String, StoreState> states) {
 
   public static SuspectRecords of(Map<String, StoredRecord> records) {
     return new SuspectRecords(
         new TreeMap<>(records),
         decoded(records, SessionRecord.KIND, SessionRecord.FORMAT),
         decoded(records, "elections", ElectionRecord.FORMAT),
-        decoded(records, RecoveryRecord.KEY.kind(), RecoveryRecord.FORMAT));
+        decoded(records, RecoveryRecord.KEY.kind(), RecoveryRecord.FORMAT),
+        states(records));
+  }
+
+  private static SortedMap<String, StoreState> states(Map<String, StoredRecord> records) {
+    SortedMap<String, StoreState> found = new TreeMap<>();
+    records.forEach(
+        (path, record) -> {
+          if (path.equals(namespaceOf(path) + "/" + StoreState.KEY)) {
+            decode(record.value(), bytes -> StoreState.decode(record))
+                .ifPresent(state -> found.put(namespaceOf(path), state));
+          }
+        });
+    return found;
+  }
+
+  private static String namespaceOf(String path) {
+    return path.substring(0, path.indexOf('/'));
+  }
+
+  /** The state of the namespace that contains this record. */
+  StoreState stateAt(String path) {
+    return states.getOrDefault(namespaceOf(path), StoreState.NONE);
+  }
+
+  long highestBase() {
+    return states.values().stream().mapToLong(StoreState::base).max().orElse(0);
   }
 
   private static <T> SortedMap<String, T> decoded(
@@ -57,7 +88,7 @@ public record SuspectRecords(
 
   SortedSet<String> namespaces() {
     SortedSet<String> all = new TreeSet<>();
-    stored.keySet().forEach(path -> all.add(path.substring(0, path.indexOf('/'))));
+    stored.keySet().forEach(path -> all.add(namespaceOf(path)));
     return all;
   }
 
@@ -66,7 +97,10 @@ public record SuspectRecords(
     SortedSet<String> paths = new TreeSet<>();
     for (String path : stored.keySet()) {
       SessionRecord session = sessions.get(path);
-      if (isOfKind(path, SessionRecord.KIND) && (session == null || !test.test(session))) {
+      boolean isMark = MoveMark.in(Optional.ofNullable(stored.get(path))).isPresent();
+      if (isOfKind(path, SessionRecord.KIND)
+          && !isMark
+          && (session == null || !test.test(session))) {
         paths.add(path);
       }
     }

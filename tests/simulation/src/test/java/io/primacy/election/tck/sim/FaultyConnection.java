@@ -1,5 +1,6 @@
 package io.primacy.election.tck.sim;
 
+import io.primacy.election.core.record.StoreState;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.Registration;
@@ -51,6 +52,9 @@ final class FaultyConnection implements ElectionBackend {
 
   @Override
   public CompletionStage<Optional<StoredRecord>> read(RecordKey key) {
+    if (isExempt(key)) {
+      return CompletableFuture.completedFuture(store.current(key));
+    }
     CompletableFuture<Optional<StoredRecord>> answer = new CompletableFuture<>();
     machine.schedule(callTimeout, () -> answer.completeExceptionally(timeout));
     if (!losesRequest()) {
@@ -83,6 +87,9 @@ final class FaultyConnection implements ElectionBackend {
 
   @Override
   public CompletionStage<WriteOutcome> write(RecordKey key, long expected, byte[] value) {
+    if (isExempt(key)) {
+      return CompletableFuture.completedFuture(store.apply(key, expected, value));
+    }
     CompletableFuture<WriteOutcome> answer = new CompletableFuture<>();
     machine.schedule(callTimeout, () -> answer.complete(new WriteOutcome.Unknown(timeout)));
     Runnable request =
@@ -151,6 +158,10 @@ final class FaultyConnection implements ElectionBackend {
 
   private void saw(RecordKey key, long version) {
     highestSeen.merge(key, version, Math::max);
+  }
+
+  private boolean isExempt(RecordKey key) {
+    return !faults.affectsStoreState && key.equals(StoreState.KEY);
   }
 
   private boolean losesRequest() {

@@ -34,6 +34,12 @@ public final class FaultyStore {
     /** How long a write takes in addition to the latency. */
     public long writeTime;
 
+    /**
+     * Whether faults also affect the state of the store, which every process checks when it starts.
+     * Otherwise that check takes no time and no random number, so known seeds stay valid.
+     */
+    public boolean affectsStoreState;
+
     /** Requests wait at the store until {@link FaultyStore#resume}. */
     public boolean stalled;
 

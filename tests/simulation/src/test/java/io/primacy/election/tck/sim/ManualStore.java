@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.primacy.election.core.record.StoreState;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.Registration;
@@ -66,7 +67,9 @@ public final class ManualStore implements ElectionBackend {
   /** Replaces the answer to every read. It may throw or break the contract. */
   public @Nullable Supplier<CompletionStage<Optional<StoredRecord>>> onRead;
 
-  /** Each of the next writes first runs one of these. */
+  /**
+   * Each of the next writes first runs one of these, except a node's check of the store's state.
+   */
   public final ArrayDeque<Runnable> beforeWrites = new ArrayDeque<>();
 
   /** Each of the next commits runs one of these before it is answered. */
@@ -168,7 +171,9 @@ public final class ManualStore implements ElectionBackend {
   public CompletionStage<WriteOutcome> write(RecordKey key, long expected, byte[] value) {
     calls.incrementAndGet();
     writes.merge(key, 1, Integer::sum);
-    runNext(beforeWrites);
+    if (!key.equals(StoreState.KEY)) {
+      runNext(beforeWrites);
+    }
     if (ignoresWrites || silent) {
       return leaveUnanswered(unansweredWrites);
     }

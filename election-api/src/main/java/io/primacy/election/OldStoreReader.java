@@ -1,0 +1,73 @@
+package io.primacy.election;
+
+import io.primacy.election.ElectionsConfig.OldStore;
+import io.primacy.election.internal.GeneralSettings;
+import io.primacy.election.spi.ElectionProvider;
+import io.primacy.election.spi.Setting;
+import io.primacy.election.spi.Settings;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+
+/**
+ * Reads the settings below {@code election.move-from}.
+ *
+ * @param keys without that prefix
+ * @param problems receives the full key and one sentence for each error
+ */
+record OldStoreReader(
+    Map<String, String> keys, Supplier<Providers> providers, BiConsumer<String, String> problems) {
+
+  static final String SECTION = "move-from";
+  static final String PREFIX = "election." + SECTION + ".";
+
+  private static final Setting<String> PROVIDER =
+      Setting.text("provider", "the store from which the elections move, for example zookeeper");
+  private static final Setting<String> NAMESPACE = GeneralSettings.NAMESPACE.optional();
+
+  /**
+   * The result is only to be used if there was no problem.
+   *
+   * @param given the provider that the program has set
+   * @param namespace that of the new store
+   */
+  Optional<OldStore> read(Optional<ElectionProvider> given, String namespace) {
+    if (keys.isEmpty()) {
+      return Optional.empty();
+    }
+    String name = keys.getOrDefault(PROVIDER.name(), "").strip();
+    Optional<ElectionProvider> provider =
+        given.or(() -> name.isEmpty() ? Optional.empty() : find(name));
+    Map<String, String> own = new TreeMap<>();
+    Map<String, String> ofProvider = new TreeMap<>();
+    keys.forEach(
+        (key, value) -> {
+          if (key.startsWith(name + ".")) {
+            ofProvider.put(key.substring(name.length() + 1), value);
+          } else if (provider.isPresent() || !key.contains(".")) {
+            own.put(key, value); // Without a provider, each of the other settings could be right.
+          }
+        });
+    Settings general = Settings.check(PREFIX, List.of(PROVIDER, NAMESPACE), own, problems);
+    return provider.map(
+        found -> {
+          String prefix = PREFIX + name + ".";
+          Settings settings = Settings.check(prefix, found.settings(), ofProvider, problems);
+          ConfigReader.reportSpaces(prefix, found.settings(), settings, ofProvider);
+          return new OldStore(found, settings, general.find(NAMESPACE).orElse(namespace));
+        });
+  }
+
+  private Optional<ElectionProvider> find(String name) {
+    String key = PREFIX + PROVIDER.name();
+    try {
+      return Optional.of(providers.get().get(name));
+    } catch (ConfigurationException e) {
+      e.problems().forEach(text -> problems.accept(key, text.replace("election.provider", key)));
+      return Optional.empty();
+    }
+  }
+}

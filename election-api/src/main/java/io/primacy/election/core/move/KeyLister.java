@@ -1,0 +1,50 @@
+package io.primacy.election.core.move;
+
+import io.primacy.election.core.record.KeyList;
+import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Adds the keys of this process to one {@link KeyList}, many with one write. Thread-safe. */
+final class KeyLister {
+
+  private final RecordKey listKey;
+  private final RawStore store;
+  private final MoveContext context;
+  private final Set<String> wanted = ConcurrentHashMap.newKeySet();
+  private final SharedWork writing = new SharedWork();
+  private volatile KeyList known = KeyList.EMPTY;
+
+  KeyLister(RecordKey listKey, RawStore store, MoveContext context) {
+    this.listKey = listKey;
+    this.store = store;
+    this.context = context;
+  }
+
+  KeyList known() {
+    return known;
+  }
+
+  /** One attempt. Afterwards, the key is listed, or the list is closed, or it takes another one. */
+  CompletableFuture<Void> add(RecordKey key) {
+    wanted.add(key.toString());
+    return writing.run(() -> context.inBackground(this::write));
+  }
+
+  private CompletableFuture<Void> write(Call call) {
+    KeyList before = known;
+    KeyList changed = before.with(wanted);
+    if (before.closed() || changed.equals(before)) {
+      return Call.DONE;
+    }
+    if (!changed.fits()) {
+      wanted.clear();
+      throw BackendException.refused(MoveMessages.tooManyRecords(listKey));
+    }
+    return store
+        .put(call, listKey, before.version(), changed.encode())
+        .thenAccept(found -> known = KeyList.decode(found));
+  }
+}

@@ -1,0 +1,338 @@
+package io.primacy.election.core.move;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.primacy.election.Actor;
+import io.primacy.election.ElectionException;
+import io.primacy.election.Operations;
+import io.primacy.election.StoreMove;
+import io.primacy.election.core.record.KeyList;
+import io.primacy.election.core.record.MoveMark;
+import io.primacy.election.core.record.StoreState;
+import io.primacy.election.core.rules.MoveRules;
+import io.primacy.election.core.rules.MoveRules.Stage;
+import io.primacy.election.core.store.StoreFailures;
+import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+
+/**
+ * Moves all records to the new store. It keeps no state of its own: each step follows from the
+ * states of the two stores, so it can be killed anywhere, run again, or run twice at once.
+ */
+public final class Mover {
+
+  /** How often a step is tried while a store does not answer. */
+  private static final int ATTEMPTS = Operations.CALL_TIMEOUTS_PER_CHANGE;
+
+  /** The time limit of one attempt, in call timeouts. It can take several requests. */
+  private static final int TIMEOUTS_PER_ATTEMPT = 4;
+
+  /** Steps are repeated when another process has changed a state in between, which is rare. */
+  private static final int MOST_STEPS = 20;
+
+  private final StorePair stores;
+  private final TrackedStore old;
+  private final TrackedStore next;
+  private final MoveContext context;
+
+  Mover(StorePair stores) {
+    this.stores = stores;
+    this.old = stores.old();
+    this.next = stores.next();
+    this.context = stores.context();
+  }
+
+  /** See {@link Operations#pendingMove}. It changes nothing. */
+  public CompletableFuture<StoreMove> inspect() {
+    return reported(
+        stage(false)
+            .thenCompose(
+                stage ->
+                    switch (stage) {
+                      case UNPAIRED, PAIRED ->
+                          survey(false).thenApply(found -> view(StoreMove.Phase.PREPARING, found));
+                      case UNDER_WAY ->
+                          survey(false).thenApply(found -> view(StoreMove.Phase.MOVING, found));
+                      case ARRIVED ->
+                          completedFuture(view(StoreMove.Phase.MOVED, new Survey(Map.of(), "")));
+                      default -> failedFuture(stores.refusal(stage));
+                    }));
+  }
+
+  private StoreMove view(StoreMove.Phase phase, Survey survey) {
+    return new StoreMove(
+        phase,
+        stores.oldStore(),
+        stores.nextStore(),
+        survey.records().size(),
+        survey.readyNodes(),
+        survey.unreadyNodes());
+  }
+
+  /** See {@link Operations#move}. The progress is reported on the loop. */
+  public CompletableFuture<Void> run(Actor by, boolean force, IntConsumer progress) {
+    String destination = MoveMessages.destination(stores.nextStore(), by);
+    return reported(proceed(new Request(destination, force, progress), MOST_STEPS));
+  }
+
+  /**
+   * @param destination tells nodes with the old configuration where the elections went
+   */
+  private record Request(String destination, boolean force, IntConsumer progress) {}
+
+  private CompletableFuture<Void> proceed(Request request, int stepsLeft) {
+    if (stepsLeft == 0) {
+      return failedFuture(new BackendException("other processes keep changing " + StoreState.KEY));
+    }
+    return stage(true)
+        .thenCompose(
+            stage ->
+                switch (stage) {
+                  case PAIRED ->
+                      leave(request).thenCompose(done -> proceed(request, stepsLeft - 1));
+                  case UNDER_WAY ->
+                      moveAll(request.progress)
+                          .thenCompose(done -> proceed(request, stepsLeft - 1));
+                  case ARRIVED -> finish(request);
+                  default -> failedFuture(stores.refusal(stage));
+                });
+  }
+
+  private CompletableFuture<Stage> stage(boolean writes) {
+    return attempt(
+        call ->
+            (writes ? old.confirm(call) : old.load(call, false))
+                .thenCompose(read -> stores.checkOldStore(call, writes))
+                .thenCompose(checked -> stores.checkNewStore(call, writes)));
+  }
+
+  // ---- Up to the point of no return
+
+  /* Placeholders take a while, so the decision to leave is based on a second look. */
+  private CompletableFuture<Void> leave(Request request) {
+    boolean force = request.force;
+    return survey(true)
+        .thenCompose(first -> reservePlaces(checked(first, force), force))
+        .thenCompose(reserved -> attempt(this::probe))
+        .thenCompose(
+            probe ->
+                survey(true)
+                    .thenApply(
+                        second -> Math.max(probe, checked(second, force).highest(old.base()))))
+        .thenCompose(highest -> attempt(call -> passPointOfNoReturn(call, highest, request)))
+        .exceptionallyCompose(this::unlessAnotherProcessHasLeft);
+  }
+
+  private Survey checked(Survey survey, boolean force) {
+    if (!force && !survey.unreadyNodes().isEmpty()) {
+      throw BackendException.refused(MoveMessages.unreadyNodes(survey.unreadyNodes()));
+    }
+    if (survey.tooLarge().isPresent()) {
+      throw BackendException.refused(MoveMessages.tooLarge(survey.tooLarge().get()));
+    }
+    return survey;
+  }
+
+  /** Shows that the new store has room for all records, and contains none of them. */
+  private CompletableFuture<?> reservePlaces(Survey survey, boolean force) {
+    return walk(
+        survey.records().keySet(),
+        count -> {},
+        (call, key) ->
+            stores
+                .transfer()
+                .reserve(call, key)
+                .thenApply(
+                    placeholder -> {
+                      if (placeholder.isEmpty() && !force) {
+                        throw BackendException.refused(
+                            MoveMessages.existsInNewStore(key, stores.nextStore()));
+                      }
+                      return Optional.empty();
+                    }));
+  }
+
+  /** The version of a new record, which is also above those of the records that were deleted. */
+  private CompletableFuture<Long> probe(Call call) {
+    RecordKey key = new RecordKey(StoreState.KIND, "probe-" + next.state().id());
+    return old.raw()
+        .readLatest(call, key)
+        .thenCompose(found -> old.raw().put(call, key, RawStore.version(found), new byte[0]))
+        .thenApply(written -> RawStore.version(written) + old.base());
+  }
+
+  /* The write fails if a node has raised the ceiling since, so the base is above it. */
+  private CompletableFuture<Void> passPointOfNoReturn(Call call, long highest, Request request) {
+    StoreState state = old.state();
+    if (state.isAbandoned()) {
+      return Call.DONE;
+    }
+    long base =
+        MoveRules.base(state, highest)
+            .orElseThrow(() -> BackendException.refused(MoveMessages.noTokensLeft(highest)));
+    return old.change(call, state.leaving(next.state(), base, request.destination))
+        .thenRun(() -> {});
+  }
+
+  /* What looks like an obstacle can be the work of a second command. */
+  private CompletableFuture<Void> unlessAnotherProcessHasLeft(Throwable failure) {
+    if (!Call.isRefusal(failure)) {
+      return failedFuture(failure);
+    }
+    return attempt(old::confirm)
+        .thenCompose(state -> state.isAbandoned() ? Call.DONE : failedFuture(failure));
+  }
+
+  // ---- After the point of no return
+
+  private CompletableFuture<?> moveAll(IntConsumer progress) {
+    StoreState reserved = next.state();
+    return listedKeys(this::close)
+        .thenCompose(
+            listed ->
+                withAllOthers(listed)
+                    .thenCompose(
+                        all -> walk(all, progress, (call, key) -> move(call, key, listed))))
+        .thenCompose(
+            moved -> attempt(call -> next.change(call, reserved.home(old.state().ceiling()))));
+  }
+
+  private CompletableFuture<KeyList> close(Call call, RecordKey list) {
+    return old.raw().readLatest(call, list).thenCompose(found -> close(call, list, found));
+  }
+
+  private CompletableFuture<KeyList> close(Call call, RecordKey key, Optional<StoredRecord> found) {
+    KeyList list = KeyList.decode(found);
+    return list.closed()
+        ? completedFuture(list)
+        : old.raw()
+            .put(call, key, list.version(), list.close().encode())
+            .thenCompose(present -> close(call, key, present));
+  }
+
+  /* A listed key gets a mark even without a record, because its creation may be under way. */
+  private CompletableFuture<Optional<StoredRecord>> move(
+      Call call, RecordKey key, Set<RecordKey> listed) {
+    return old.raw()
+        .readLatest(call, key)
+        .thenCompose(
+            found ->
+                found.isPresent() || listed.contains(key)
+                    ? stores.transfer().move(call, key, found)
+                    : completedFuture(found));
+  }
+
+  /* The old store may have lost its state since the point of no return, so this writes all of it. */
+  private CompletableFuture<Void> finish(Request request) {
+    StoreState state = old.state();
+    if (state.phase() == StoreState.Phase.LEFT) {
+      return Call.DONE;
+    }
+    StoreState left = state.leaving(next.state(), next.state().base(), request.destination).left();
+    return attempt(call -> old.change(call, left)).thenRun(() -> {});
+  }
+
+  // ---- Finding the records
+
+  /**
+   * @param latest whether no answer may be stale, which needs the permission to write
+   */
+  private CompletableFuture<Survey> survey(boolean latest) {
+    Step<Optional<StoredRecord>> read = latest ? old.raw()::readLatest : old.raw()::read;
+    return listedKeys((call, list) -> read.apply(call, list).thenApply(KeyList::decode))
+        .thenCompose(this::withAllOthers)
+        .thenCompose(
+            all ->
+                walk(all, count -> {}, (call, key) -> read.apply(call, key).thenApply(Mover::last)))
+        .thenApply(records -> new Survey(records, next.state().id()));
+  }
+
+  /** What the record contained last in the old store. */
+  private static Optional<StoredRecord> last(Optional<StoredRecord> found) {
+    return MoveMark.forwardingIn(found)
+        .filter(mark -> !mark.placeholder().isEmpty())
+        .map(mark -> new StoredRecord(RawStore.version(found), mark.content()))
+        .or(() -> MoveMark.recordIn(found));
+  }
+
+  private CompletableFuture<Set<RecordKey>> listedKeys(Step<KeyList> get) {
+    List<CompletableFuture<KeyList>> lists =
+        KeyList.ALL.stream().map(list -> attempt(call -> get.apply(call, list))).toList();
+    return CompletableFuture.allOf(lists.toArray(CompletableFuture<?>[]::new))
+        .thenApply(
+            done -> {
+              Set<RecordKey> keys = new LinkedHashSet<>();
+              for (CompletableFuture<KeyList> list : lists) {
+                list.join().keys().forEach(text -> RawStore.key(text).ifPresent(keys::add));
+              }
+              return keys;
+            });
+  }
+
+  private CompletableFuture<List<RecordKey>> withAllOthers(Set<RecordKey> listed) {
+    return attempt(old.raw()::list)
+        .thenApply(
+            stored -> {
+              List<RecordKey> all = new ArrayList<>(listed);
+              all.addAll(References.ROOTS);
+              all.addAll(stored);
+              return all;
+            });
+  }
+
+  // ---- Attempts
+
+  private interface Step<T> {
+    CompletableFuture<T> apply(Call call, RecordKey key);
+  }
+
+  private CompletableFuture<Map<RecordKey, StoredRecord>> walk(
+      Collection<RecordKey> keys, IntConsumer progress, Step<Optional<StoredRecord>> step) {
+    return new RecordWalk(key -> attempt(call -> step.apply(call, key)), progress, context.loop())
+        .from(keys);
+  }
+
+  private <T> CompletableFuture<T> attempt(Function<Call, CompletableFuture<T>> step) {
+    return attempt(step, ATTEMPTS);
+  }
+
+  private <T> CompletableFuture<T> attempt(Function<Call, CompletableFuture<T>> step, int left) {
+    return context
+        .limit()
+        .times(TIMEOUTS_PER_ATTEMPT)
+        .call(step)
+        .exceptionallyCompose(
+            failure -> {
+              if (left == 1 || Call.isRefusal(failure)) {
+                return failedFuture(failure);
+              }
+              CompletableFuture<Void> paused = new CompletableFuture<>();
+              context
+                  .loop()
+                  .schedule(context.limit().length().dividedBy(4), () -> paused.complete(null));
+              return paused.thenCompose(over -> attempt(step, left - 1));
+            });
+  }
+
+  private static <T> CompletableFuture<T> reported(CompletableFuture<T> work) {
+    return work.exceptionally(
+        failure -> {
+          Throwable cause = Call.cause(failure);
+          String why = StoreFailures.why(cause);
+          throw new ElectionException(
+              Call.isRefusal(cause) ? why : MoveMessages.interrupted(why), cause);
+        });
+  }
+}

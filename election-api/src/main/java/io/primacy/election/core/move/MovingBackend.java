@@ -1,0 +1,420 @@
+package io.primacy.election.core.move;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.primacy.election.StoreStatus;
+import io.primacy.election.core.record.KeyList;
+import io.primacy.election.core.record.MoveMark;
+import io.primacy.election.core.record.StoreState;
+import io.primacy.election.core.record.StoreState.Phase;
+import io.primacy.election.core.rules.MoveRules;
+import io.primacy.election.core.rules.MoveRules.Stage;
+import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.ElectionBackend;
+import io.primacy.election.spi.Registration;
+import io.primacy.election.spi.StoreRecovery;
+import io.primacy.election.spi.Watchers;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * The two stores of a process with {@code move-from}, as one store that follows the specification.
+ * Each key is used in the old store until this process knows that it has moved, and then only in
+ * the new one. To the core, the move of a record looks like a write of the same content.
+ */
+final class MovingBackend implements MoveAwareBackend {
+
+  private static final Logger LOG = System.getLogger(MovingBackend.class.getName());
+
+  /** The requests of the first start, which pairs the stores, and some to spare. */
+  private static final int REQUESTS_AT_START = 12;
+
+  private final StorePair stores;
+  private final TrackedStore old;
+  private final TrackedStore next;
+  private final MoveContext context;
+  private final Readiness readiness;
+  private final Optional<StoreRecovery> recovery;
+  private final Map<RecordKey, KeyLister> listers = new ConcurrentHashMap<>();
+  private final Set<RecordKey> arrived = ConcurrentHashMap.newKeySet();
+  private final Watchers watchers = new Watchers();
+  private final SharedWork starting = new SharedWork();
+  private final SharedWork raisingCeiling = new SharedWork();
+  private final SharedWork confirming = new SharedWork();
+  private final AtomicBoolean isComplete = new AtomicBoolean();
+  private volatile boolean isStarted;
+
+  MovingBackend(TrackedStore old, TrackedStore next, MoveContext context) {
+    this.stores = new StorePair(old, next, context);
+    this.old = old;
+    this.next = next;
+    this.context = context;
+    this.readiness = new Readiness(stores);
+    this.recovery = RecoveryOfBoth.of(stores, isComplete::get);
+    old.onAnswer(this::statesChanged);
+    next.onAnswer(this::statesChanged);
+  }
+
+  // ---- Reading and writing
+
+  @Override
+  public CompletionStage<Optional<StoredRecord>> read(RecordKey key) {
+    return context.limit().call(call -> start(call, false).thenCompose(started -> read(call, key)));
+  }
+
+  private CompletableFuture<Optional<StoredRecord>> read(Call call, RecordKey key) {
+    if (isInNext(key)) {
+      return readInNext(call, key);
+    }
+    return old.raw()
+        .read(call, key)
+        .thenCompose(
+            found ->
+                examine(call, key, found)
+                    .thenCompose(
+                        examined ->
+                            isInNext(key)
+                                ? readInNext(call, key)
+                                : completedFuture(old.translate(found))));
+  }
+
+  /* If the first read there were stale, a record of the old store would seem to be deleted. */
+  private CompletableFuture<Optional<StoredRecord>> readInNext(Call call, RecordKey key) {
+    requireNextInUse();
+    return next.raw()
+        .read(call, key)
+        .thenCompose(
+            found ->
+                MoveMark.recordIn(found).isPresent() || arrived.contains(key) || !context.isNode()
+                    ? completedFuture(found)
+                    : next.raw().readLatest(call, key))
+        .thenApply(
+            found -> {
+              arrived.add(key);
+              return next.translate(found);
+            });
+  }
+
+  @Override
+  public CompletionStage<WriteOutcome> write(RecordKey key, long expectedVersion, byte[] value) {
+    return context
+        .limit()
+        .write(
+            call ->
+                start(call, true)
+                    .thenCompose(started -> admit(call, key, Optional.empty()))
+                    .thenCompose(
+                        admitted ->
+                            isInNext(key)
+                                ? writeInNext(call, key, expectedVersion, value)
+                                : writeInOld(call, key, expectedVersion, value)));
+  }
+
+  private CompletableFuture<WriteOutcome> writeInNext(
+      Call call, RecordKey key, long expected, byte[] value) {
+    requireNextInUse();
+    return next.write(call, key, expected, value).thenApply(next::translate);
+  }
+
+  /* The write is sent a second time only after a conflict, which proves that it had no effect. */
+  private CompletableFuture<WriteOutcome> writeInOld(
+      Call call, RecordKey key, long expected, byte[] value) {
+    return old.write(call, key, expected, value)
+        .thenCompose(
+            outcome -> {
+              if (outcome instanceof WriteOutcome.Committed committed) {
+                return committedInOld(call, key, new StoredRecord(committed.version(), value));
+              }
+              return examine(call, key, ((WriteOutcome.Conflict) outcome).current())
+                  .thenCompose(
+                      examined ->
+                          isInNext(key)
+                              ? writeInNext(call, key, expected, value)
+                              : completedFuture(old.translate(outcome)));
+            });
+  }
+
+  /* The write took effect, so whatever fails here must not look like a refusal. */
+  private CompletableFuture<WriteOutcome> committedInOld(
+      Call call, RecordKey key, StoredRecord written) {
+    WriteOutcome outcome = old.translate(new WriteOutcome.Committed(written.version()));
+    if (mayShow(written)) {
+      return completedFuture(outcome);
+    }
+    return admit(call, key, Optional.of(written))
+        .handle(
+            (admitted, failure) -> {
+              if (mayShow(written)) {
+                return outcome;
+              }
+              throw new BackendException("the record is moving to " + stores.nextStore());
+            });
+  }
+
+  private boolean isInNext(RecordKey key) {
+    return isComplete.get() || arrived.contains(key);
+  }
+
+  private void requireNextInUse() {
+    if (next.state().isAbandoned()) {
+      throw BackendException.refused(MoveMessages.movedAway(next.state()));
+    }
+  }
+
+  // ---- Where a key belongs
+
+  /** Afterwards, the key is in the new store, or the core may see what the old one has answered. */
+  private CompletableFuture<Void> examine(Call call, RecordKey key, Optional<StoredRecord> found) {
+    if (MoveMark.forwardingIn(found).isPresent()) {
+      return move(call, key, found);
+    }
+    return MoveMark.recordIn(found).isPresent() && context.isNode()
+        ? admit(call, key, found)
+        : Call.DONE;
+  }
+
+  /**
+   * Lets this process use a key in the old store, which requires that the move will find the key,
+   * and that the new store will continue above the version. If it is too late for that, this moves
+   * the record.
+   *
+   * @param found the record that the core is about to see, if there is one
+   */
+  private CompletableFuture<Void> admit(Call call, RecordKey key, Optional<StoredRecord> found) {
+    if (isInNext(key)) {
+      return Call.DONE;
+    }
+    KeyLister lister =
+        listers.computeIfAbsent(KeyList.of(key), list -> new KeyLister(list, old.raw(), context));
+    if (old.state().isAbandoned() || lister.known().closed()) {
+      return found.isPresent()
+          ? move(call, key, found)
+          : old.raw().read(call, key).thenCompose(read -> move(call, key, read));
+    }
+    if (!context.safety().isListed(lister.known(), key)) {
+      return call.join(lister.add(key)).thenCompose(added -> admit(call, key, found));
+    }
+    if (found.isPresent() && !mayShow(found.get())) {
+      return call.join(raisingCeiling.run(() -> raiseCeilingAbove(found.get())))
+          .thenCompose(raised -> admit(call, key, found));
+    }
+    return Call.DONE;
+  }
+
+  /* Only nodes derive tokens from versions. */
+  private boolean mayShow(StoredRecord record) {
+    return !context.isNode()
+        || context.safety().isBelowCeiling(record.version() + old.base(), old.state());
+  }
+
+  private CompletableFuture<?> raiseCeilingAbove(StoredRecord record) {
+    StoreState state = old.state();
+    long ceiling = MoveRules.ceilingAbove(record.version() + old.base());
+    return state.isAbandoned() || state.ceiling() >= ceiling
+        ? Call.DONE
+        : context.inBackground(call -> old.change(call, state.withCeiling(ceiling)));
+  }
+
+  private CompletableFuture<Void> move(Call call, RecordKey key, Optional<StoredRecord> found) {
+    return requireUnderWay(call)
+        .thenCompose(checked -> stores.transfer().move(call, key, found))
+        .thenRun(() -> arrived.add(key));
+  }
+
+  // ---- The states of the stores
+
+  private CompletableFuture<Void> start(Call call, boolean writes) {
+    if (isComplete.get()) {
+      return Call.DONE;
+    }
+    if (!isStarted || !old.isLoaded(writes)) {
+      return call.join(starting.run(() -> readStates(writes)))
+          .thenCompose(read -> start(call, writes));
+    }
+    return old.state().phase() == Phase.ARRIVING
+        ? failedFuture(stores.refusal(Stage.OLD_STORE_IS_RESERVED))
+        : Call.DONE;
+  }
+
+  /* Until the point of no return, the old store is enough. */
+  private CompletableFuture<Void> readStates(boolean writes) {
+    Call.Limit limit = context.limit().times(REQUESTS_AT_START);
+    CompletableFuture<?> ofNext =
+        limit.call(call -> next.load(call, writes)).exceptionally(failure -> StoreState.NONE);
+    return limit
+        .call(
+            call ->
+                old.load(call, writes)
+                    .thenCompose(loaded -> stores.checkOldStore(call, context.isNode())))
+        .exceptionallyCompose(failure -> ofNext.thenRun(() -> failToStart(failure)))
+        .thenCompose(checked -> ofNext)
+        .thenRun(
+            () -> {
+              if (context.isNode()) {
+                readiness.start();
+              }
+              isStarted = true;
+            });
+  }
+
+  /* Only the old store can prove that the elections in the new one came from there. */
+  private void failToStart(Throwable failure) {
+    StoreState state = next.state();
+    boolean hasArrived = state.phase() == Phase.HOME && !state.from().isEmpty();
+    String message =
+        MoveMessages.oldStoreFails(Call.cause(failure), stores.oldStore(), hasArrived, state);
+    throw Call.isRefusal(failure)
+        ? BackendException.refused(message)
+        : new BackendException(message);
+  }
+
+  /** The move has begun, so the configured new store must be the one that it goes to. */
+  private CompletableFuture<Void> requireUnderWay(Call call) {
+    if (isUnderWay()) {
+      return Call.DONE;
+    }
+    return call.join(
+            confirming.run(
+                () ->
+                    context.inBackground(
+                        own -> old.confirm(own).thenCompose(read -> next.confirm(own)))))
+        .thenCompose(
+            confirmed -> {
+              Stage stage = stores.stage();
+              if (isUnderWay()) {
+                return Call.DONE;
+              }
+              // Another call may have sent the shared request before the move began.
+              return stage == Stage.PAIRED
+                  ? requireUnderWay(call)
+                  : failedFuture(stores.refusal(stage));
+            });
+  }
+
+  private boolean isUnderWay() {
+    Stage stage = stores.stage();
+    if (stage == Stage.UNDER_WAY) {
+      next.raiseBase(old.state().ceiling());
+    }
+    return stage == Stage.UNDER_WAY || stage == Stage.ARRIVED || isComplete.get();
+  }
+
+  private void statesChanged() {
+    if (stores.stage() == Stage.ARRIVED && !isComplete.getAndSet(true)) {
+      old.ignore();
+      readiness.stop();
+      // Other nodes now create records without leaving a mark in the old store.
+      watchers.hintAll();
+      if (context.isNode()) {
+        LOG.log(Level.INFO, MoveMessages.arrived(stores.oldStore(), stores.nextStore()));
+      }
+    }
+  }
+
+  // ---- The rest of the backend
+
+  @Override
+  public Registration watch(RecordKey key, Hint hint) {
+    Registration own = watchers.add(key.toString(), hint);
+    Registration inNext =
+        backendOf(next)
+            .watch(
+                key,
+                version ->
+                    hint.mayHaveChanged(
+                        isInNext(key) ? next.translateHint(version) : Hint.UNKNOWN));
+    Registration inOld =
+        isInNext(key)
+            ? () -> {}
+            : backendOf(old)
+                .watch(
+                    key,
+                    version -> {
+                      if (!isInNext(key)) {
+                        long seen = old.translateHint(version);
+                        hint.mayHaveChanged(seen < old.state().ceiling() ? seen : Hint.UNKNOWN);
+                      }
+                    });
+    return () -> {
+      own.close();
+      inNext.close();
+      inOld.close();
+    };
+  }
+
+  @Override
+  public String originalNamespace() {
+    return old.originalNamespace();
+  }
+
+  @Override
+  public Optional<String> readyFor() {
+    return readiness.readyFor();
+  }
+
+  @Override
+  public Optional<Mover> mover() {
+    return Optional.of(new Mover(stores));
+  }
+
+  @Override
+  public boolean needsOperatorForRecovery(Map<String, StoreState> states) {
+    return !isComplete.get()
+        || next.state().isAbandoned()
+        || MoveRules.needsOperatorForRecovery(states, next.raw().namespace());
+  }
+
+  @Override
+  public CompletionStage<List<String>> warnings(String node) {
+    return storeInUse().warnings(node);
+  }
+
+  @Override
+  public StoreStatus status() {
+    return storeInUse().status();
+  }
+
+  /* Nodes with the old and with the new database run beside this one, and are no strangers. */
+  @Override
+  public Set<String> applicationSchemas() {
+    return Set.of();
+  }
+
+  @Override
+  public CompletionStage<Map<String, Set<String>>> authors(RecordKey key) {
+    return backendOf(isInNext(key) ? next : old).authors(key);
+  }
+
+  @Override
+  public Optional<StoreRecovery> recovery() {
+    return recovery;
+  }
+
+  private ElectionBackend storeInUse() {
+    return backendOf(isComplete.get() ? next : old);
+  }
+
+  private static ElectionBackend backendOf(TrackedStore store) {
+    return store.raw().backend();
+  }
+
+  @Override
+  public void close() {
+    readiness.stop();
+    watchers.clear();
+    try {
+      next.close();
+    } finally {
+      old.close();
+    }
+  }
+}

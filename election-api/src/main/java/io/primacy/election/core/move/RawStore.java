@@ -1,0 +1,100 @@
+package io.primacy.election.core.move;
+
+import io.primacy.election.Names;
+import io.primacy.election.core.record.Line;
+import io.primacy.election.core.record.StoreState;
+import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.ElectionBackend;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One namespace of a store as it really is, with its own versions and with the marks of a move. A
+ * write with an unknown outcome fails the whole call.
+ *
+ * @param describer names the store for people, without secrets
+ */
+record RawStore(ElectionBackend backend, String namespace, Supplier<String> describer) {
+
+  /** No record has this version, so a write that expects it only returns the present record. */
+  static final long NO_VERSION = Line.LARGEST_COUNT;
+
+  static final int MOST_LISTED = 200_000;
+
+  String description() {
+    return describer.get();
+  }
+
+  static long version(Optional<StoredRecord> found) {
+    return found.isPresent() ? found.get().version() : 0;
+  }
+
+  CompletableFuture<Optional<StoredRecord>> read(Call call, RecordKey key) {
+    return call.send(() -> backend.read(key)).thenApply(RawStore::answered);
+  }
+
+  /** Reads in a way that is never stale, which needs the permission to write. */
+  CompletableFuture<Optional<StoredRecord>> readLatest(Call call, RecordKey key) {
+    return put(call, key, NO_VERSION, new byte[0]);
+  }
+
+  /** Completes with a commit or a conflict. */
+  CompletableFuture<WriteOutcome> write(Call call, RecordKey key, long expected, byte[] value) {
+    return call.send(() -> backend.write(key, expected, value))
+        .thenCompose(
+            outcome ->
+                outcome instanceof WriteOutcome.Unknown unknown
+                    ? CompletableFuture.failedFuture(unknown.cause())
+                    : CompletableFuture.completedFuture(answered(outcome)));
+  }
+
+  /** Writes, and completes with what the store contains afterwards, whoever wrote that. */
+  CompletableFuture<Optional<StoredRecord>> put(
+      Call call, RecordKey key, long expected, byte[] value) {
+    return write(call, key, expected, value)
+        .thenApply(
+            outcome ->
+                outcome instanceof WriteOutcome.Committed committed
+                    ? Optional.of(new StoredRecord(committed.version(), value))
+                    : ((WriteOutcome.Conflict) outcome).current());
+  }
+
+  /** The records of the elections, as far as the store can list them and this user may. */
+  CompletableFuture<List<RecordKey>> list(Call call) {
+    return call.send(() -> backend.listRecords(MOST_LISTED))
+        .exceptionallyCompose(
+            failure ->
+                Call.isRefusal(failure)
+                    ? CompletableFuture.completedFuture(Optional.empty())
+                    : CompletableFuture.failedFuture(failure))
+        .thenApply(
+            paths ->
+                paths.orElse(Set.of()).stream()
+                    .filter(path -> path.startsWith(namespace + "/"))
+                    .flatMap(path -> key(path.substring(namespace.length() + 1)).stream())
+                    .toList());
+  }
+
+  /** Parses {@code kind/name}. Empty for other texts, and for the records of the move itself. */
+  static Optional<RecordKey> key(String text) {
+    String[] parts = text.split("/", -1);
+    boolean isKey = parts.length == 2 && Names.isValid(parts[0]) && Names.isValid(parts[1]);
+    return isKey && !parts[0].equals(StoreState.KIND)
+        ? Optional.of(new RecordKey(parts[0], parts[1]))
+        : Optional.empty();
+  }
+
+  private static <T> T answered(@Nullable T answer) {
+    if (answer == null) {
+      throw new BackendException("The backend answered nothing");
+    }
+    return answer;
+  }
+}

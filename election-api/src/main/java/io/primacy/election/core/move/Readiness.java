@@ -1,0 +1,85 @@
+package io.primacy.election.core.move;
+
+import io.primacy.election.core.rules.MoveRules.Stage;
+import io.primacy.election.core.store.StoreFailures;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks twice in a lease that this node can write to the new store, until the move is complete. A
+ * node that cannot keeps working in the old store, but its session does not say that it is ready.
+ * So the voters of a new embedded store can start one after the other.
+ */
+final class Readiness {
+
+  private static final Logger LOG = System.getLogger(Readiness.class.getName());
+
+  /** The requests of a check that reserves the new store, and some to spare. */
+  private static final int REQUESTS = 6;
+
+  private final StorePair stores;
+  private final MoveContext context;
+  private final AtomicBoolean isStarted = new AtomicBoolean();
+  private volatile boolean isStopped;
+  private volatile @Nullable Boolean isReady; // Null before the first check has ended.
+
+  Readiness(StorePair stores) {
+    this.stores = stores;
+    this.context = stores.context();
+  }
+
+  /** The id of the new store, if the last check has passed. */
+  Optional<String> readyFor() {
+    return Boolean.TRUE.equals(isReady) && !isStopped
+        ? Optional.of(stores.next().state().id())
+        : Optional.empty();
+  }
+
+  void start() {
+    if (!isStarted.getAndSet(true)) {
+      check();
+    }
+  }
+
+  void stop() {
+    isStopped = true;
+  }
+
+  private void check() {
+    if (isStopped) {
+      return;
+    }
+    context
+        .limit()
+        .times(REQUESTS)
+        .call(call -> stores.checkNewStore(call, true))
+        .thenAccept(
+            stage -> {
+              if (stage != Stage.PAIRED && stage != Stage.UNDER_WAY && stage != Stage.ARRIVED) {
+                throw stores.refusal(stage);
+              }
+            })
+        .whenComplete(
+            (passed, failure) -> {
+              report(failure);
+              context.loop().schedule(context.backend().lease().dividedBy(2), this::check);
+            });
+  }
+
+  private void report(@Nullable Throwable failure) {
+    Boolean before = isReady;
+    isReady = failure == null;
+    if (isStopped || Boolean.valueOf(failure == null).equals(before)) {
+      return;
+    }
+    if (failure == null) {
+      LOG.log(Level.INFO, MoveMessages.ready(stores.oldStore(), stores.nextStore()));
+    } else {
+      String why = StoreFailures.why(Call.cause(failure));
+      LOG.log(Level.WARNING, MoveMessages.notReady(stores.nextStore(), why));
+    }
+  }
+}

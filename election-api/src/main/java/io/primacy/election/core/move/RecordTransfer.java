@@ -1,0 +1,77 @@
+package io.primacy.election.core.move;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.primacy.election.core.record.MoveMark;
+import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Moves one record with three conditional writes, which any process can repeat or continue:
+ *
+ * <ol>
+ *   <li>Create a placeholder in the new store.
+ *   <li>Replace the record in the old store by a forwarding mark, which contains the content and
+ *       names the placeholder. No later write to the old record can succeed.
+ *   <li>Replace that placeholder by the content.
+ * </ol>
+ */
+record RecordTransfer(RawStore old, RawStore next, MoveContext context) {
+
+  /**
+   * Moves a record or, if there is none, prevents its creation in the old store.
+   *
+   * @param found what the old store contained; it may be stale
+   * @return completes with the record in the new store
+   */
+  CompletableFuture<Optional<StoredRecord>> move(
+      Call call, RecordKey key, Optional<StoredRecord> found) {
+    Optional<MoveMark> forwarding = MoveMark.forwardingIn(found);
+    if (forwarding.isPresent()) {
+      return complete(call, key, forwarding.get());
+    }
+    Optional<byte[]> content = MoveMark.recordIn(found).map(StoredRecord::value);
+    if (content.filter(bytes -> bytes.length > MoveMark.LARGEST_CONTENT).isPresent()) {
+      return CompletableFuture.failedFuture(BackendException.refused(MoveMessages.tooLarge(key)));
+    }
+    return (content.isPresent() ? reserve(call, key) : completedFuture(Optional.<String>empty()))
+        .thenApply(id -> MoveMark.forwarding(id.orElse(""), content.orElse(new byte[0])))
+        .thenCompose(mark -> old.put(call, key, RawStore.version(found), mark.encode()))
+        .thenCompose(present -> move(call, key, context.safety().toCarry(found, present)));
+  }
+
+  /** The first write. Completes with the id of the placeholder; empty if the record is there. */
+  CompletableFuture<Optional<String>> reserve(Call call, RecordKey key) {
+    return next.put(call, key, 0, MoveMark.placeholder(context.newId()).encode())
+        .thenApply(found -> MoveMark.placeholderIn(found).map(MoveMark::placeholder));
+  }
+
+  /**
+   * The third write, unless another process has sent it. Then a plain read is enough, so operators
+   * who may only read can follow a mark.
+   */
+  CompletableFuture<Optional<StoredRecord>> complete(Call call, RecordKey key, MoveMark mark) {
+    return next.read(call, key)
+        .thenCompose(
+            found -> {
+              boolean isKnown =
+                  MoveMark.recordIn(found).isPresent()
+                      || mark.placeholder().isEmpty()
+                      || context.safety().mayFill(found, mark);
+              return isKnown ? completedFuture(found) : next.readLatest(call, key);
+            })
+        .thenCompose(found -> fill(call, key, mark, found));
+  }
+
+  /* A recovery of the store changes the version of the placeholder, so this may take two writes. */
+  private CompletableFuture<Optional<StoredRecord>> fill(
+      Call call, RecordKey key, MoveMark mark, Optional<StoredRecord> found) {
+    return context.safety().mayFill(found, mark)
+        ? next.put(call, key, RawStore.version(found), mark.content())
+            .thenCompose(present -> fill(call, key, mark, present))
+        : completedFuture(MoveMark.recordIn(found));
+  }
+}

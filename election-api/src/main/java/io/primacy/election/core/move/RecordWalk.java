@@ -1,0 +1,81 @@
+package io.primacy.election.core.move;
+
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+
+/**
+ * Visits some records and all those that they refer to, a few at a time, so that the stores have
+ * room for the renewals of the nodes. Confined to the loop.
+ */
+final class RecordWalk {
+
+  private static final int AT_ONCE = 32;
+
+  private final Function<RecordKey, CompletableFuture<Optional<StoredRecord>>> visit;
+  private final IntConsumer progress;
+  private final Executor loop;
+  private final ArrayDeque<RecordKey> waiting = new ArrayDeque<>();
+  private final Set<RecordKey> seen = new HashSet<>();
+  private final Map<RecordKey, StoredRecord> found = new LinkedHashMap<>();
+  private final CompletableFuture<Map<RecordKey, StoredRecord>> result = new CompletableFuture<>();
+  private int underWay;
+
+  /**
+   * @param visit completes with the record, if there is one
+   * @param progress receives the number of records that were found so far
+   */
+  RecordWalk(
+      Function<RecordKey, CompletableFuture<Optional<StoredRecord>>> visit,
+      IntConsumer progress,
+      Executor loop) {
+    this.visit = visit;
+    this.progress = progress;
+    this.loop = loop;
+  }
+
+  /** Completes with the records that exist, or with the first failure. */
+  CompletableFuture<Map<RecordKey, StoredRecord>> from(Collection<RecordKey> keys) {
+    loop.execute(() -> proceed(keys));
+    return result;
+  }
+
+  private void proceed(Collection<RecordKey> more) {
+    more.stream().filter(seen::add).forEach(waiting::add);
+    while (underWay < AT_ONCE && !waiting.isEmpty() && !result.isDone()) {
+      RecordKey key = waiting.remove();
+      underWay++;
+      visit
+          .apply(key)
+          .thenAcceptAsync(record -> visited(key, record), loop)
+          .whenComplete(
+              (done, failure) -> {
+                if (failure != null) {
+                  result.completeExceptionally(failure);
+                }
+              });
+    }
+    if (underWay == 0) {
+      result.complete(found);
+    }
+  }
+
+  private void visited(RecordKey key, Optional<StoredRecord> record) {
+    underWay--;
+    if (record.isPresent()) {
+      found.put(key, record.get());
+      progress.accept(found.size());
+    }
+    proceed(record.isPresent() ? References.of(key, record.get().value()) : Set.of());
+  }
+}

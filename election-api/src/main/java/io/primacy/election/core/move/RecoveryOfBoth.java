@@ -1,0 +1,81 @@
+package io.primacy.election.core.move;
+
+import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.StoreRecovery;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/** The recovery of whichever store of a move has lost writes. */
+final class RecoveryOfBoth implements StoreRecovery {
+
+  private final StorePair stores;
+  private final BooleanSupplier isComplete;
+  private final Optional<StoreRecovery> ofOld;
+  private final Optional<StoreRecovery> ofNext;
+  private volatile Optional<StoreRecovery> current = Optional.empty(); // Until it is released.
+
+  private RecoveryOfBoth(StorePair stores, BooleanSupplier isComplete) {
+    this.stores = stores;
+    this.isComplete = isComplete;
+    this.ofOld = stores.old().raw().backend().recovery();
+    this.ofNext = stores.next().raw().backend().recovery();
+  }
+
+  /** Empty if neither store has a recovery. */
+  static Optional<StoreRecovery> of(StorePair stores, BooleanSupplier isComplete) {
+    RecoveryOfBoth both = new RecoveryOfBoth(stores, isComplete);
+    return both.all().isEmpty() ? Optional.empty() : Optional.of(both);
+  }
+
+  private List<StoreRecovery> all() {
+    return Stream.concat(ofOld.stream(), ofNext.stream()).toList();
+  }
+
+  private Optional<StoreRecovery> needed() {
+    return ofOld
+        .filter(recovery -> !isComplete.getAsBoolean() && recovery.isNeeded())
+        .or(() -> ofNext.filter(StoreRecovery::isNeeded));
+  }
+
+  @Override
+  public Policy policy() {
+    return current.map(StoreRecovery::policy).orElse(Policy.MANUAL);
+  }
+
+  @Override
+  public boolean isNeeded() {
+    return needed().isPresent();
+  }
+
+  @Override
+  public void whenNeeded(Runnable action) {
+    all().forEach(recovery -> recovery.whenNeeded(action));
+  }
+
+  /* An operator can force a recovery of a store that shows no loss, but has to say of which one. */
+  @Override
+  public CompletionStage<Inspection> inspect() {
+    current =
+        current
+            .filter(recovery -> recovery.isNeeded() || needed().isEmpty())
+            .or(this::needed)
+            .or(() -> ofNext.filter(recovery -> isComplete.getAsBoolean()));
+    return current
+        .map(StoreRecovery::inspect)
+        .orElseGet(
+            () ->
+                CompletableFuture.failedFuture(
+                    BackendException.refused(
+                        MoveMessages.whichStore(stores.oldStore(), stores.nextStore()))));
+  }
+
+  @Override
+  public void release() {
+    current = Optional.empty();
+    all().forEach(StoreRecovery::release);
+  }
+}

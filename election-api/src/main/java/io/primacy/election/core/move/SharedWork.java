@@ -1,0 +1,33 @@
+package io.primacy.election.core.move;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+
+/**
+ * Work that many calls need, and that runs once at a time: a node with thousands of elections sends
+ * one request instead of thousands. Thread-safe.
+ */
+final class SharedWork {
+
+  private final AtomicReference<CompletableFuture<Void>> latest = new AtomicReference<>(Call.DONE);
+
+  /** Starts the work unless it is running. The result may be that of an earlier start. */
+  CompletableFuture<Void> run(Supplier<CompletableFuture<?>> work) {
+    CompletableFuture<Void> own = new CompletableFuture<>();
+    CompletableFuture<Void> running = latest.updateAndGet(last -> last.isDone() ? own : last);
+    if (running == own) {
+      Call.DONE
+          .thenCompose(ready -> work.get())
+          .whenComplete(
+              (result, failure) -> {
+                if (failure == null) {
+                  own.complete(null);
+                } else {
+                  own.completeExceptionally(Call.cause(failure));
+                }
+              });
+    }
+    return running;
+  }
+}

@@ -1,0 +1,109 @@
+package io.primacy.election.core.move;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.primacy.election.core.record.SessionRecord;
+import io.primacy.election.core.record.StoreState;
+import io.primacy.election.core.rules.MoveRules;
+import io.primacy.election.core.rules.MoveRules.Stage;
+import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The two stores of a move. Pairing them gives each an id and lets the new one name the old one, so
+ * that a process with a wrong address finds out before it does any harm.
+ */
+record StorePair(TrackedStore old, TrackedStore next, MoveContext context) {
+
+  /** As far as this process knows. */
+  Stage stage() {
+    return MoveRules.stage(old.state(), next.state(), context.safety());
+  }
+
+  RecordTransfer transfer() {
+    return new RecordTransfer(old.raw(), next.raw(), context);
+  }
+
+  /** Why the stores are not in a stage in which records can be used or moved. */
+  BackendException refusal(Stage stage) {
+    return BackendException.refused(
+        MoveMessages.wrongStage(stage, old.state(), oldStore(), nextStore()));
+  }
+
+  String oldStore() {
+    return old.raw().description();
+  }
+
+  String nextStore() {
+    return next.raw().description();
+  }
+
+  /**
+   * Checks that the old store is in use. With a misspelled address or namespace, a node would lead
+   * there alone, beside the real leader.
+   *
+   * @param writes whether to give the store its id, if it has none
+   */
+  CompletableFuture<Void> checkOldStore(Call call, boolean writes) {
+    if (old.state().exists()) {
+      return Call.DONE;
+    }
+    return hasRecords(call, old.raw())
+        .thenCompose(
+            isUsed -> {
+              if (!isUsed) {
+                throw BackendException.refused(MoveMessages.oldStoreIsEmpty(oldStore()));
+              }
+              return writes
+                  ? old.change(call, StoreState.inUse(context.newId(), old.raw().namespace()))
+                      .thenRun(() -> {})
+                  : Call.DONE;
+            });
+  }
+
+  /**
+   * Reads the state of the new store, and completes with the stage.
+   *
+   * @param writes whether to reserve the store, if it is unused
+   */
+  CompletableFuture<Stage> checkNewStore(Call call, boolean writes) {
+    return (writes ? next.confirm(call) : next.load(call, false))
+        .thenCompose(
+            found ->
+                stageWith(found) == Stage.UNPAIRED
+                    ? reserve(call, writes)
+                    : completedFuture(stageWith(found)));
+  }
+
+  private CompletableFuture<Stage> reserve(Call call, boolean writes) {
+    return hasRecords(call, next.raw())
+        .thenCompose(
+            isUsed -> {
+              if (isUsed) {
+                // The records can also be those of a move that has begun in the meantime.
+                return next.load(call, writes)
+                    .thenApply(now -> now.exists() ? stageWith(now) : Stage.NEW_STORE_IS_TAKEN);
+              }
+              return writes
+                  ? next.change(call, StoreState.reserved(context.newId(), old.state(), oldStore()))
+                      .thenApply(this::stageWith)
+                  : completedFuture(Stage.UNPAIRED);
+            });
+  }
+
+  private Stage stageWith(StoreState ofNext) {
+    return MoveRules.stage(old.state(), ofNext, context.safety());
+  }
+
+  /* The list of elections appears only a minute after the first start. */
+  private CompletableFuture<Boolean> hasRecords(Call call, RawStore store) {
+    RecordKey session = new RecordKey(SessionRecord.KIND, context.backend().node());
+    return store
+        .read(call, References.ELECTION_LIST)
+        .thenCombine(store.read(call, session), (list, own) -> list.isPresent() || own.isPresent())
+        .thenCompose(
+            found ->
+                found ? completedFuture(true) : store.list(call).thenApply(all -> !all.isEmpty()));
+  }
+}

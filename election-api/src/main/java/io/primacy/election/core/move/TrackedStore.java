@@ -1,0 +1,260 @@
+package io.primacy.election.core.move;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.primacy.election.core.record.MoveMark;
+import io.primacy.election.core.record.StoreState;
+import io.primacy.election.core.record.UnreadableRecordException;
+import io.primacy.election.core.rules.MoveRules;
+import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.ElectionBackend.Hint;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import io.primacy.election.spi.Registration;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * A store together with what this process knows about its {@link StoreState}. It translates between
+ * the store's versions and those that the core sees, which include the base. Thread-safe.
+ */
+final class TrackedStore {
+
+  private static final Logger LOG = System.getLogger(TrackedStore.class.getName());
+
+  private final RawStore raw;
+  private final MoveContext context;
+  private final AtomicReference<StoreState> state = new AtomicReference<>(StoreState.NONE);
+  private final AtomicLong base = new AtomicLong();
+  private final AtomicBoolean isWatched = new AtomicBoolean();
+  private final AtomicBoolean isRetryDue = new AtomicBoolean();
+  private volatile Runnable listener = () -> {};
+  private volatile Registration watch = () -> {};
+  private volatile boolean wasRead;
+  private volatile boolean isConfirmed;
+  private volatile boolean isIgnored;
+
+  TrackedStore(RawStore raw, MoveContext context) {
+    this.raw = raw;
+    this.context = context;
+  }
+
+  RawStore raw() {
+    return raw;
+  }
+
+  // ---- The state
+
+  StoreState state() {
+    return state.get();
+  }
+
+  String originalNamespace() {
+    StoreState known = state();
+    return known.exists() ? known.origin() : raw.namespace();
+  }
+
+  /** Runs the listener, on any thread, after each answer about the state. */
+  void onAnswer(Runnable newListener) {
+    listener = newListener;
+  }
+
+  /** A write needs a state that was not stale, because a wrong base would give a wrong token. */
+  boolean isLoaded(boolean forWriting) {
+    return forWriting ? isConfirmed : wasRead;
+  }
+
+  /**
+   * Reads the state, and watches it from then on. A node is going to write, so it confirms the
+   * state at once. An operator may lack the permission for that.
+   */
+  CompletableFuture<StoreState> load(Call call, boolean forWriting) {
+    watchState();
+    if (!forWriting && !context.isNode()) {
+      return raw.read(call, StoreState.KEY).thenApply(this::learn);
+    }
+    return raw.readLatest(call, StoreState.KEY)
+        .exceptionallyCompose(
+            failure ->
+                Call.isRefusal(failure) ? raw.read(call, StoreState.KEY) : failedFuture(failure))
+        .thenApply(this::learn)
+        .thenApply(
+            read -> {
+              isConfirmed = true;
+              return read;
+            });
+  }
+
+  /** Completes with the state that the store contains at present. */
+  CompletableFuture<StoreState> confirm(Call call) {
+    return raw.readLatest(call, StoreState.KEY).thenApply(this::learn);
+  }
+
+  /** Writes a state if its version is still the present one, and completes with the present one. */
+  CompletableFuture<StoreState> change(Call call, StoreState changed) {
+    byte[] value = changed.encode();
+    return raw.put(call, StoreState.KEY, changed.version(), value)
+        .thenCompose(
+            found ->
+                found.isEmpty() ? raw.put(call, StoreState.KEY, 0, value) : completedFuture(found))
+        .thenApply(this::learn);
+  }
+
+  private StoreState learn(Optional<StoredRecord> found) {
+    StoreState read = decode(found);
+    raiseBase(context.safety().base(read));
+    state.updateAndGet(known -> MoveRules.latest(known, read));
+    wasRead = true;
+    listener.run();
+    return read;
+  }
+
+  private StoreState decode(Optional<StoredRecord> found) {
+    try {
+      return found.isPresent() ? StoreState.decode(found.get()) : StoreState.NONE;
+    } catch (UnreadableRecordException e) {
+      throw BackendException.refused(
+          MoveMessages.unreadableState(raw.description(), String.valueOf(e.getMessage())));
+    }
+  }
+
+  private void watchState() {
+    if (isWatched.getAndSet(true)) {
+      return;
+    }
+    try {
+      watch = raw.backend().watch(StoreState.KEY, this::stateMayHaveChanged);
+    } catch (RuntimeException | LinkageError e) {
+      // Forwarding marks still stop this process, only later.
+      LOG.log(Level.ERROR, "The backend cannot watch " + StoreState.KEY, e);
+    }
+  }
+
+  private void stateMayHaveChanged(long version) {
+    if (version == Hint.UNKNOWN || version > state().version()) {
+      context.loop().execute(this::refresh);
+    }
+  }
+
+  private void refresh() {
+    if (isIgnored) {
+      return;
+    }
+    context
+        .inBackground(
+            call ->
+                raw.read(call, StoreState.KEY)
+                    .thenApply(this::learn)
+                    .thenCompose(read -> restoreIfDeleted(call, read)))
+        .whenComplete(
+            (read, failure) -> {
+              // The core reports an outage itself, with its own calls.
+              if (failure != null && !isRetryDue.getAndSet(true)) {
+                context.loop().schedule(context.limit().length(), this::retry);
+              }
+            });
+  }
+
+  private void retry() {
+    isRetryDue.set(false);
+    refresh();
+  }
+
+  /* Without the record, the next process would not know the base, or that the store was left. */
+  private CompletableFuture<StoreState> restoreIfDeleted(Call call, StoreState read) {
+    StoreState known = state();
+    boolean matters = known.base() > 0 || known.isAbandoned();
+    return !read.exists() && matters && context.isNode()
+        ? raw.put(call, StoreState.KEY, 0, known.encode()).thenApply(this::learn)
+        : completedFuture(read);
+  }
+
+  /** Stops following the state. */
+  void ignore() {
+    isIgnored = true;
+    watch.close();
+  }
+
+  void close() {
+    try {
+      ignore();
+    } finally {
+      raw.backend().close();
+    }
+  }
+
+  // ---- Records as the core sees them
+
+  long base() {
+    return base.get();
+  }
+
+  /** Until a move is complete, only the state of the old store contains the base of the new one. */
+  void raiseBase(long higher) {
+    base.accumulateAndGet(higher, Math::max);
+  }
+
+  /** Writes at a version that the core has seen. The outcome has the versions of the store. */
+  CompletableFuture<WriteOutcome> write(Call call, RecordKey key, long expected, byte[] value) {
+    if (expected == 0) {
+      return create(call, key, 0, value);
+    }
+    long own = expected - base();
+    // A version from an earlier store must not match.
+    return raw.write(call, key, own > 0 ? own : RawStore.NO_VERSION, value);
+  }
+
+  /* A placeholder that nothing has replaced by now counts as no record. */
+  private CompletableFuture<WriteOutcome> create(Call call, RecordKey key, long at, byte[] value) {
+    return raw.write(call, key, at, value)
+        .thenCompose(
+            outcome -> {
+              if (outcome instanceof WriteOutcome.Conflict conflict) {
+                long present = RawStore.version(conflict.current());
+                boolean isFree =
+                    present == 0 || MoveMark.placeholderIn(conflict.current()).isPresent();
+                if (isFree && present != at) {
+                  return create(call, key, present, value);
+                }
+              }
+              return completedFuture(outcome);
+            });
+  }
+
+  /**
+   * A record of the store as the core sees it.
+   *
+   * @throws BackendException if the record has moved away
+   */
+  Optional<StoredRecord> translate(Optional<StoredRecord> found) {
+    Optional<MoveMark> mark = MoveMark.in(found);
+    if (mark.isPresent() && mark.get().forwards()) {
+      stateMayHaveChanged(Hint.UNKNOWN);
+      throw BackendException.refused(MoveMessages.movedAway(state()));
+    }
+    if (mark.isPresent()) {
+      return Optional.empty();
+    }
+    long added = base();
+    return added == 0
+        ? found
+        : found.map(record -> new StoredRecord(record.version() + added, record.value()));
+  }
+
+  WriteOutcome translate(WriteOutcome outcome) {
+    return outcome instanceof WriteOutcome.Committed committed
+        ? new WriteOutcome.Committed(committed.version() + base())
+        : new WriteOutcome.Conflict(translate(((WriteOutcome.Conflict) outcome).current()));
+  }
+
+  long translateHint(long version) {
+    return version == Hint.UNKNOWN || !wasRead ? Hint.UNKNOWN : version + base();
+  }
+}

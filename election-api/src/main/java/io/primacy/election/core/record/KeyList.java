@@ -1,0 +1,73 @@
+package io.primacy.election.core.record;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+/**
+ * One of the records in the old store of a move that name every key which nodes use there. Not
+ * every store can list its records, and no listing shows a record whose creation is still under
+ * way.
+ *
+ * @param version of the record; 0 if there is none
+ * @param closed whether the move has taken the keys, so that no more can be added
+ * @param keys as {@code kind/name}
+ */
+public record KeyList(long version, boolean closed, Set<String> keys) {
+
+  /** The keys of all lists. */
+  public static final List<RecordKey> ALL =
+      IntStream.range(0, 16).mapToObj(n -> new RecordKey(StoreState.KIND, "keys-" + n)).toList();
+
+  public static final KeyList EMPTY = new KeyList(0, false, Set.of());
+
+  private static final String CLOSED = "closed";
+
+  public KeyList {
+    keys = Collections.unmodifiableSet(new TreeSet<>(keys));
+  }
+
+  /** The list to which a key belongs. Java specifies the hash code, so all nodes agree. */
+  public static RecordKey of(RecordKey key) {
+    return ALL.get(Math.floorMod(key.toString().hashCode(), ALL.size()));
+  }
+
+  public KeyList with(Collection<String> more) {
+    Set<String> all = new TreeSet<>(keys);
+    all.addAll(more);
+    return new KeyList(version, closed, all);
+  }
+
+  public KeyList close() {
+    return new KeyList(version, true, keys);
+  }
+
+  /** Whether a store accepts this list, even after it has been closed. */
+  public boolean fits() {
+    return close().encode().length <= StoredRecord.MAX_BYTES;
+  }
+
+  public byte[] encode() {
+    StringBuilder text = new StringBuilder(Line.FORMAT).append('\n');
+    keys.forEach(key -> text.append(key).append('\n'));
+    return text.append(closed ? CLOSED + "\n" : "").toString().getBytes(UTF_8);
+  }
+
+  public static KeyList decode(Optional<StoredRecord> found) {
+    if (found.isEmpty()) {
+      return EMPTY;
+    }
+    Set<String> lines =
+        new TreeSet<>(new String(found.get().value(), UTF_8).lines().skip(1).toList());
+    boolean closed = lines.remove(CLOSED);
+    return new KeyList(found.get().version(), closed, lines);
+  }
+}

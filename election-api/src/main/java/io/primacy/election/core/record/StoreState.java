@@ -1,0 +1,131 @@
+package io.primacy.election.core.record;
+
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+
+/**
+ * The record {@code moves/store}, which says whether the elections of a namespace are in this
+ * store. A store that has never taken part in a move does not have it.
+ *
+ * @param version of the record; 0 if there is none
+ * @param id identifies this store in the state of another one
+ * @param origin the namespace that the elections had before their first move
+ * @param base is added to every version of this store, so that versions keep rising across moves
+ * @param ceiling nodes that are ready to move away have only seen versions below it. It becomes the
+ *     base of the next store
+ * @param from the id of the store from which the elections came; empty if there is none
+ * @param to the id of the store to which they went; empty if there is none
+ * @param otherStore describes the other store of the latest move, for people
+ */
+public record StoreState(
+    long version,
+    String id,
+    Phase phase,
+    String origin,
+    long base,
+    long ceiling,
+    String from,
+    String to,
+    String otherStore) {
+
+  /** The kind of all records that organize a move. They stay in their store. */
+  public static final String KIND = "moves";
+
+  public static final RecordKey KEY = new RecordKey(KIND, "store");
+
+  /** The state of a store without the record. */
+  public static final StoreState NONE = new StoreState(0, "", Phase.HOME, "", 0, 0, "", "", "");
+
+  private static final String WORD = "store";
+
+  /** A store passes through the phases in this order, and never returns to an earlier one. */
+  public enum Phase {
+    /** Reserved for a move. It lacks records, so no node may use it alone. */
+    ARRIVING,
+    /** All records are here. */
+    HOME,
+    /** The records are on their way to the next store. */
+    LEAVING,
+    /** All records are in the next store. */
+    LEFT
+  }
+
+  /** The first state of a store that is in use. */
+  public static StoreState inUse(String id, String namespace) {
+    return new StoreState(0, id, Phase.HOME, namespace, 0, 0, "", "", "");
+  }
+
+  /** The first state of a store that will receive the elections of another one. */
+  public static StoreState reserved(String id, StoreState old, String oldStore) {
+    return new StoreState(0, id, Phase.ARRIVING, old.origin, 0, 0, old.id, "", oldStore);
+  }
+
+  public boolean exists() {
+    return version > 0;
+  }
+
+  /** Whether the point of no return of a move away from this store has passed. */
+  public boolean isAbandoned() {
+    return phase == Phase.LEAVING || phase == Phase.LEFT;
+  }
+
+  public StoreState withCeiling(long higher) {
+    return new StoreState(version, id, phase, origin, base, higher, from, to, otherStore);
+  }
+
+  public StoreState leaving(StoreState next, long nextBase, String nextStore) {
+    return new StoreState(
+        version, id, Phase.LEAVING, origin, base, nextBase, from, next.id, nextStore);
+  }
+
+  public StoreState left() {
+    return new StoreState(version, id, Phase.LEFT, origin, base, ceiling, from, to, otherStore);
+  }
+
+  public StoreState home(long newBase) {
+    return new StoreState(version, id, Phase.HOME, origin, newBase, 0, from, "", otherStore);
+  }
+
+  public byte[] encode() {
+    return new Line.Writer()
+        .line(WORD)
+        .put("id", id)
+        .put("phase", RecordFormat.word(phase))
+        .put("origin", origin)
+        .put("base", base)
+        .put("ceiling", ceiling)
+        .put("from", from)
+        .put("to", to)
+        .put("other", otherStore)
+        .toBytes();
+  }
+
+  public static StoreState decode(StoredRecord stored) throws UnreadableRecordException {
+    for (Line line : Line.decode(stored.value())) {
+      if (line.word().equals(WORD)) {
+        LineReader values = new LineReader(line);
+        return new StoreState(
+            stored.version(),
+            values.get("id"),
+            phase(values),
+            values.get("origin"),
+            values.count("base"),
+            values.count("ceiling"),
+            values.get("from"),
+            values.get("to"),
+            values.get("other"));
+      }
+    }
+    throw new UnreadableRecordException("it has no line '" + WORD + "'");
+  }
+
+  private static Phase phase(LineReader values) throws UnreadableRecordException {
+    String word = values.get("phase");
+    for (Phase phase : Phase.values()) {
+      if (RecordFormat.word(phase).equals(word)) {
+        return phase;
+      }
+    }
+    throw values.wrong("phase", "which is not a phase of a move");
+  }
+}

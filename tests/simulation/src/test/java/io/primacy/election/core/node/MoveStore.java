@@ -1,0 +1,164 @@
+package io.primacy.election.core.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.primacy.election.core.record.Line;
+import io.primacy.election.core.record.MoveMark;
+import io.primacy.election.core.record.StoreState;
+import io.primacy.election.core.record.UnreadableRecordException;
+import io.primacy.election.spi.ElectionBackend;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.ElectionProvider;
+import io.primacy.election.spi.Registration;
+import io.primacy.election.tck.sim.FaultyMachine;
+import io.primacy.election.tck.sim.FaultyStore;
+import io.primacy.election.tck.sim.SeededScheduler;
+import io.primacy.election.tck.sim.TestProvider;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+
+/**
+ * A {@link FaultyStore} with the traits in which real stores differ, as far as a move depends on
+ * them: where versions begin, how far they leap, and whether the store lists its records.
+ */
+final class MoveStore {
+
+  private static final long[] FIRST_VERSIONS = {0, 0, 500, 7L << 32, 17_000_000_000_000L};
+  private static final long[] LEAPS = {1, 1, 1_000_000_000, 1L << 33};
+
+  final FaultyStore store;
+  private final long first;
+  private final long leap;
+  private final boolean lists;
+  private final Set<RecordKey> keys = new LinkedHashSet<>();
+
+  MoveStore(SeededScheduler scheduler) {
+    this.store = new FaultyStore(scheduler);
+    store.faults.affectsStoreState = true;
+    this.first = FIRST_VERSIONS[scheduler.random.nextInt(FIRST_VERSIONS.length)];
+    this.leap = LEAPS[scheduler.random.nextInt(LEAPS.length)];
+    this.lists = scheduler.chance(0.3);
+  }
+
+  StoreState state() {
+    Optional<StoredRecord> found = store.current(StoreState.KEY);
+    try {
+      return found.isPresent() ? StoreState.decode(found.get()) : StoreState.NONE;
+    } catch (UnreadableRecordException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  /** Whether the store has the record itself, and not a mark. */
+  boolean contains(RecordKey key) {
+    return MoveMark.recordIn(store.current(key)).isPresent();
+  }
+
+  /**
+   * Connects a process.
+   *
+   * @param knowsMoves false for a release that reads neither the state of a store nor a mark
+   * @param sent is told of each write, just after it was sent
+   */
+  ElectionProvider provider(
+      FaultyMachine machine,
+      FaultyStore.Link link,
+      boolean knowsMoves,
+      BiConsumer<RecordKey, byte[]> sent) {
+    return new TestProvider(
+        context ->
+            new Connection(
+                store.provider(machine, link).open(context),
+                context.namespace(),
+                knowsMoves,
+                sent));
+  }
+
+  private final class Connection implements ElectionBackend {
+
+    private final ElectionBackend backend;
+    private final String namespace;
+    private final boolean knowsMoves;
+    private final BiConsumer<RecordKey, byte[]> sent;
+
+    Connection(
+        ElectionBackend backend,
+        String namespace,
+        boolean knowsMoves,
+        BiConsumer<RecordKey, byte[]> sent) {
+      this.backend = backend;
+      this.namespace = namespace;
+      this.knowsMoves = knowsMoves;
+      this.sent = sent;
+    }
+
+    @Override
+    public CompletionStage<Optional<StoredRecord>> read(RecordKey key) {
+      return backend.read(visible(key)).thenApply(this::shown);
+    }
+
+    @Override
+    public CompletionStage<WriteOutcome> write(RecordKey key, long expected, byte[] value) {
+      keys.add(key);
+      boolean isPossible = expected > first && (expected - first) % leap == 0;
+      long own = expected == 0 ? 0 : isPossible ? (expected - first) / leap : Line.LARGEST_COUNT;
+      CompletionStage<WriteOutcome> answer = backend.write(visible(key), own, value);
+      sent.accept(key, value);
+      return answer.thenApply(this::shown);
+    }
+
+    @Override
+    public Registration watch(RecordKey key, Hint hint) {
+      return backend.watch(visible(key), own -> hint.mayHaveChanged(own == 0 ? 0 : shown(own)));
+    }
+
+    @Override
+    public CompletionStage<Optional<Set<String>>> listRecords(int limit) {
+      return completedFuture(
+          Optional.of(keys)
+              .filter(all -> lists)
+              .map(
+                  all ->
+                      all.stream()
+                          .filter(key -> store.current(key).isPresent())
+                          .map(key -> namespace + "/" + key)
+                          .collect(Collectors.toCollection(LinkedHashSet::new))));
+    }
+
+    @Override
+    public void close() {
+      backend.close();
+    }
+
+    private RecordKey visible(RecordKey key) {
+      return knowsMoves || !key.equals(StoreState.KEY) ? key : new RecordKey("never", "written");
+    }
+
+    private long shown(long version) {
+      return first + version * leap;
+    }
+
+    private Optional<StoredRecord> shown(Optional<StoredRecord> found) {
+      boolean isUnreadable = !knowsMoves && MoveMark.in(found).isPresent();
+      return found.map(
+          record ->
+              new StoredRecord(
+                  shown(record.version()), isUnreadable ? "?".getBytes(UTF_8) : record.value()));
+    }
+
+    private WriteOutcome shown(WriteOutcome outcome) {
+      if (outcome instanceof WriteOutcome.Committed committed) {
+        return new WriteOutcome.Committed(shown(committed.version()));
+      }
+      return outcome instanceof WriteOutcome.Conflict conflict
+          ? new WriteOutcome.Conflict(shown(conflict.current()))
+          : outcome;
+    }
+  }
+}
