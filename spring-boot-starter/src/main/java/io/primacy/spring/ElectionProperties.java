@@ -31,6 +31,7 @@ final class ElectionProperties {
 
   private static final String PREFIX = "primacy.election.";
   private static final String CORE_PREFIX = "election.";
+  private static final String MOVE_FROM = "move-from.";
 
   /**
    * Spring writes a list element as {@code zookeeper.connect.0} or {@code zookeeper.connect[0]}.
@@ -59,6 +60,18 @@ final class ElectionProperties {
     for (ElectionProvider store : stores) {
       store.settings().forEach(setting -> declare(store.name() + "." + setting.name(), setting));
     }
+    if (asWritten.keySet().stream().anyMatch(ElectionProperties::isOfOldStore)) {
+      declare(MOVE_FROM + "provider", GeneralSettings.PROVIDER);
+      declare(MOVE_FROM + "namespace", GeneralSettings.NAMESPACE);
+      for (ElectionProvider store : Elections.providers()) {
+        String prefix = MOVE_FROM + store.name() + ".";
+        store.settings().forEach(setting -> declare(prefix + setting.name(), setting));
+      }
+    }
+  }
+
+  private static boolean isOfOldStore(String key) {
+    return lettersAndDigits(key).startsWith(lettersAndDigits(MOVE_FROM));
   }
 
   private void declare(String name, Setting<?> setting) {
@@ -73,9 +86,26 @@ final class ElectionProperties {
     return asWritten;
   }
 
-  /** Sets each property in the builder, and warns about values that are probably mistakes. */
-  void copyTo(ElectionsConfig.Builder config) {
-    asWritten.forEach((key, value) -> copy(key, value, config));
+  /** The values below {@code move-from}, by their declared names without that prefix. */
+  Map<String, String> ofOldStore() {
+    Map<String, String> values = new HashMap<>();
+    asWritten.forEach(
+        (key, value) -> {
+          if (declaredName(key).startsWith(MOVE_FROM)) {
+            values.put(declaredName(key).substring(MOVE_FROM.length()), value.strip());
+          }
+        });
+    return values;
+  }
+
+  /** Sets the properties in the builder, and warns about values that are probably mistakes. */
+  void copyTo(ElectionsConfig.Builder config, boolean withOldStore) {
+    asWritten.forEach(
+        (key, value) -> {
+          if (withOldStore || !isOfOldStore(key)) {
+            copy(key, value, config);
+          }
+        });
   }
 
   private void copy(String key, String value, ElectionsConfig.Builder config) {

@@ -50,10 +50,15 @@ final class ElectionsConfigFactory {
     // Create the store bean first, because in a test it adds properties.
     ElectionProvider given = storeBean.getIfAvailable();
     ElectionProperties properties = new ElectionProperties(environment, given);
-    properties.copyTo(builder);
+    // A test or a training run must not take part in the elections of the old store.
+    boolean mayMove = !inTest && !TrainingRun.isActive();
+    properties.copyTo(builder, mayMove);
     Optional.ofNullable(given)
         .or(() -> chooseStore(properties.asWritten()))
         .ifPresent(builder::provider);
+    if (mayMove) {
+      oldDatabase(properties.ofOldStore()).ifPresent(builder::moveFrom);
+    }
     ElectionsConfig config = build(builder, properties);
     return inTest && TestNamespace.applies(config, environment)
         ? builder.namespace(TestNamespace.insteadOf(config.namespace())).build()
@@ -78,6 +83,23 @@ final class ElectionsConfigFactory {
       PropertyWarnings.log(
           "This training run continues without a store. A normal start fails: " + e.getMessage());
       return Optional.of(new TrainingRun());
+    }
+  }
+
+  /** The application's own database, if the old store is of that kind and has no URL. */
+  private Optional<ElectionProvider> oldDatabase(Map<String, String> settings) {
+    String provider = settings.getOrDefault("provider", "");
+    if (provider.isEmpty() || settings.containsKey(provider + ".url")) {
+      return Optional.empty();
+    }
+    try {
+      return StoreChoice.choose(settings, database, false, Elections::providers);
+    } catch (StartupException e) {
+      throw new StartupException(
+          ("primacy.election.move-from.provider is %s, but the application has no such data source."
+                  + " Set primacy.election.move-from.%s.url, user and password.")
+              .formatted(provider, provider),
+          e);
     }
   }
 

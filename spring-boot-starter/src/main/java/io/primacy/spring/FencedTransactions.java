@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -35,6 +36,7 @@ import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Guards every transaction that a {@code @LeaderOnly(fenced = true)} method begins, so that the
@@ -111,8 +113,24 @@ final class FencedTransactions implements NodeExtension {
     if (!fenced.contains(election) || !inDatabase) {
       return contender;
     }
+    // The name of the fence comes from the store, so it is not known before the first leadership.
+    Supplier<Contender> lazy = SingletonSupplier.of(() -> withFence(election, contender));
+    return new Contender() {
+      @Override
+      public void granted(Leadership leadership) throws Exception {
+        lazy.get().granted(leadership);
+      }
+
+      @Override
+      public void revoked(Leadership leadership, EndReason reason) throws Exception {
+        lazy.get().revoked(leadership, reason);
+      }
+    };
+  }
+
+  private Contender withFence(String election, Contender contender) {
     JdbcFence fence =
-        JdbcFence.of(source, elections.config().namespace() + "/" + election)
+        JdbcFence.of(source, elections.originalNamespace() + "/" + election)
             .withDurability(durability);
     stops.put(election, new FenceStop(elections.election(election), fence));
     return new FencedContender(

@@ -13,6 +13,7 @@ import io.primacy.election.node.operate.DoctorCommand;
 import io.primacy.election.node.operate.ExplainCommand;
 import io.primacy.election.node.operate.HandoverCommands;
 import io.primacy.election.node.operate.HistoryCommand;
+import io.primacy.election.node.operate.MoveCommand;
 import io.primacy.election.node.operate.RecoveryCommands;
 import io.primacy.election.node.operate.ServeCommand;
 import io.primacy.election.node.operate.StatusCommand;
@@ -84,6 +85,7 @@ public final class Main {
           "fence",
           "repair",
           "accept",
+          "move",
           "doctor",
           COMPLETION,
           "backends");
@@ -192,6 +194,7 @@ public final class Main {
       case "fence" -> RecoveryCommands.Fence.class;
       case "repair" -> RecoveryCommands.Repair.class;
       case "accept" -> AcceptCommand.class;
+      case "move" -> MoveCommand.class;
       case "doctor" -> DoctorCommand.class;
       case COMPLETION -> GenerateCompletion.class; // It inspects all other commands.
       case "backends" -> BackendsCommand.class;

@@ -27,6 +27,7 @@ public final class CommandConfig {
   static final String NO_NODE = "primacy-command";
 
   private static final String NAMESPACE = "election.namespace";
+  private static final String MOVE_FROM = "election.move-from.";
   private static final String LEASE = "election.timing.lease";
 
   private final Map<String, String> keys;
@@ -85,6 +86,14 @@ public final class CommandConfig {
     return with(LEASE, lease.toMillis() + "ms");
   }
 
+  /** The same store, as the target of a move from another one. */
+  public CommandConfig movingFrom(CommandConfig old) {
+    Map<String, String> changed = new TreeMap<>(keys);
+    old.keys.forEach(
+        (key, value) -> changed.put(key.replaceFirst("^election\\.", MOVE_FROM), value));
+    return new CommandConfig(changed, providers, parse(changed, providers), file);
+  }
+
   private CommandConfig with(String key, String value) {
     Map<String, String> changed = new TreeMap<>(keys);
     changed.put(key, value);
@@ -127,7 +136,10 @@ public final class CommandConfig {
    * namespace, as it does for a node.
    */
   public boolean hasNamespace() {
-    return keys.containsKey(NAMESPACE) || !isAnonymous() || !elections().isEmpty();
+    return keys.containsKey(NAMESPACE)
+        || keys.containsKey(MOVE_FROM + "namespace")
+        || !isAnonymous()
+        || !elections().isEmpty();
   }
 
   /** Whether the file is that of a voter without elections. */
@@ -156,6 +168,13 @@ public final class CommandConfig {
   /** Explains that the store cannot be used, and what to check. */
   public String unusable(String why) {
     String provider = store.provider().name();
+    if (store.moveFrom().isPresent()) {
+      return "A store of the move from %s to %s cannot be used: %s"
+          .formatted(
+              store.moveFrom().get().provider().name(),
+              provider,
+              why.endsWith(".") ? why : why + ".");
+    }
     return "The store ("
         + provider
         + ") cannot be used: "

@@ -165,6 +165,13 @@ final class NodeConfigReader {
                 + " 'primacy run'.");
       }
     }
+    if (elections.flatMap(ElectionsConfig::moveFrom).isPresent()) {
+      primacy.problem(
+          ELECTION,
+          "election.move-from: a witness votes in one store and takes no part in a move. Leave it"
+              + " out. Keep the witness of the old store as it is, and start another one if the new"
+              + " store needs it.");
+    }
     Optional<HttpConfig> http = HttpConfig.read(primacy);
     problems.throwIfAny();
     ElectionsConfig read = elections.orElseThrow();
@@ -191,13 +198,11 @@ final class NodeConfigReader {
 
   private Optional<ElectionsConfig> election(Section primacy) {
     Section found = primacy.section(ELECTION, "primacy.election { ... }").as(ELECTION);
-    String chosen = found.values().getOrDefault("provider", "").strip();
-    Optional<ElectionProvider> store =
-        providers().available().stream()
-            .filter(provider -> provider.name().equals(chosen))
-            .findFirst();
-    Section election = found.naming(SharedNames.inElection(store));
-    SharedNames.checkTexts(election, store);
+    Optional<ElectionProvider> store = provider(found, "provider");
+    Optional<ElectionProvider> oldStore = provider(found, SharedNames.MOVE_FROM + "provider");
+    Section election = found.naming(SharedNames.inElection(store, oldStore));
+    SharedNames.checkTexts(election, "", store);
+    SharedNames.checkTexts(election, SharedNames.MOVE_FROM, oldStore);
     nodeAsWritten = election.retyped("node");
     election.values().forEach((name, value) -> keys.put(ELECTION + "." + name, value));
     try {
@@ -209,6 +214,13 @@ final class NodeConfigReader {
       e.details().forEach(problem -> election.report(problem.key(), sentence(problem)));
       return Optional.empty();
     }
+  }
+
+  private Optional<ElectionProvider> provider(Section election, String key) {
+    String chosen = election.values().getOrDefault(key, "").strip();
+    return providers().available().stream()
+        .filter(provider -> provider.name().equals(chosen))
+        .findFirst();
   }
 
   /* Explains a misplaced closing bracket, which nests the next section inside this one. */

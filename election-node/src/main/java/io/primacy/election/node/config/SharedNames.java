@@ -22,6 +22,9 @@ import java.util.TreeMap;
  */
 record SharedNames(Map<String, String> values, List<String> elections) {
 
+  /** The names of the old store must mean the same here as they did outside of this section. */
+  static final String MOVE_FROM = "move-from.";
+
   private static final Set<String> GENERAL = Set.of("node", "application", "namespace", "provider");
 
   static SharedNames of(ElectionsConfig config, List<CandidacyConfig> candidacies) {
@@ -40,23 +43,34 @@ record SharedNames(Map<String, String> values, List<String> elections) {
   }
 
   /** Which values in the section {@code election} are such names. */
-  static Section.NameRule inElection(Optional<ElectionProvider> provider) {
+  static Section.NameRule inElection(
+      Optional<ElectionProvider> provider, Optional<ElectionProvider> oldProvider) {
     return (key, written, number) ->
-        GENERAL.contains(key)
-            || provider.stream()
-                .flatMap(store -> store.settings().stream().filter(isAt(store, key)))
-                .anyMatch(setting -> !setting.isVerbatim() && differ(setting, written, number));
+        key.startsWith(MOVE_FROM)
+            ? isName(oldProvider, key.substring(MOVE_FROM.length()), written, number)
+            : isName(provider, key, written, number);
   }
 
-  /** Reports what would change a name or a setting of the store silently. */
-  static void checkTexts(Section election, Optional<ElectionProvider> provider) {
-    GENERAL.forEach(name -> election.checkText(name, Setting.text(name, "a name")));
-    provider.ifPresent(
-        store ->
-            store
-                .settings()
-                .forEach(
-                    setting -> election.checkText(store.name() + "." + setting.name(), setting)));
+  private static boolean isName(
+      Optional<ElectionProvider> provider, String key, String written, String number) {
+    return GENERAL.contains(key)
+        || provider.stream()
+            .flatMap(store -> store.settings().stream().filter(isAt(store, key)))
+            .anyMatch(setting -> !setting.isVerbatim() && differ(setting, written, number));
+  }
+
+  /**
+   * Reports what would change a name or a setting of the store silently.
+   *
+   * @param prefix of the keys in the section
+   */
+  static void checkTexts(Section election, String prefix, Optional<ElectionProvider> provider) {
+    GENERAL.forEach(name -> election.checkText(prefix + name, Setting.text(name, "a name")));
+    for (ElectionProvider store : provider.stream().toList()) {
+      for (Setting<?> setting : store.settings()) {
+        election.checkText(prefix + store.name() + "." + setting.name(), setting);
+      }
+    }
   }
 
   private static java.util.function.Predicate<Setting<?>> isAt(ElectionProvider store, String key) {

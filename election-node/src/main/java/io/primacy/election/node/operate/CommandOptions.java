@@ -73,7 +73,11 @@ public final class CommandOptions {
 
   /** The namespaces that the command may refer to. */
   Namespaces namespaces() {
-    return Namespaces.find(store(), Duration.ofSeconds(wait));
+    return namespaces(store());
+  }
+
+  Namespaces namespaces(CommandConfig config) {
+    return Namespaces.find(config, Duration.ofSeconds(wait));
   }
 
   /** Opens the elections of one namespace, without a candidacy and without a session. */
@@ -172,6 +176,10 @@ public final class CommandOptions {
 
     /** The validated name and reason. */
     Actor actor(CommandOptions options) {
+      return actor(options, by, reason);
+    }
+
+    static Actor actor(CommandOptions options, @Nullable String by, String reason) {
       try {
         return new Actor(by == null ? userAndMachine() : by, reason);
       } catch (IllegalArgumentException e) {
@@ -181,9 +189,12 @@ public final class CommandOptions {
 
     /** Asks for confirmation, and aborts the command without it. */
     void confirm(CommandOptions options, String whatWillHappen) {
-      if (yes) {
-        return;
+      if (!yes) {
+        ask(options, whatWillHappen);
       }
+    }
+
+    static void ask(CommandOptions options, String whatWillHappen) {
       if (options.json()) {
         throw new CommandException(ExitCode.USAGE, whatWillHappen + " To confirm, add --yes.");
       }

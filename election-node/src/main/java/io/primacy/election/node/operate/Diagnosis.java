@@ -51,6 +51,7 @@ record Diagnosis(OperatorSession operator) {
     findings.add(
         Finding.good(
             "store", operator.config().provider().name() + " answered in " + took + " ms"));
+    MoveReport.read(operator).map(MoveReport::finding).ifPresent(findings::add);
     if (!operator.isWitness() && operator.names().isEmpty()) {
       findings.add(Finding.bad("elections", operator.noElections()));
     }

@@ -86,6 +86,10 @@ record Namespaces(CommandConfig config, Duration limit, Optional<StoreContents> 
     return found;
   }
 
+  boolean tookPartInMove(String namespace) {
+    return contents.filter(found -> found.tookPartInMove(namespace)).isPresent();
+  }
+
   private String noElections() {
     return "The store ("
         + config.store().provider().name()

@@ -10,6 +10,7 @@ import io.primacy.election.Names;
 import io.primacy.election.NodeView;
 import io.primacy.election.Operations;
 import io.primacy.election.ShardGroupView;
+import io.primacy.election.StoreMove;
 import io.primacy.election.Timing;
 import io.primacy.election.node.config.CommandConfig;
 import io.primacy.election.node.console.CommandException;
@@ -49,6 +50,11 @@ final class OperatorSession implements AutoCloseable {
 
   /* Longer than the operations' own timeout, because their error is more informative. */
   private static final int CALL_TIMEOUTS = Operations.CALL_TIMEOUTS_PER_CHANGE + 2;
+
+  /**
+   * A move gives up by itself when a store stops answering, so this only limits a very slow one.
+   */
+  private static final Duration LONGEST_MOVE = Duration.ofHours(1);
 
   private final CommandConfig target;
   private final Elections elections;
@@ -581,6 +587,17 @@ final class OperatorSession implements AutoCloseable {
   void awaitRecovery(CompletionStage<Void> stage) {
     Duration longest = config().timing().patience(Timing.LONGEST_LEASE);
     await("finish its recovery", wait.plus(longest.multipliedBy(5)), stage);
+  }
+
+  /** Empty if this command is not configured for a move. It reads every record that will move. */
+  Optional<StoreMove> pendingMove() {
+    return config().moveFrom().isEmpty()
+        ? Optional.empty()
+        : await("show the state of the move", LONGEST_MOVE, operations().pendingMove());
+  }
+
+  void awaitMove(CompletionStage<Void> stage) {
+    await("move the records", LONGEST_MOVE, stage);
   }
 
   /** Waits for a handover. */

@@ -66,9 +66,22 @@ public final class StatusCommand implements Callable<Integer> {
                 CompletableFuture.supplyAsync(() -> read(namespaces, namespace, names), readers)));
     pool.shutdown(); // The submitted reads still run.
     int code = ExitCode.OK;
+    int shown = 0;
+    List<String> names = List.copyOf(wanted.keySet());
     for (int i = 0; i < reports.size(); i++) {
-      StatusReport report = await(reports.get(i));
-      String gap = i == 0 ? "" : System.lineSeparator();
+      StatusReport report;
+      try {
+        report = await(reports.get(i));
+      } catch (CommandException e) {
+        // A namespace that has moved away must not hide the others of a shared store for good.
+        boolean isLastChance = shown == 0 && i == reports.size() - 1;
+        if (isLastChance || !namespaces.tookPartInMove(names.get(i))) {
+          throw e;
+        }
+        options.warn("Namespace " + names.get(i) + " is not shown. " + e.getMessage());
+        continue;
+      }
+      String gap = shown++ == 0 ? "" : System.lineSeparator();
       options.print(
           () -> gap + report.text(options.ansi()).stripTrailing(),
           () -> namespaces.config().isAnonymous() ? report.json().putNull("node") : report.json());
@@ -114,7 +127,8 @@ public final class StatusCommand implements Callable<Integer> {
           operator.config(),
           wanted.isEmpty()
               ? operator.snapshot()
-              : operator.snapshot(wanted.stream().map(operator::known).toList()));
+              : operator.snapshot(wanted.stream().map(operator::known).toList()),
+          MoveReport.read(operator));
     }
   }
 

@@ -30,10 +30,15 @@ import picocli.CommandLine.Help.Ansi.Style;
 import picocli.CommandLine.Help.ColorScheme;
 
 /** The status as text, JSON and exit code. All describe the moment of the snapshot. */
-record StatusReport(ElectionsConfig config, OperatorSession.Snapshot snapshot) {
+record StatusReport(
+    ElectionsConfig config, OperatorSession.Snapshot snapshot, Optional<MoveReport> move) {
 
   /** The most problem shards that the text output lists. */
   private static final int MAX_PROBLEMS = 20;
+
+  StatusReport(ElectionsConfig config, OperatorSession.Snapshot snapshot) {
+    this(config, snapshot, Optional.empty());
+  }
 
   int exitCode() {
     boolean allHaveLeaders =
@@ -54,6 +59,7 @@ record StatusReport(ElectionsConfig config, OperatorSession.Snapshot snapshot) {
     StatusDocument document = new StatusDocument(config, clock()).addUnreadable(snapshot.damaged());
     snapshot.views().forEach(view -> document.add(view, snapshot.sessions()));
     document.addShardGroups(snapshot.groups()).add(snapshot.interruptions());
+    move.ifPresent(report -> document.json().set("move", report.json()));
     return document.json();
   }
 
@@ -67,6 +73,8 @@ record StatusReport(ElectionsConfig config, OperatorSession.Snapshot snapshot) {
             + ", read at "
             + Texts.moment(snapshot.readAt().toEpochMilli());
     text.append(Table.wrapped(title, 2)).append(System.lineSeparator());
+    move.ifPresent(
+        report -> text.append(line(ansi, Style.fg_yellow, "move", ": " + report.text(), 2)));
     for (DamagedRecordException record : snapshot.damaged()) {
       text.append(System.lineSeparator())
           .append(line(ansi, Style.fg_red, "unreadable", "  " + record.getMessage(), 2));

@@ -14,6 +14,7 @@ final class StoreContents {
 
   private static final String ELECTIONS = "elections";
   private static final String SESSIONS = "sessions";
+  private static final String MOVES = "moves";
   private static final String SHARD_PLANS = "plans";
 
   /** The names of the records by namespace and kind. */
@@ -61,6 +62,10 @@ final class StoreContents {
   /** The nodes that have ever had a session in a namespace. */
   List<String> nodes(String namespace) {
     return List.copyOf(names(namespace, SESSIONS));
+  }
+
+  boolean tookPartInMove(String namespace) {
+    return !names(namespace, MOVES).isEmpty();
   }
 
   private List<String> withRecords(String kind) {

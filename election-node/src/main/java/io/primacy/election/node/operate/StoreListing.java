@@ -1,5 +1,6 @@
 package io.primacy.election.node.operate;
 
+import io.primacy.election.ElectionsConfig;
 import io.primacy.election.node.config.CommandConfig;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
@@ -8,11 +9,15 @@ import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.StoreRecovery;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /** Asks a store what it contains, on a connection of its own. */
 final class StoreListing implements AutoCloseable {
@@ -22,11 +27,21 @@ final class StoreListing implements AutoCloseable {
 
   private final CommandConfig config;
   private final ElectionBackend backend;
+  private final Optional<ElectionBackend> oldStore;
 
   StoreListing(CommandConfig config) {
     this.config = config;
-    this.backend =
-        config.store().provider().open(config.store().backendContext(Environment.system()));
+    this.backend = open(config.store());
+    try {
+      this.oldStore = config.store().moveFrom().map(StoreListing::open);
+    } catch (RuntimeException e) {
+      backend.close();
+      throw e;
+    }
+  }
+
+  private static ElectionBackend open(ElectionsConfig store) {
+    return store.provider().open(store.backendContext(Environment.system()));
   }
 
   /**
@@ -37,16 +52,50 @@ final class StoreListing implements AutoCloseable {
     // A backend should finish each call within the call timeout. This limit covers one that does
     // not.
     Duration limit = config.store().timing().callTimeout().multipliedBy(2);
-    return backend
-        .listRecords(MAX_RECORDS)
+    return paths()
         .thenApplyAsync(
             paths -> paths.filter(all -> all.size() < MAX_RECORDS).map(StoreContents::new))
         .toCompletableFuture()
         .orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS);
   }
 
+  /* During a move, the new store may be unreachable, and may contain other services. */
+  private CompletionStage<Optional<Set<String>>> paths() {
+    CompletionStage<Optional<Set<String>>> paths = backend.listRecords(MAX_RECORDS);
+    if (oldStore.isEmpty()) {
+      return paths;
+    }
+    String before = config.store().moveFrom().orElseThrow().namespace();
+    String after = config.store().namespace();
+    return oldStore
+        .get()
+        .listRecords(MAX_RECORDS)
+        .thenCombine(
+            paths.exceptionally(failure -> Optional.empty()),
+            (ofOld, ofNew) -> ofOld.map(old -> merge(old, before, ofNew.orElse(Set.of()), after)));
+  }
+
+  /** The paths that a move leads to: those of the old store, and what was added to them since. */
+  static Set<String> merge(Set<String> ofOld, String before, Set<String> ofNew, String after) {
+    Set<String> all = new HashSet<>();
+    for (String path : ofOld) {
+      if (namespace(path).equals(before)) {
+        all.add(after + path.substring(before.length()));
+      } else if (!namespace(path).equals(after)) {
+        all.add(path);
+      }
+    }
+    Set<String> moving = all.stream().map(StoreListing::namespace).collect(Collectors.toSet());
+    ofNew.stream().filter(path -> moving.contains(namespace(path))).forEach(all::add);
+    return all;
+  }
+
+  private static String namespace(String path) {
+    return path.split("/", 2)[0];
+  }
+
   boolean isSuspect() {
-    return backend.recovery().filter(StoreRecovery::isNeeded).isPresent();
+    return oldStore.orElse(backend).recovery().filter(StoreRecovery::isNeeded).isPresent();
   }
 
   /**
@@ -82,6 +131,7 @@ final class StoreListing implements AutoCloseable {
 
   @Override
   public void close() {
+    oldStore.ifPresent(ElectionBackend::close);
     backend.close();
   }
 }

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,9 @@ import picocli.CommandLine.Option;
 final class StoreOptions {
 
   private static final int MAX_CAUSES = 20; // Causes can form a cycle.
+
+  /** Replaces {@code PRIMACY_} in the variables for the old store of a move. */
+  private static final String FROM = "PRIMACY_FROM_";
 
   @Option(
       names = "--url",
@@ -84,7 +88,7 @@ final class StoreOptions {
     }
     CommandConfig read =
         file.map(CommandConfig::read)
-            .or(() -> address.map(given -> ofUrl(given, environment)))
+            .or(() -> address.map(given -> ofUrl(given, environment, "Password: ")))
             .orElseThrow(
                 () ->
                     OperatorSession.refused(
@@ -98,7 +102,26 @@ final class StoreOptions {
     return Optional.ofNullable(environment.get(name)).filter(value -> !value.isBlank());
   }
 
-  private CommandConfig ofUrl(String address, Map<String, String> environment) {
+  /** The store of {@code --from}. The credentials of the new store are never sent to it. */
+  static CommandConfig oldStore(
+      String address,
+      @Nullable String user,
+      Map<String, String> settings,
+      Map<String, String> environment) {
+    StoreOptions old = new StoreOptions();
+    old.user = user;
+    old.settings = settings;
+    Map<String, String> own = new TreeMap<>();
+    environment.forEach(
+        (name, value) -> {
+          if (name.startsWith(FROM)) {
+            own.put("PRIMACY_" + name.substring(FROM.length()), value);
+          }
+        });
+    return old.ofUrl(address, own, "Password for the old store: ");
+  }
+
+  private CommandConfig ofUrl(String address, Map<String, String> environment, String prompt) {
     StoreUrl store = StoreUrl.parse(address.strip()).withUser(Optional.ofNullable(user));
     for (Map.Entry<String, String> setting : settings.entrySet()) {
       store = store.with(setting.getKey(), Optional.of(setting.getValue()));
@@ -109,7 +132,7 @@ final class StoreOptions {
     if (terminal != null
         && store.lacksPassword()
         && (!store.isDatabase() || asksForPassword(CommandConfig.of(store.keys(), providers)))) {
-      char[] typed = terminal.readPassword("Password: ");
+      char[] typed = terminal.readPassword(prompt);
       store = store.withPassword(typed == null ? "" : new String(typed));
     }
     return CommandConfig.of(store.keys(), providers);

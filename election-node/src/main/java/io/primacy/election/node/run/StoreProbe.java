@@ -29,6 +29,10 @@ public final class StoreProbe {
    */
   public static Optional<String> whyUnavailable(ElectionsConfig config, List<String> elections)
       throws InterruptedException {
+    Optional<String> ofOld = inOldStore(config, old -> whyUnavailable(old, elections));
+    if (ofOld.isPresent()) {
+      return ofOld;
+    }
     try (ElectionBackend backend = open(config)) {
       Optional<String> problem = whyUnavailable(backend, config);
       for (int i = 0; i < elections.size() && problem.isEmpty(); i++) {
@@ -46,6 +50,10 @@ public final class StoreProbe {
    * @return why the node cannot have a session; empty if it can
    */
   public static Optional<String> whyNoSession(ElectionsConfig config) throws InterruptedException {
+    Optional<String> ofOld = inOldStore(config, StoreProbe::whyNoSession);
+    if (ofOld.isPresent()) {
+      return ofOld;
+    }
     try (ElectionBackend backend = open(config)) {
       RecordKey session = new RecordKey("sessions", config.node());
       WriteOutcome outcome =
@@ -70,9 +78,23 @@ public final class StoreProbe {
    */
   public static Optional<WriteOutcome> tryToWrite(ElectionsConfig config, List<RecordKey> records)
       throws InterruptedException {
-    try (ElectionBackend backend = open(config)) {
-      return tryToWrite(backend, records, limit(config));
+    Optional<WriteOutcome> inOld = inOldStore(config, old -> tryToWrite(old, records));
+    if (inOld.filter(WriteOutcome.Unknown.class::isInstance).isPresent()) {
+      return inOld;
     }
+    try (ElectionBackend backend = open(config)) {
+      return tryToWrite(backend, records, limit(config)).or(() -> inOld);
+    }
+  }
+
+  private interface Probe<T> {
+    Optional<T> of(ElectionsConfig store) throws InterruptedException;
+  }
+
+  /* A process with move-from needs the old store, too. */
+  private static <T> Optional<T> inOldStore(ElectionsConfig config, Probe<T> probe)
+      throws InterruptedException {
+    return config.moveFrom().isPresent() ? probe.of(config.moveFrom().get()) : Optional.empty();
   }
 
   static Optional<WriteOutcome> tryToWrite(

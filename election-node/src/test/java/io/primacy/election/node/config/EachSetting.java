@@ -64,7 +64,8 @@ record EachSetting(String key, String form, String word) {
 
   /** Sections, and what another test covers: the store decides which settings there are. */
   private static final Pattern NO_VALUE =
-      Pattern.compile("[a-z]+|health.checks|exec.ready|elections\\[].failback|election.provider");
+      Pattern.compile(
+          "[a-z]+|health.checks|exec.ready|elections\\[].failback|election.provider|election.move-from.\\w+");
 
   /** The stores that have settings. */
   static List<String> stores() throws IOException {

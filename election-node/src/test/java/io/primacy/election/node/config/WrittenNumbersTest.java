@@ -41,6 +41,28 @@ class WrittenNumbersTest {
   @TempDir Path directory;
 
   @Test
+  void theOldStoreOfAMoveIsReadLikeAnyOther() throws IOException {
+    String old =
+        """
+        primacy.election.move-from {
+          namespace = 2024.10
+          provider = postgres
+          postgres { url = "jdbc:postgresql://127.0.0.1:5432/old", password = 00123456 }
+        }
+        """;
+    var config = reader(FILE + old).read(false).elections();
+
+    var before = config.moveFrom().orElseThrow();
+    assertEquals(config.namespace(), before.namespace());
+    assertEquals(
+        List.of("00123456"),
+        before.provider().settings().stream()
+            .filter(setting -> setting.name().equals("password"))
+            .map(before.settings()::get)
+            .toList());
+  }
+
+  @Test
   void textKeepsEveryCharacter() throws IOException {
     NodeConfig config = reader(FILE).read(false);
 

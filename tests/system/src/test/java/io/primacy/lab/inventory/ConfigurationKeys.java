@@ -44,6 +44,7 @@ final class ConfigurationKeys {
       primacy {
         UNKNOWN = 1
         election { UNKNOWN = 1, provider = PROVIDER, PROVIDER.UNKNOWN = 1 }
+        election.move-from { UNKNOWN = 1, provider = PROVIDER }
         elections = [ { UNKNOWN = 1, failback.UNKNOWN = 1 } ]
         health { UNKNOWN = 1, checks { CHECKS } }
         database { UNKNOWN = 1, servers.SERVER.UNKNOWN = 1 }

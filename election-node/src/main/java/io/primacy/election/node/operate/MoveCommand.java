@@ -1,0 +1,217 @@
+package io.primacy.election.node.operate;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.primacy.election.Actor;
+import io.primacy.election.ElectionView;
+import io.primacy.election.FencingToken;
+import io.primacy.election.StoreMove;
+import io.primacy.election.node.config.CommandConfig;
+import io.primacy.election.node.console.CommandException;
+import io.primacy.election.node.console.ExitCode;
+import io.primacy.election.node.console.Json;
+import io.primacy.election.node.console.Table;
+import io.primacy.election.node.operate.CommandOptions.Confirmation;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Moves the elections of a running service to another store. */
+@Command(
+    name = "move",
+    description = {
+      "Move the elections to another store, without changing a leader.",
+      "First restart all nodes with the new store, and the old one as election.move-from. Then run"
+          + " this command with the same file, or with --url for the new store and --from for the"
+          + " old one. If it is interrupted, run it again."
+    },
+    mixinStandardHelpOptions = true)
+public final class MoveCommand implements Callable<Integer> {
+
+  /** The result names the leaders of this many elections. */
+  private static final int LEADERS_SHOWN = 5;
+
+  /** A node reports with a renewal that it is ready, so one that has just started needs a while. */
+  private static final int RENEWALS_TO_GET_READY = 2;
+
+  @Mixin private final CommandOptions options = new CommandOptions();
+
+  @Option(
+      names = "--from",
+      paramLabel = "URL",
+      description = "The old store, in the same form as --url.")
+  private @Nullable String from;
+
+  @Option(
+      names = "--from-user",
+      paramLabel = "NAME",
+      description =
+          "The user for the old store. Its password comes from PRIMACY_FROM_PASSWORD or a prompt.")
+  private @Nullable String fromUser;
+
+  @Option(
+      names = "--from-set",
+      paramLabel = "SETTING=VALUE",
+      description = "A further setting of the old store.")
+  private Map<String, String> fromSettings = new LinkedHashMap<>();
+
+  @Option(
+      names = "--from-namespace",
+      paramLabel = "NAME",
+      description = "The namespace in the old store, if it is another one.")
+  private @Nullable String fromNamespace;
+
+  @Option(
+      names = "--force",
+      description =
+          "Move even if nodes are not ready: they lose their leaderships. Records that the new store"
+              + " already contains stay as they are there.")
+  private boolean force;
+
+  @Option(
+      names = "--reason",
+      paramLabel = "TEXT",
+      description = "The reason. Nodes that still use the old store log it.")
+  private String reason = "planned move";
+
+  @Option(
+      names = "--by",
+      paramLabel = "NAME",
+      description = "Your name. Default: user and machine.")
+  private @Nullable String by;
+
+  @Option(names = "--yes", description = "Do not ask for a confirmation.")
+  private boolean yes;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    Actor actor = Confirmation.actor(options, by, reason);
+    try (OperatorSession operator = options.namespaces(bothStores()).openOnly()) {
+      StoreMove move = awaitNodes(operator);
+      if (move.phase() == StoreMove.Phase.PREPARING && !move.unreadyNodes().isEmpty() && !force) {
+        throw new CommandException(ExitCode.NO, "Nothing was moved. " + MoveReport.nextStep(move));
+      }
+      boolean isMoved = move.phase() == StoreMove.Phase.MOVED;
+      if (!isMoved && !yes) {
+        Confirmation.ask(options, Table.wrapped(plan(move), 0));
+      } else if (!isMoved) {
+        options.printProgress(Table.wrapped(plan(move), 0));
+      }
+      // Even after the last record, an interrupted command may have left a step to do.
+      operator.awaitMove(operator.operations().move(actor, force, new Progress(move.records())));
+      printResult(operator, isMoved);
+      return ExitCode.OK;
+    }
+  }
+
+  private CommandConfig bothStores() {
+    CommandConfig config = options.store();
+    boolean isInFile = config.store().moveFrom().isPresent();
+    if (from == null && (fromUser != null || fromNamespace != null || !fromSettings.isEmpty())) {
+      throw options.usage("--from-user, --from-set and --from-namespace belong to --from URL.");
+    }
+    if (from != null && isInFile) {
+      throw options.usage("The file names the old store as election.move-from: leave out --from.");
+    }
+    if (from == null && !isInFile) {
+      throw OperatorSession.refused(
+          "Name the old store with --from URL, or as election.move-from in the file. All nodes need"
+              + " election.move-from before the move.");
+    }
+    if (from == null) {
+      return config;
+    }
+    CommandConfig old = StoreOptions.oldStore(from, fromUser, fromSettings, System.getenv());
+    return config.movingFrom(
+        fromNamespace == null
+            ? old
+            : old.inNamespace(OperatorSession.requireValid("namespace", fromNamespace)));
+  }
+
+  private StoreMove awaitNodes(OperatorSession operator) throws InterruptedException {
+    long renewal = operator.config().timing().renewEvery().toNanos();
+    long end = System.nanoTime() + RENEWALS_TO_GET_READY * renewal;
+    StoreMove move = operator.pendingMove().orElseThrow();
+    while (!force
+        && move.phase() == StoreMove.Phase.PREPARING
+        && !move.unreadyNodes().isEmpty()
+        && System.nanoTime() - end < 0) {
+      TimeUnit.NANOSECONDS.sleep(renewal / 4);
+      move = operator.pendingMove().orElseThrow();
+    }
+    return move;
+  }
+
+  private static String plan(StoreMove move) {
+    String what = move.records() + " records from " + move.from() + " to " + move.to() + ".";
+    if (move.phase() == StoreMove.Phase.MOVING) {
+      return "This completes the interrupted move of " + what;
+    }
+    String ready =
+        move.readyNodes().isEmpty()
+            ? "No node is running with election.move-from. "
+            : "Ready: " + Texts.some(move.readyNodes()) + ". ";
+    String unready =
+        move.unreadyNodes().isEmpty()
+            ? ""
+            : "Not ready, and will stop leading: " + Texts.some(move.unreadyNodes()) + ". ";
+    return ready
+        + unready
+        + "This moves "
+        + what
+        + " Afterwards, the old configuration no longer works.";
+  }
+
+  private void printResult(OperatorSession operator, boolean wasMovedBefore) {
+    StoreMove move = operator.pendingMove().orElseThrow();
+    List<String> names = operator.names().stream().limit(LEADERS_SHOWN).toList();
+    StringBuilder text =
+        new StringBuilder(wasMovedBefore ? "The move was already complete." : "Moved.");
+    ObjectNode object = Json.object().put("what", "move").put("done", !wasMovedBefore);
+    for (ElectionView view : operator.views(names, damaged -> {})) {
+      view.leader()
+          .ifPresent(
+              leader ->
+                  text.append(
+                      " %s is led by %s, token %s."
+                          .formatted(
+                              view.election(),
+                              leader.node(),
+                              view.token().map(FencingToken::value).orElse(0L))));
+    }
+    object.set("move", MoveReport.json(move));
+    options.print(
+        Table.wrapped(text.toString(), 0)
+            + System.lineSeparator()
+            + Table.wrapped(MoveReport.nextStep(move), 0),
+        object);
+  }
+
+  /** Prints a line after each tenth of the records. Reports can overtake each other. */
+  private final class Progress implements IntConsumer {
+
+    private static final int LEAST_STEP = 100;
+
+    private final int total;
+    private int printed; // Guarded by this.
+
+    Progress(int total) {
+      this.total = total;
+    }
+
+    @Override
+    public synchronized void accept(int moved) {
+      boolean isLast = moved == total && printed < total;
+      if (isLast || moved >= printed + Math.max(LEAST_STEP, total / 10)) {
+        printed = moved;
+        options.printProgress(moved + " of " + Math.max(moved, total) + " records have moved.");
+      }
+    }
+  }
+}

@@ -1,0 +1,72 @@
+package io.primacy.election.node.operate;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.primacy.election.StoreMove;
+import io.primacy.election.node.console.CommandException;
+import io.primacy.election.node.console.Json;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * The phase of a move to another store and its next step, for {@code status} and {@code doctor}.
+ *
+ * @param json the same as {@code text}
+ * @param verdict bad if the move is stuck, or cannot take place
+ */
+record MoveReport(String text, ObjectNode json, Verdict verdict) {
+
+  /** Empty if the command is not configured for a move. */
+  static Optional<MoveReport> read(OperatorSession operator) {
+    try {
+      return operator.pendingMove().map(MoveReport::of);
+    } catch (CommandException e) {
+      // The elections can be well although the new store is not, so the rest is still shown.
+      String why = String.valueOf(e.getMessage());
+      ObjectNode json = Json.object().put("phase", "blocked").put("next_step", why);
+      return Optional.of(new MoveReport("blocked. " + why, json, Verdict.BAD));
+    }
+  }
+
+  static MoveReport of(StoreMove move) {
+    return new MoveReport(
+        phase(move) + ", from " + move.from() + " to " + move.to() + ". " + nextStep(move),
+        json(move),
+        move.phase() == StoreMove.Phase.MOVING ? Verdict.BAD : Verdict.NOTE);
+  }
+
+  static ObjectNode json(StoreMove move) {
+    ObjectNode json = Json.object().put("phase", phase(move));
+    json.put("from", move.from()).put("to", move.to());
+    move.readyNodes().forEach(json.putArray("ready")::add);
+    move.unreadyNodes().forEach(json.putArray("not_ready")::add);
+    return json.put("next_step", nextStep(move));
+  }
+
+  private static String phase(StoreMove move) {
+    return move.phase().name().toLowerCase(Locale.ROOT);
+  }
+
+  static String nextStep(StoreMove move) {
+    return switch (move.phase()) {
+      case PREPARING ->
+          move.unreadyNodes().isEmpty()
+              ? "All running nodes are ready. Run 'primacy move'."
+              : "Not ready: "
+                  + Texts.some(move.unreadyNodes())
+                  + ". Restart each of these nodes with the new store and election.move-from. If it"
+                  + " has both, its log says why it cannot use the new store. If it is dead, run"
+                  + " 'primacy fence NODE'.";
+      case MOVING ->
+          "Both stores are needed until the move is complete. Unless 'primacy move' is running, run"
+              + " it again.";
+      case MOVED ->
+          "Remove election.move-from and restart the nodes one after the other. Then switch off"
+              + " the old store, or revoke the nodes' access to it: releases up to commit 6e0bcf04"
+              + " do not know that it was left.";
+    };
+  }
+
+  Finding finding() {
+    return new Finding(verdict, "move", text);
+  }
+}
