@@ -8,6 +8,7 @@ import io.primacy.election.tck.wire.FreePorts;
 import io.primacy.lab.cluster.Check;
 import io.primacy.lab.cluster.Cluster;
 import io.primacy.lab.cluster.ClusterException;
+import io.primacy.lab.cluster.ClusterMove;
 import io.primacy.lab.cluster.ClusterProcess;
 import io.primacy.lab.cluster.ClusterStore;
 import io.primacy.lab.cluster.Ledger;
@@ -30,6 +31,7 @@ final class Demo {
   private static final Duration STORE_LIMIT = Duration.ofSeconds(20);
 
   private final ClusterStore store;
+  private final Optional<ClusterMove> move;
   private final DemoOutput output;
   private final Cluster cluster;
   private final boolean opensPage;
@@ -40,10 +42,18 @@ final class Demo {
   /**
    * Prepares the demo in a cluster that the caller closes.
    *
+   * @param moveTo the store to move to; if empty, the demo shows faults instead
    * @param opensPage whether the nodes have a status page, which opens in the browser
    */
-  Demo(ClusterStore store, DemoOutput output, Cluster cluster, boolean opensPage) {
+  Demo(
+      ClusterStore store,
+      Optional<ClusterStore> moveTo,
+      DemoOutput output,
+      Cluster cluster,
+      boolean opensPage) {
     this.store = store;
+    this.move =
+        moveTo.map(next -> new ClusterMove(cluster, store, next, TIMING, "", PROCESS_LIMIT));
     this.output = output;
     this.cluster = cluster;
     this.opensPage = opensPage;
@@ -57,6 +67,9 @@ final class Demo {
     cluster.followLedger();
     operator = Operator.start(cluster);
     store.start(cluster, TIMING, STORE_LIMIT);
+    if (move.isPresent()) {
+      move.get().to().start(cluster, TIMING, STORE_LIMIT);
+    }
     for (String name : List.of("n1", "n2")) {
       String failback = ", failback { hold-off = 1s }";
       nodes.add(LedgerNode.process(cluster, store, name, TIMING, failback));
@@ -64,7 +77,7 @@ final class Demo {
         addStatusPage(name);
       }
     }
-    for (Scenario scenario : Scenario.values()) {
+    for (Scenario scenario : move.isPresent() ? Scenario.OF_A_MOVE : Scenario.FAULTS) {
       if (results.stream().allMatch(ScenarioResult::held)) {
         results.add(play(scenario));
         if (results.size() == 1 && results.get(0).held()) {
@@ -85,7 +98,7 @@ final class Demo {
   }
 
   private DemoCluster runningCluster() {
-    return new DemoCluster(store, timeline, requireNonNull(operator), nodes);
+    return new DemoCluster(store, timeline, requireNonNull(operator), nodes, move);
   }
 
   private void addStatusPage(String node) {
@@ -133,14 +146,18 @@ final class Demo {
     List<Timeline.Event> all = timeline.events();
     ScenarioEvents events =
         new ScenarioEvents(
-            all.subList(0, scenarioBegin),
-            all.subList(scenarioBegin, all.size()),
-            store.electionTime(TIMING));
+            all.subList(0, scenarioBegin), all.subList(scenarioBegin, all.size()), electionTime());
     ScenarioResult result =
         new ScenarioResult(
             scenario, begin, timeline.now(), events, scenario.check(events), failure);
     output.scenarioEnded(result);
     return result;
+  }
+
+  /* During a move, a node can be a voter of either store. */
+  private Duration electionTime() {
+    Duration ofNext = move.map(each -> each.to().electionTime(TIMING)).orElse(Duration.ZERO);
+    return store.electionTime(TIMING).plus(ofNext);
   }
 
   private List<Check> checkLedger() {

@@ -2,12 +2,15 @@ package io.primacy.lab.demo;
 
 import io.primacy.election.Timing;
 import io.primacy.lab.cluster.ClusterException;
+import io.primacy.lab.cluster.ClusterMove;
 import io.primacy.lab.cluster.ClusterProcess;
 import io.primacy.lab.cluster.ClusterStore;
+import io.primacy.lab.cluster.LedgerNode;
 import io.primacy.lab.cluster.Operator;
 import io.primacy.lab.cluster.Timeline;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /** The two nodes of the demo as one scenario uses them: what it can do to them, and wait for. */
@@ -27,11 +30,17 @@ final class DemoCluster {
   private final Timeline timeline;
   private final Operator operator;
   private final List<ClusterProcess> nodes;
+  private final Optional<ClusterMove> move;
   private final int scenarioBegin;
 
   /** Begins a scenario: earlier events of the timeline do not end its waits. */
   DemoCluster(
-      ClusterStore store, Timeline timeline, Operator operator, List<ClusterProcess> nodes) {
+      ClusterStore store,
+      Timeline timeline,
+      Operator operator,
+      List<ClusterProcess> nodes,
+      Optional<ClusterMove> move) {
+    this.move = move;
     this.store = store;
     this.timeline = timeline;
     this.operator = operator;
@@ -46,6 +55,11 @@ final class DemoCluster {
 
   List<ClusterProcess> nodes() {
     return nodes;
+  }
+
+  /** Only for the scenarios of a move. */
+  ClusterMove move() {
+    return move.orElseThrow();
   }
 
   /** The node whose append was accepted last. */
@@ -85,6 +99,13 @@ final class DemoCluster {
         TIMING.lease(),
         entry -> true,
         ScenarioEvents.STABLE_APPENDS);
+  }
+
+  /** Waits until the leader has appended for so long that it must have renewed its lease. */
+  void awaitAppendsForALease() throws InterruptedException {
+    int appends = (int) TIMING.lease().dividedBy(LedgerNode.INTERVAL);
+    timeline.awaitAppends(
+        timeline.size(), "the leader continues to append", PROCESS_LIMIT, entry -> true, appends);
   }
 
   /** Waits until a node has appended often enough since the begin of the scenario. */

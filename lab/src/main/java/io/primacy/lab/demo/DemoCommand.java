@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -20,6 +21,7 @@ import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The command {@code demo}. */
@@ -34,6 +36,13 @@ import picocli.CommandLine.Spec;
 public final class DemoCommand implements Callable<Integer> {
 
   @Mixin private final ClusterStores.BackendOption backend = new ClusterStores.BackendOption();
+
+  @Option(
+      names = "--move-to",
+      paramLabel = "NAME",
+      completionCandidates = ClusterStores.Names.class,
+      description = "Instead of the faults, show a move from the store of --backend to this one.")
+  private @Nullable String moveTo;
 
   @Option(
       names = "--report",
@@ -54,13 +63,14 @@ public final class DemoCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     CommandSpec command = requireNonNull(spec);
     ClusterStore store = ClusterStores.find(ClusterStores.minimal(), backend.name, command);
+    Optional<ClusterStore> next = nextStore(store, command);
     requireWritable();
     PrintWriter out = command.commandLine().getOut();
     DemoOutput printer = output.json() ? DemoOutput.json(out) : DemoOutput.text(out, Ansi.AUTO);
     try (Cluster cluster = Cluster.open()) {
       DemoResult result;
       try {
-        result = new Demo(store, printer, cluster, open).play();
+        result = new Demo(store, next, printer, cluster, open).play();
       } catch (ClusterException e) {
         throw new CommandException(
             ExitCode.NO, e.getMessage() + " See the logs in " + cluster.keepFiles() + ".");
@@ -74,6 +84,24 @@ public final class DemoCommand implements Callable<Integer> {
       }
       return result.held() ? ExitCode.OK : ExitCode.NO;
     }
+  }
+
+  private Optional<ClusterStore> nextStore(ClusterStore first, CommandSpec command) {
+    if (moveTo == null) {
+      return Optional.empty();
+    }
+    ClusterStore next = ClusterStores.find(ClusterStores.minimal(), moveTo, command);
+    // Their processes would have the same names and directories.
+    if (next.getClass() == first.getClass()) {
+      throw new ParameterException(
+          command.commandLine(),
+          "The demo cannot run %s and %s at the same time. Choose another store for --move-to."
+              .formatted(first.provider(), next.provider()));
+    }
+    if (open) {
+      throw new ParameterException(command.commandLine(), "Write either --open or --move-to.");
+    }
+    return Optional.of(next);
   }
 
   /* Checked before the demo runs. */

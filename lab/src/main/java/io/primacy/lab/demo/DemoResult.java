@@ -20,8 +20,7 @@ record DemoResult(
     Duration duration) {
 
   boolean held() {
-    return scenarios.size() == Scenario.values().length
-        && scenarios.stream().allMatch(ScenarioResult::held)
+    return scenarios.stream().allMatch(ScenarioResult::held)
         && ledger.stream().allMatch(Check::held);
   }
 }

@@ -4,6 +4,7 @@ import io.primacy.lab.cluster.Check;
 import io.primacy.lab.cluster.ClusterProcess;
 import io.primacy.lab.cluster.LedgerNode;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 
 /** The scenarios of the demo in their order: what is done, and what must hold afterwards. */
@@ -201,7 +202,67 @@ enum Scenario {
           events.candidatesAgain(1),
           events.nothingRefused());
     }
+  },
+
+  PREPARE_MOVE(
+      "Restart with both stores",
+      "Both nodes are restarted with the new store, and the old one as move-from.") {
+    @Override
+    void play(DemoCluster demo) throws InterruptedException {
+      ClusterProcess leader = demo.leader();
+      demo.move().restartWithBothStores(List.of(demo.other(leader), leader));
+      demo.awaitOtherLeader(leader);
+    }
+
+    @Override
+    List<Check> check(ScenarioEvents events) {
+      return checkTransfer(events);
+    }
+  },
+
+  MOVE("Move to the new store", "The operator moves the records while the leader works.") {
+    @Override
+    void play(DemoCluster demo) throws InterruptedException {
+      demo.run(demo.leader(), "move", "--yes");
+      demo.awaitAppendsForALease();
+    }
+
+    @Override
+    List<Check> check(ScenarioEvents events) {
+      return List.of(
+          events.oneLeader(),
+          events.sameLeader(),
+          events.commandsSucceeded("move"),
+          events.nothingRefused());
+    }
+  },
+
+  LEAVE_OLD_STORE(
+      "Restart without the old store",
+      "Both nodes are restarted without move-from. Then the old store is switched off.") {
+    @Override
+    void play(DemoCluster demo) throws InterruptedException {
+      ClusterProcess leader = demo.leader();
+      demo.move().restartWithNewStore(List.of(demo.other(leader), leader));
+      demo.awaitOtherLeader(leader);
+      for (ClusterProcess server : demo.move().from().processes()) {
+        server.kill(DemoCluster.PROCESS_LIMIT);
+      }
+      demo.awaitAppendsForALease();
+    }
+
+    @Override
+    List<Check> check(ScenarioEvents events) {
+      return checkTransfer(events);
+    }
   };
+
+  /** What the demo plays by default. */
+  static final List<Scenario> FAULTS = List.copyOf(EnumSet.range(FIRST_ELECTION, SUPERVISED_KILL));
+
+  /** What it plays with {@code --move-to}. */
+  static final List<Scenario> OF_A_MOVE =
+      List.of(FIRST_ELECTION, PREPARE_MOVE, MOVE, LEAVE_OLD_STORE);
 
   private final String title;
   private final String description;
@@ -213,7 +274,7 @@ enum Scenario {
 
   /** Counts from 1. */
   int number() {
-    return List.of(values()).indexOf(this) + 1;
+    return (FAULTS.contains(this) ? FAULTS : OF_A_MOVE).indexOf(this) + 1;
   }
 
   String title() {

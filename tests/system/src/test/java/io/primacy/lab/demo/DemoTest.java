@@ -47,6 +47,20 @@ class DemoTest {
     requireThatAllChecksPass(backend);
   }
 
+  @Test
+  @Tag("soak")
+  void theDemoShowsAMove() throws Exception {
+    Process demo = start("zookeeper", "--json", "--move-to", "postgres");
+    List<JsonNode> lines = new ArrayList<>();
+    demo.inputReader().lines().forEach(line -> Json.parse(line).ifPresent(lines::add));
+
+    assertTrue(demo.waitFor(LONGEST_SECONDS, TimeUnit.SECONDS));
+    JsonNode result = lines.get(lines.size() - 1);
+    assertEquals(0, demo.exitValue(), result::toPrettyString);
+    assertEquals(Scenario.OF_A_MOVE.size(), result.path("acts").size());
+    assertNoFileRemains();
+  }
+
   private void requireThatAllChecksPass(String backend) throws Exception {
     Path report = directory.resolve("report.html");
     Process demo = start(backend, "--json", "--report", report.toString());
@@ -57,7 +71,7 @@ class DemoTest {
     JsonNode result = lines.get(lines.size() - 1);
     assertEquals(0, demo.exitValue(), result::toPrettyString);
     assertEquals("result", result.path("event").asText());
-    assertEquals(Scenario.values().length, result.path("acts").size());
+    assertEquals(Scenario.FAULTS.size(), result.path("acts").size());
     for (JsonNode scenario : result.path("acts")) {
       assertTrue(scenario.path("held").asBoolean(), scenario::toPrettyString);
       assertThat(scenario.path("accepted").asInt())
