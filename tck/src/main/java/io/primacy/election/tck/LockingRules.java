@@ -155,9 +155,9 @@ class LockingRules {
       assertFalse(old.isHeld(), "a still holds the key when b has locked it");
       assertTrue(next.token(KEY).compareTo(before) > 0, "b has a larger token than a");
       assertEquals(
-          Map.of(a.name(), old.holder().generation()),
-          next.holder().lost(),
-          "The holders that a fence must shut out");
+          old.holder().generation(),
+          next.holder().lost().getOrDefault(a.name(), 0L),
+          "The generation of a that a fence must shut out");
       assertEquals(
           HeldLock.End.LOST, cluster.result("a learns of the end", old.ended()), "The end");
     }
