@@ -7,7 +7,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/** The time after which one thread connects again. Confined to that thread. */
+/** Decides how long a thread waits before it reconnects. Confined to that thread. */
 public final class Backoff {
 
   private final ReconnectPause afterFailure = new ReconnectPause(Duration.ofMillis(200));
@@ -28,7 +28,7 @@ public final class Backoff {
    * Waits after a failure.
    *
    * @param mayHaveLease whether this node can lose a leadership while it waits
-   * @param isClosed ends the wait; whoever changes it wakes the thread
+   * @param isClosed stops the wait; the caller must unpark the thread after changing it
    */
   public void await(Exception failure, boolean mayHaveLease, BooleanSupplier isClosed) {
     long now = System.nanoTime();

@@ -15,12 +15,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reads and writes records on one connection, and lets nothing pass that {@link ServerHistory} has
- * not checked. Confined to one thread, except {@link #close}.
+ * Reads and writes records on one connection, and returns only results that {@link ServerHistory}
+ * has checked. Confined to one thread, except for {@link #close}.
  */
 final class CheckedRecords implements RecordConnection {
 
-  private static final int MAX_BYTES = 1 << 20; // In one statement. Servers limit its length.
+  private static final int MAX_BYTES = 1 << 20; // Per statement, because servers limit statement
+
+  // length.
 
   private interface Call<T> {
     T execute() throws SQLException;
@@ -49,7 +51,8 @@ final class CheckedRecords implements RecordConnection {
     this.status = status;
     this.self = self;
     this.checkNanos = context.lease().toNanos() / 2;
-    // A command can reach the server under another name than the nodes do.
+    // A CLI command may reach the server under a different host name than the nodes use, so only
+    // nodes record the server's location.
     this.mustNoteServer = !context.clientOnly();
   }
 
@@ -62,10 +65,13 @@ final class CheckedRecords implements RecordConnection {
     isUsable = explained(this::hasTables);
   }
 
-  /* Settings change, and a server can leave its cluster, while a connection lasts. */
+  /*
+   * Repeats the check periodically, because settings can change and a server can leave its cluster
+   * while a connection is open.
+   */
   private boolean hasTables() throws SQLException {
     isUsable &= !history.hasCheckedIn();
-    // Before the check: a process that is suspended after it must not rely on it for longer.
+    // Read the clock before the check, so that a process pause cannot extend the check's validity.
     long began = System.nanoTime();
     if (isUsable && began - nextCheck <= 0) {
       return true;
@@ -110,13 +116,14 @@ final class CheckedRecords implements RecordConnection {
   public Map<String, Long> write(Collection<Write> writes) {
     if (!history.mayWrite()) {
       history.beginWriting();
-      isUsable = false; // The check for a reader has neither created nor claimed the tables.
+      isUsable = false; // The read-only check neither created nor claimed the tables.
     }
     Map<String, Long> committed = new HashMap<>();
     try {
       return explained(() -> hasTables() ? writeChecked(writes, committed) : Map.of());
     } catch (BackendException e) {
-      // A refusal promises that nothing was written.
+      // A refusal promises that nothing was written, so a partial write must not be reported as
+      // one.
       throw committed.isEmpty() ? e : new BackendException(String.valueOf(e.getMessage()), e);
     }
   }
@@ -128,17 +135,20 @@ final class CheckedRecords implements RecordConnection {
           part.get(0).expectedVersion() == 0 ? records.create(part) : records.replace(part);
       committed.putAll(versions);
       history.committed(versions, server);
-      // Before the answer, because a process may exit as soon as it has that.
+      // Notify before returning, because the process may exit as soon as it has the result.
       records.announce(part, versions);
     }
     return committed;
   }
 
-  /* Only records to create, or only records to replace. */
+  /*
+   * Splits the writes into batches of limited size that contain either only inserts or only
+   * updates.
+   */
   private static List<List<Write>> parts(Collection<Write> writes) {
     List<List<Write>> parts = new ArrayList<>();
     for (boolean isNew : new boolean[] {false, true}) {
-      int bytes = MAX_BYTES + 1; // The first write begins a part, also an empty one.
+      int bytes = MAX_BYTES + 1; // Makes the first write start a batch, even if it is empty.
       for (Write write : writes) {
         if ((write.expectedVersion() == 0) == isNew) {
           bytes += write.value().length;
@@ -163,7 +173,10 @@ final class CheckedRecords implements RecordConnection {
     return explained(records::warnings);
   }
 
-  /* The backend keeps the connection after a refused write, so the next call checks everything. */
+  /*
+   * Runs the call and translates its errors. The backend keeps the connection after a refused
+   * write, so any failure forces a full check on the next call.
+   */
   private <T> T explained(Call<T> call) {
     try {
       return call.execute();

@@ -9,8 +9,8 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the connections of one {@link BlockingBackend}, one after the other, and hands over only
- * those whose server has passed the check of its history.
+ * Opens the connections of one {@link BlockingBackend}, one at a time, and returns a connection
+ * only after its server has passed the {@link ServerHistory} check.
  */
 public final class Connector<C extends SqlConnection> implements Callable<RecordConnection> {
 
@@ -40,7 +40,7 @@ public final class Connector<C extends SqlConnection> implements Callable<Record
   }
 
   /**
-   * The recovery for the backend of this connector.
+   * Creates the recovery for this connector's backend.
    *
    * @param source opens its connections
    */

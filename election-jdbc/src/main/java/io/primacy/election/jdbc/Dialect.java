@@ -4,22 +4,23 @@ import io.primacy.election.spi.BackendException;
 import java.sql.SQLException;
 
 /**
- * The SQL and the error codes of one kind of database, for one backend.
+ * The SQL and error codes of one kind of database, for one backend.
  *
  * @param <C> a connection to such a database
  */
 public interface Dialect<C extends SqlConnection> {
 
   /**
-   * Follows each piece of SQL in a message. Commands print a message on one line and may add
-   * sentences, which this turns into a comment when someone pastes the whole line.
+   * Appended to any SQL in a message. Commands print a message on one line and may append more
+   * sentences; this marker turns them into an SQL comment if someone pastes the whole line.
    */
   String END_OF_SQL = " -- End of the SQL.";
 
   /**
-   * Begins to use a new connection for records.
+   * Prepares a new connection for reading and writing records.
    *
-   * @throws BackendException if the server still executes a statement of an earlier connection
+   * @throws BackendException if the server is still executing a statement from an earlier
+   *     connection
    */
   RecordSql records(C connection) throws SQLException;
 
@@ -29,6 +30,9 @@ public interface Dialect<C extends SqlConnection> {
   /** Whether the server rejected the user or the password. */
   boolean isWrongLogin(SQLException failure);
 
-  /** Says what the database answered and what to do; a refusal if a person must act first. */
+  /**
+   * Describes the database's error and its remedy. The result is a refusal if an operator must act
+   * first.
+   */
   BackendException explain(SQLException failure);
 }

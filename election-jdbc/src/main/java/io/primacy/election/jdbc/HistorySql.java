@@ -4,13 +4,13 @@ import java.sql.SQLException;
 import java.util.Optional;
 
 /**
- * The SQL that shows whether a server has everything that was committed before, on one connection.
- * It only reports and executes: {@link ServerHistory} decides.
+ * The SQL that shows, on one connection, whether a server still has every earlier commit. It only
+ * queries and executes; {@link ServerHistory} makes the decisions.
  */
 public interface HistorySql {
 
   /**
-   * Reads what the tables and the server say, and changes nothing.
+   * Reads the state of the tables and the server without changing anything.
    *
    * @return empty if there are no tables
    * @throws BackendException if the tables, or the settings of the server, are unusable
@@ -20,13 +20,16 @@ public interface HistorySql {
   /** Creates the missing tables, and then reads like {@link #find}. */
   ServerState create() throws SQLException;
 
-  /** Refuses a reader without tables if their absence does not show that there are no elections. */
+  /**
+   * Called when a read-only client finds no tables. Refuses the client unless the missing tables
+   * simply mean that there are no elections yet.
+   */
   default void requireCreator() throws SQLException {}
 
-  /** Records in the tables that they belong to the server as it was last read, if they differ. */
+  /** Records the server, as it was last read, as the owner of the tables if the owner differs. */
   void claim() throws SQLException;
 
-  /** Whether the state must be read again. A dialect overrides it if it has a cheaper question. */
+  /** Whether the state must be read again. Override this if a cheaper query can tell. */
   default boolean mayHaveChanged(boolean mayWrite) throws SQLException {
     return true;
   }
@@ -34,10 +37,13 @@ public interface HistorySql {
   /** Whether each write gets a higher version than all earlier writes of any record. */
   boolean hasOneSequence();
 
-  /** Returns when a failover can no longer lose what was read. Only if commits are replicated. */
+  /**
+   * Blocks until a failover can no longer lose what was read. Called only if commits are
+   * replicated.
+   */
   default void awaitReplication() throws SQLException {}
 
-  /** Says, for a message, that the server has not reached a version that was used. */
+  /** Describes, for an error message, that the server is behind a version that was already used. */
   String describeGap(long used, long reached);
 
   /** The owner of the tables once they are claimed for the server as it was last read. */

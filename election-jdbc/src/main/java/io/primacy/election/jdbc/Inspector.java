@@ -1,6 +1,6 @@
 package io.primacy.election.jdbc;
 
-import static io.primacy.election.jdbc.ServerHistory.MOST_RECORDS;
+import static io.primacy.election.jdbc.ServerHistory.MAX_RECORDS;
 
 import io.primacy.election.jdbc.RecoverySql.Row;
 import io.primacy.election.jdbc.ServerIdentity.Mode;
@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 final class Inspector {
 
   private static final int RECORDS_PER_READ = 100;
-  private static final int BYTES_PER_WRITE = 1 << 20; // Servers limit the length of a statement.
+  private static final int BYTES_PER_WRITE = 1 << 20; // Servers limit statement length.
   private static final int RECORDS_PER_STEP = 1000;
 
   private final HistorySql server;
@@ -34,7 +34,9 @@ final class Inspector {
   private final OtherServers others;
   private final SqlExecutor executor;
 
-  /* Each node inspects many times during the wait, and hardly any record changes. */
+  /*
+   * A cache: each node inspects the store many times while it waits, and few records change.
+   */
   private final Map<String, StoredRecord> records = new HashMap<>();
 
   Inspector(
@@ -54,7 +56,8 @@ final class Inspector {
   }
 
   Inspection inspect() throws SQLException {
-    // Before the tables are read: what this process learns later is not lost by being missing here.
+    // Take this snapshot before reading the tables. Otherwise, a version that this process sees in
+    // the meantime would be missing from the read and look like data loss.
     ServerHistory.Knowledge known = history.knowledge();
     requireTables();
     Row progress = sql.row(RecoverySql.PROGRESS);
@@ -102,7 +105,7 @@ final class Inspector {
             known.memory().highest(),
             sql.clock(),
             sql.missingPermission(),
-            // Earlier releases do not look at the owner if the storage is trusted.
+            // Earlier releases ignore the owner if the storage is trusted.
             !state.trustsStorage()));
   }
 
@@ -113,16 +116,17 @@ final class Inspector {
             () ->
                 BackendException.refused(
                     primary.title()
-                        + " does not contain the tables of Primacy, so there is nothing to recover."
-                        + " Check the URL of the database."));
+                        + " does not contain Primacy's tables, so there is nothing to"
+                        + " recover. Check the database URL."));
   }
 
   private Map<String, Long> readRecords() throws SQLException {
-    Map<String, Long> versions = sql.versions(MOST_RECORDS + 1);
-    if (versions.size() > MOST_RECORDS) {
+    Map<String, Long> versions = sql.versions(MAX_RECORDS + 1);
+    if (versions.size() > MAX_RECORDS) {
       throw BackendException.refused(
-          "%s contains more than %d records of Primacy. Delete those of namespaces that are no longer used."
-              .formatted(primary.title(), MOST_RECORDS));
+          ("%s contains more than %d Primacy records. Delete the records of namespaces that"
+                  + " are no longer used.")
+              .formatted(primary.title(), MAX_RECORDS));
     }
     records
         .entrySet()

@@ -6,17 +6,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Which servers in the URL accepted writes when this process connected to them, by address. A
- * replica that always accepts writes looks like a promoted one as soon as its primary is down, and
- * only this tells them apart. Thread-safe.
+ * Tracks, by address, which servers in the URL accepted writes when this process connected to them.
+ * Once its primary is down, a replica that was always writable looks like a promoted one, and only
+ * this history tells the two apart. Thread-safe.
  */
 final class ListedServers {
 
-  private final Map<String, String> writable = new ConcurrentHashMap<>(); // With their ids.
+  private final Map<String, String> writable = new ConcurrentHashMap<>(); // Address to server id.
   private final Set<String> readOnly = ConcurrentHashMap.newKeySet();
   private final Set<String> everReadOnly = ConcurrentHashMap.newKeySet();
 
-  /** A new choice begins. Only servers that answer it count as writable at the same time. */
+  /**
+   * Starts a new server selection. Only servers that answer during the same selection count as
+   * writable at the same time.
+   */
   void forget() {
     writable.clear();
   }
@@ -31,7 +34,7 @@ final class ListedServers {
     everReadOnly.add(address);
   }
 
-  /** Notes that the last choice fell on this server, and returns the other writable ones. */
+  /** Records that the last selection chose this server, and returns the other writable servers. */
   Set<String> recordWritableBeside(String id) {
     Set<String> others =
         writable.entrySet().stream()
@@ -47,7 +50,9 @@ final class ListedServers {
     return readOnly.contains(address);
   }
 
-  /** Whether it has been read-only since it last accepted writes beside the primary. */
+  /**
+   * Whether the server has been seen read-only since it was last writable alongside the primary.
+   */
   boolean wasReadOnly(String address) {
     return everReadOnly.contains(address);
   }

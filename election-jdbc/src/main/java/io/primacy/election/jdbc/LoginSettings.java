@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * Where a store gets its login from. The user and the password in the settings override those of
  * the application.
  *
- * @param application reads the login of the application; if empty, the setting for the URL is used
+ * @param application reads the login of the application; if empty, the URL setting is used
  */
 public record LoginSettings(
     Setting<String> url,
@@ -21,7 +21,7 @@ public record LoginSettings(
     Setting<String> password,
     Optional<Supplier<JdbcLogin>> application) {
 
-  /** The settings for the login, followed by the others of the store. */
+  /** The login settings, followed by the store's other settings. */
   public List<Setting<?>> with(Setting<?>... others) {
     List<Setting<?>> all = new ArrayList<>();
     if (application.isEmpty()) {
@@ -32,7 +32,7 @@ public record LoginSettings(
     return List.copyOf(all);
   }
 
-  /** How to log in now: the application may have changed its password. */
+  /** Builds the login afresh, because the application may have changed its password. */
   public JdbcLogin login(Settings settings) {
     JdbcLogin login =
         application

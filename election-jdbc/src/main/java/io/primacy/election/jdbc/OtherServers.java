@@ -15,9 +15,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks the other servers in the URL whether they accept writes, during a recovery. A silent one
- * delays only the first survey: its question stays open, and a later survey gets the answer.
- * Confined to one thread.
+ * Asks the other servers in the URL, during a recovery, whether they accept writes. An unresponsive
+ * server delays only the first survey: its query stays pending, and a later survey picks up the
+ * answer. Confined to one thread.
  */
 final class OtherServers {
 
@@ -25,17 +25,17 @@ final class OtherServers {
 
   private final Primary<?> primary;
   private final Executor threads;
-  private final Duration patience;
+  private final Duration firstAnswerTimeout;
   private final Map<String, CompletableFuture<Optional<ServerIdentity>>> open = new HashMap<>();
   private final Map<String, Optional<ServerIdentity>> answers = new HashMap<>();
 
   /**
-   * @param patience how long to wait for a server that was never asked before
+   * @param firstAnswerTimeout how long to wait for a server that has never been asked before
    */
-  OtherServers(Primary<?> primary, Executor threads, Duration patience) {
+  OtherServers(Primary<?> primary, Executor threads, Duration firstAnswerTimeout) {
     this.primary = primary;
     this.threads = threads;
-    this.patience = patience;
+    this.firstAnswerTimeout = firstAnswerTimeout;
   }
 
   /** The latest answer of each other server that can be reached. */
@@ -48,7 +48,7 @@ final class OtherServers {
         .filter(address -> !answers.containsKey(address))
         .forEach(address -> awaited.add(open.get(address)));
     CompletableFuture.allOf(awaited.toArray(CompletableFuture<?>[]::new))
-        .completeOnTimeout(null, patience.toNanos(), TimeUnit.NANOSECONDS)
+        .completeOnTimeout(null, firstAnswerTimeout.toNanos(), TimeUnit.NANOSECONDS)
         .join();
     open.entrySet().removeIf(each -> isAnswered(each.getKey(), each.getValue()));
     answers.keySet().retainAll(others.keySet());
@@ -58,10 +58,9 @@ final class OtherServers {
         .toList();
   }
 
-  private boolean isAnswered(String address, CompletableFuture<Optional<ServerIdentity>> question) {
-    boolean isDone = question.isDone();
-    answers.put(
-        address, isDone ? question.join() : answers.getOrDefault(address, Optional.empty()));
+  private boolean isAnswered(String address, CompletableFuture<Optional<ServerIdentity>> query) {
+    boolean isDone = query.isDone();
+    answers.put(address, isDone ? query.join() : answers.getOrDefault(address, Optional.empty()));
     return isDone;
   }
 
@@ -71,7 +70,10 @@ final class OtherServers {
           try {
             return Optional.of(primary.visit(server));
           } catch (SQLException | RuntimeException e) {
-            LOG.log(Level.DEBUG, "Another server cannot be reached, which proves nothing", e);
+            LOG.log(
+                Level.DEBUG,
+                "Another server is unreachable, so it is unknown whether it accepts writes",
+                e);
             return Optional.empty();
           }
         },

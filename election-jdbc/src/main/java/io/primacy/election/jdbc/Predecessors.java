@@ -6,10 +6,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides on which other servers the tables were used before this one. A pure function.
+ * Works out which other servers hosted the tables before this one. A pure function.
  *
  * @param note as stored, even if it is outdated
- * @param used the servers that this process has used last, or has checked in at
+ * @param used the servers that this process used last or has checked in with
  */
 record Predecessors(
     ServerIdentity self, ServerState state, Optional<ServerNote> note, List<ServerIdentity> used) {
@@ -18,9 +18,10 @@ record Predecessors(
   static final String UNKNOWN = "";
 
   /**
-   * Their names; empty if there is none but this server.
+   * The names of the previous servers; empty if there were none.
    *
-   * @param hasProgress whether a recovery is under way, which has noted what the mark has replaced
+   * @param hasProgress whether a recovery is under way; its progress already records the owner that
+   *     the recovery mark replaced
    */
   Set<String> names(boolean hasProgress) {
     Set<String> names = new HashSet<>();
@@ -30,7 +31,7 @@ record Predecessors(
         names.add(UNKNOWN);
       }
     } else if (currentNote().isEmpty()) {
-      names.add(state.owner()); // Empty, and so unknown, if the tables name no owner.
+      names.add(state.owner()); // Empty (UNKNOWN) if the tables name no owner.
     } else if (!isHere(currentNote().get().place())) {
       names.add(currentNote().get().name());
     }
@@ -52,7 +53,7 @@ record Predecessors(
 
   /**
    * Whether this is a former primary: its tables were last used here, but this process has moved to
-   * another server. They lack the sessions of that server, so check-ins prove nothing.
+   * another server. These tables lack the other server's sessions, so check-ins here prove nothing.
    */
   boolean wasLeftBehind() {
     return !state.isAnotherServer()

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Opens connections to the server that holds the elections, among those that a URL lists. */
+/** Opens connections to the primary, choosing it from the servers listed in the URL. */
 public final class Primary<C extends SqlConnection> {
 
   private final ServerSql<C> sql;
@@ -18,7 +18,7 @@ public final class Primary<C extends SqlConnection> {
   private final ListedServers seen = new ListedServers();
 
   /**
-   * @param login returns a new object with the URL, the credentials and the options for TLS
+   * @param login returns a new object with the URL, the credentials and the TLS options
    */
   public Primary(ServerSql<C> sql, Supplier<JdbcLogin> login, Duration callTimeout) {
     this.sql = sql;
@@ -31,7 +31,7 @@ public final class Primary<C extends SqlConnection> {
   }
 
   /**
-   * Opens a connection, and does not look at the history of its server.
+   * Opens a connection without checking the server's history.
    *
    * @throws BackendException if several servers could be the primary
    */
@@ -58,7 +58,7 @@ public final class Primary<C extends SqlConnection> {
     return all;
   }
 
-  /** Connects to any server, only to ask who it is. */
+  /** Connects to a server, primary or not, only to read its identity. */
   ServerIdentity visit(JdbcLogin server) throws SQLException {
     try (C connection = sql.connect(server)) {
       return sql.identify(connection);

@@ -19,7 +19,10 @@ public interface RecordSql extends AutoCloseable {
    */
   record Found(Map<String, StoredRecord> records, boolean areReplicated) {}
 
-  /** Reads records. Of one that is too large, it reads just enough to show that. */
+  /**
+   * Reads records. An oversized record is truncated to just enough bytes to show that it is too
+   * large.
+   */
   Found read(Collection<String> paths) throws SQLException;
 
   /** The versions of the records that exist. */
@@ -29,7 +32,7 @@ public interface RecordSql extends AutoCloseable {
    * Replaces each record that has the expected version, in one transaction. May skip records that
    * another transaction has locked.
    *
-   * @param writes of different paths, sorted by them
+   * @param writes at most one per path, sorted by path
    * @return the new version for each write that took effect, by path
    */
   Map<String, Long> replace(List<Write> writes) throws SQLException;
@@ -44,7 +47,7 @@ public interface RecordSql extends AutoCloseable {
    */
   default void announce(List<Write> writes, Map<String, Long> versions) {}
 
-  /** The paths of all records, in all namespaces, but no more than the limit. */
+  /** The paths of the records in all namespaces, up to the limit. */
   Set<String> paths(int limit) throws SQLException;
 
   /** Problems with the configuration of the server. */
@@ -59,7 +62,7 @@ public interface RecordSql extends AutoCloseable {
    */
   BackendException explain(SQLException failure, boolean mayWrite);
 
-  /** Ends the connection. Any thread may call it. */
+  /** Closes the connection. Any thread may call this. */
   @Override
   void close();
 }

@@ -11,18 +11,21 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The SQL for a recovery, on one connection. Each method is one transaction, or several of which
- * the first ones change nothing that matters.
+ * The SQL for a recovery, on one connection. Each method is effectively atomic: if it needs several
+ * transactions, only the last one makes a significant change.
  *
- * <p>Primacy keeps rows of its own among the records. Their paths contain no slash, and their
+ * <p>Primacy keeps internal rows in the record table. Their paths contain no slash, and their
  * versions count only their own changes.
  */
 public interface RecoverySql {
 
-  /** The path of the row with the progress of a recovery. It is empty while none is under way. */
+  /**
+   * The path of the row that holds the recovery's progress. The row is empty when no recovery is
+   * under way.
+   */
   String PROGRESS = "recovery";
 
-  /** When the clock for versions begins. */
+  /** The epoch of the version clock. */
   Instant ZERO = Instant.parse("2026-01-01T00:00:00Z");
 
   /** One of Primacy's own rows. A missing one is empty and has version 0. */
@@ -37,7 +40,7 @@ public interface RecoverySql {
   /** Creates or replaces one of Primacy's own rows. */
   void put(String path, byte[] value) throws SQLException;
 
-  /** The versions of the records of all namespaces, but of no more than the limit. */
+  /** The versions of the records in all namespaces, up to the limit. */
   Map<String, Long> versions(int limit) throws SQLException;
 
   /** Reads records, without any check of the server. */
@@ -56,12 +59,13 @@ public interface RecoverySql {
    */
   void save(long expectedVersion, byte[] progress) throws SQLException;
 
-  /** Rewrites the records that have the expected versions, and gives each the new one. */
+  /** Rewrites the records that have their expected versions, and sets each to the new version. */
   void rewrite(List<Rewrite> records, long newVersion) throws SQLException;
 
   /**
-   * If the progress has the expected version, empties it, puts all later versions above the floor
-   * plus one, and replaces the mark with this server, as {@link HistorySql#find} has last read it.
+   * If the progress row has the expected version: clears it, makes all future versions greater than
+   * {@code floor + 1}, and replaces the recovery mark with this server as {@link HistorySql#find}
+   * last read it.
    */
   void finish(long expectedVersion, long floor) throws SQLException;
 }

@@ -18,13 +18,13 @@ import java.util.stream.Stream;
  * restored from a backup, or promoted without the last commits, could grant a token twice. No
  * ordinary call reaches such a server until it has been {@linkplain SqlRecovery recovered}.
  *
- * <p>There is one for each backend, so it outlives connections. The thread of the backend makes the
- * checks; that of the recovery uses the synchronized methods.
+ * <p>There is one instance per backend, so it outlives connections. The backend's thread runs the
+ * checks, and the recovery's thread uses the synchronized methods.
  */
 final class ServerHistory {
 
   /** A recovery holds all records in memory. */
-  static final int MOST_RECORDS = 200_000;
+  static final int MAX_RECORDS = 200_000;
 
   static final String MARKED = "a recovery has begun";
 
@@ -37,11 +37,12 @@ final class ServerHistory {
 
   /* All guarded by this. */
   private final ServerMemory memory;
-  // The server that passed the last check, and those that this process has checked in at and left.
+  // The server that passed the last check, plus any that this process checked in with and then
+  // left.
   private final Set<ServerIdentity> used = new HashSet<>();
   private Optional<ServerIdentity> checkedInAt = Optional.empty();
 
-  /** What this process knew at one moment. */
+  /** A snapshot of what this process knows. */
   record Knowledge(
       ServerMemory memory, Set<ServerIdentity> used, Optional<ServerIdentity> checkedInAt) {
 
@@ -49,7 +50,7 @@ final class ServerHistory {
       return Stream.concat(used.stream(), checkedInAt.stream()).toList();
     }
 
-    /** What shows that a server may lack commits, without a look at single records. */
+    /** Evidence that the server may lack commits, found without examining individual records. */
     Optional<String> signOfLoss(ServerState state, ServerIdentity self, HistorySql sql) {
       if (state.isMarked()) {
         return Optional.of(MARKED);
@@ -68,7 +69,7 @@ final class ServerHistory {
   }
 
   /**
-   * @param mayWrite false for a process that changes nothing until {@link #beginWriting}
+   * @param mayWrite false for a process that stays read-only until {@link #beginWriting} is called
    */
   ServerHistory(String title, Duration lease, boolean mayWrite, ListedServers listed) {
     this.title = title;
@@ -102,8 +103,8 @@ final class ServerHistory {
     ServerState state = found.isPresent() ? found.get() : sql.create();
     Optional<String> sign = known.signOfLoss(state, self, sql);
     if (sign.isEmpty() && needsRecovery) {
-      // A single record may have shown the loss, and a new connection does not change that.
-      sign = known.memory.contradiction(sql.recovery().versions(MOST_RECORDS));
+      // The loss may have been detected in a single record, and reconnecting does not undo it.
+      sign = known.memory.contradiction(sql.recovery().versions(MAX_RECORDS));
     }
     if (sign.isPresent()) {
       throw refusal(sign.get());
@@ -120,7 +121,7 @@ final class ServerHistory {
     return true;
   }
 
-  /** Notes in the tables where their server is, after a {@link #check} that has claimed them. */
+  /** Stores the server's location in the tables, after a {@link #check} has claimed them. */
   void noteServer(HistorySql sql, ServerIdentity self) throws SQLException {
     RecoverySql rows = sql.recovery();
     String owner = sql.claimedOwner();
@@ -145,7 +146,8 @@ final class ServerHistory {
       }
     }
     memory.remember(versions);
-    // Only now does this process remember a version that the previous server lacks.
+    // Only now does this process know a version that the previous server lacks, so it no longer
+    // needs the check-in to detect a switch back to that server.
     if (!versions.isEmpty()) {
       checkedInAt =
           checkedInAt.filter(at -> used.stream().anyMatch(each -> !each.id().equals(at.id())));
@@ -169,7 +171,7 @@ final class ServerHistory {
       areKnown = memory.knows(versions);
     }
     if (!versions.isEmpty() && areReplicated != isReplicated && !check(sql, self)) {
-      throw new BackendException("The tables of Primacy were dropped while it read them.");
+      throw new BackendException("Primacy's tables were dropped while they were being read.");
     }
     if (areReplicated && !areKnown) {
       sql.awaitReplication();
@@ -194,7 +196,8 @@ final class ServerHistory {
         title
             + " may lack commits that Primacy relies on: "
             + found
-            + ". No node leads until the store is recovered; 'primacy status' shows how far that is.");
+            + ". No node leads until the store is recovered; 'primacy status' shows the"
+            + " progress.");
   }
 
   /* ---- For the recovery ---- */
@@ -214,23 +217,25 @@ final class ServerHistory {
     return new Knowledge(memory.copy(), Set.copyOf(used), checkedInAt);
   }
 
-  /** A server was found to have all commits, judged by what this process knew before. */
+  /** Records that a server was found to have all commits, judged against the given snapshot. */
   synchronized void trust(Knowledge known) {
     if (checkedInAt.equals(known.checkedInAt)) {
       needsRecovery = false;
     }
   }
 
-  /** Every other server counts as one that lacks commits, until a write on this one commits. */
+  /**
+   * From now on, every other server is assumed to lack commits, until a write commits on this one.
+   */
   synchronized void checkIn(ServerIdentity server) {
     checkedInAt.filter(earlier -> !earlier.id().equals(server.id())).ifPresent(used::add);
     checkedInAt = Optional.of(server);
   }
 
   /**
-   * This server is being recovered, so it takes the place of one at which this process has checked
-   * in. A process without an open session here cannot check in again, and would otherwise begin one
-   * recovery after the other.
+   * Moves this process's check-in, if it has one, to the server that is being recovered. A process
+   * without an open session there cannot check in again, and would otherwise start one recovery
+   * after another.
    */
   synchronized void follow(ServerIdentity marked) {
     if (checkedInAt.isPresent()) {

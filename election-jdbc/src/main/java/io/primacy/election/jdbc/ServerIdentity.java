@@ -5,8 +5,8 @@ package io.primacy.election.jdbc;
  *
  * @param address its host and port in the URL
  * @param id the same for every client, and for all members of a synchronous cluster
- * @param name by which it is recognized after it has stopped being the primary
- * @param place by which it is recognized after its data was replaced, for example by a restore
+ * @param name identifies it even after it has stopped being the primary
+ * @param place identifies it even after its data was replaced, for example by a restore
  */
 public record ServerIdentity(String address, String id, String name, String place, Mode mode) {
 

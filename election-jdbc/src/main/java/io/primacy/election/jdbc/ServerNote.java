@@ -7,12 +7,14 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What nodes note about the server of the tables, for a recovery on the next one. It is a row among
- * the records, because a node may not be allowed to add a column to the table of the server.
+ * What nodes record about the server that hosts the tables, for use in a recovery on its successor.
+ * It is stored as a row in the record table, because a node may lack permission to add a column to
+ * the server table.
  *
- * @param owner the {@linkplain ServerState#owner owner} at that time. Earlier releases change the
- *     owner without this note, which is then outdated
- * @param name see {@link ServerIdentity}, also for the place
+ * @param owner the {@linkplain ServerState#owner owner} when the note was written. Earlier releases
+ *     change the owner without updating the note, which makes the note stale
+ * @param name see {@link ServerIdentity}
+ * @param place see {@link ServerIdentity}
  * @param writableBeside the addresses of other servers that accepted writes at the same time
  */
 record ServerNote(String owner, String name, String place, SortedSet<String> writableBeside) {

@@ -21,11 +21,11 @@ public interface ServerSql<C extends SqlConnection> {
   /**
    * A login for each server that could be the primary, with the driver's options set. Never empty.
    *
-   * @param login may be changed
+   * @param login may be modified by this method
    */
   List<JdbcLogin> servers(JdbcLogin login);
 
-  /** Like {@link #servers}, with those that the URL calls replicas. */
+  /** Like {@link #servers}, but includes the servers that the URL marks as replicas. */
   default List<JdbcLogin> allServers(JdbcLogin login) {
     return servers(login);
   }
@@ -33,7 +33,7 @@ public interface ServerSql<C extends SqlConnection> {
   /** The host and the port of one of the {@link #servers}, without credentials. */
   String address(JdbcLogin server);
 
-  /** Asks a server who it is, whether the connection is prepared or not. */
+  /** Reads a server's identity. The connection does not have to be prepared. */
   ServerIdentity identify(C connection) throws SQLException;
 
   /** Logs in to one of the {@link #servers}. */
@@ -42,10 +42,10 @@ public interface ServerSql<C extends SqlConnection> {
   /**
    * Overrides the session defaults of the server and the user.
    *
-   * @throws SQLException also if the server accepts no writes
+   * @throws SQLException if a statement fails or the server is read-only
    */
   void prepare(C connection) throws SQLException;
 
-  /** Asks what distinguishes this server from the others, and changes nothing. */
+  /** Reads what distinguishes this server from the others, without changing anything. */
   WritableServer<C> inspect(C connection, JdbcLogin server) throws SQLException;
 }

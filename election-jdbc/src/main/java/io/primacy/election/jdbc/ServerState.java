@@ -4,19 +4,20 @@ import io.primacy.election.spi.BackendException;
 import java.util.List;
 
 /**
- * What the tables and the server say about each other.
+ * The connected server's state, together with what the tables record about their owner.
  *
  * @param owner the server or cluster on which the tables were last used; empty if they are new, or
  *     if an administrator has accepted the next server
  * @param isMarked whether a recovery has replaced the owner with a mark, which earlier releases
- *     take for another server
+ *     interpret as another server
  * @param isPromoted whether this server is known to be a promoted or restored copy of the owner
  * @param names the owners whose commits this server is known to have; the first is its own name.
  *     May be empty if the storage is trusted
- * @param difference says, for a message, how this server differs from the owner, if it does
- * @param trustsStorage whether the storage below the database keeps every commit in a failover
+ * @param difference describes, for an error message, how this server differs from the owner, if it
+ *     does
+ * @param trustsStorage whether the underlying storage keeps every commit in a failover
  * @param isReplicated whether commits wait for a synchronous standby
- * @param lastVersion the highest version that this server can have given out
+ * @param lastVersion the highest version that this server can have issued
  * @param highestStored the highest version in the tables, or 0 if it cannot exceed the last one
  */
 public record ServerState(
@@ -38,14 +39,14 @@ public record ServerState(
   }
 
   /**
-   * Refuses the tables of a later version of Primacy.
+   * Rejects tables created by a newer version of Primacy.
    *
    * @param title the name of the database in messages
    */
   public static void requireFormat(String title, int format) {
     if (format > FORMAT) {
       throw BackendException.refused(
-          "The tables of Primacy in "
+          "Primacy's tables in "
               + title
               + " have format "
               + format

@@ -5,7 +5,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A connection to one server, on which each statement is a transaction of its own. */
+/** A connection to one server in auto-commit mode: each statement is its own transaction. */
 public interface SqlConnection extends AutoCloseable {
 
   /** Receives the rows of a result, one at a time. */
@@ -14,7 +14,7 @@ public interface SqlConnection extends AutoCloseable {
     void read(ResultSet row) throws SQLException;
   }
 
-  /** Executes a statement that returns rows, and returns their number. */
+  /** Executes a statement that returns rows, and returns the row count. */
   int query(String sql, RowReader reader, Object... parameters) throws SQLException;
 
   /** Executes a statement without a result. */
@@ -27,14 +27,14 @@ public interface SqlConnection extends AutoCloseable {
     return found.isEmpty() ? 0 : found.get(0);
   }
 
-  /** The text that a statement returns, or an empty one if it returns no row. */
+  /** The text that a statement returns, or an empty string if it returns no row. */
   default String text(String sql) throws SQLException {
     List<String> found = new ArrayList<>();
     query(sql, row -> found.add(String.valueOf(row.getString(1))));
     return found.isEmpty() ? "" : found.get(0);
   }
 
-  /** Ends the connection without waiting for the server. Any thread may call it. */
+  /** Closes the connection without waiting for the server. Any thread may call this. */
   @Override
   void close();
 }

@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 /**
- * A store in an SQL database, which can be the application's own. Its setting {@code url} names
- * another one. The Spring Boot starter finds such stores by this interface.
+ * A store in an SQL database, which can be the application's own. The {@code url} setting selects a
+ * different database. The Spring Boot starter discovers SQL stores through this interface.
  */
 public interface SqlProvider extends ElectionProvider {
 
@@ -24,14 +24,14 @@ public interface SqlProvider extends ElectionProvider {
   String title();
 
   /**
-   * This store in the database of the application.
+   * Returns a provider that uses the application's database.
    *
    * @throws IllegalArgumentException if the data source does not contain the URL of such a database
    */
   ElectionProvider inDatabaseOf(DataSource application);
 
   /**
-   * This store in the database that its settings name.
+   * Returns a provider that uses the database named in the store's settings.
    *
    * @param application returns the data source of the application, if it has one
    */

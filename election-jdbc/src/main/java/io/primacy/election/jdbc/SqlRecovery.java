@@ -11,8 +11,8 @@ import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The recovery of an SQL store. It has a thread and a connection of its own, but only while a
- * recovery is under way: the ordinary connection is refused then.
+ * Recovers an SQL store. While a recovery is under way, the ordinary connection is refused, so the
+ * recovery uses its own thread and connection for that time.
  */
 final class SqlRecovery<C extends SqlConnection> implements StoreRecovery {
 
@@ -75,7 +75,7 @@ final class SqlRecovery<C extends SqlConnection> implements StoreRecovery {
     private volatile @Nullable C connection;
     private @Nullable Inspector inspector;
 
-    /* An error fails the stage too, so the core reports it. */
+    /* Even an Error fails the returned stage, so the core reports it. */
     @Override
     public <T> CompletionStage<T> submit(Call<T> call) {
       return CompletableFuture.supplyAsync(
@@ -103,7 +103,7 @@ final class SqlRecovery<C extends SqlConnection> implements StoreRecovery {
       }
       Inspection inspection = inspector.inspect();
       if (!inspection.findings().servers().writable().isEmpty()) {
-        disconnect(); // The next choice may fall on the other server.
+        disconnect(); // The next server selection may choose the other server.
       }
       return inspection;
     }

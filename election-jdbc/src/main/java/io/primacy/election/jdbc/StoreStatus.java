@@ -3,7 +3,7 @@ package io.primacy.election.jdbc;
 import io.primacy.election.spi.BackendException;
 import java.util.Optional;
 
-/** What the database last answered, for calls that end without an answer. Thread-safe. */
+/** The database's last known status, used to explain calls that time out. Thread-safe. */
 public final class StoreStatus {
 
   private final String title;
@@ -15,7 +15,7 @@ public final class StoreStatus {
    */
   public StoreStatus(String title) {
     this.title = title;
-    this.text = title + " did not answer yet";
+    this.text = title + " has not answered yet";
   }
 
   /** The most likely reason why a call has no answer. */
@@ -28,7 +28,7 @@ public final class StoreStatus {
     text = reason;
   }
 
-  /** Why the last connection was refused, until the next attempt begins. */
+  /** Why the last connection was refused. Cleared when the next attempt begins. */
   public Optional<BackendException> refusal() {
     return refusal;
   }
@@ -42,7 +42,7 @@ public final class StoreStatus {
   }
 
   void usable() {
-    report(title + " answers slowly");
+    report(title + " is responding slowly");
   }
 
   <E extends RuntimeException> E failed(E failure) {

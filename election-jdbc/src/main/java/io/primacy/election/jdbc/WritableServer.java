@@ -4,7 +4,7 @@ import io.primacy.election.spi.jdbc.ServerChoice;
 import java.util.Optional;
 
 /**
- * One of several servers in a URL that accepts writes, with what distinguishes it from the others.
+ * A writable server among those in a URL, with the facts that distinguish it from the others.
  *
  * @param lineage empty if the server cannot be asked for it
  */
@@ -13,7 +13,7 @@ public record WritableServer<C extends SqlConnection>(
     implements ServerChoice.Candidate<WritableServer<C>> {
 
   /**
-   * The place of a server among a primary and its successors.
+   * A server's position in a chain of failovers.
    *
    * @param system the same for a primary and its standbys
    * @param timeline increases when a standby is promoted

@@ -13,12 +13,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
 
-/** Logs in with the driver of MySQL or that of MariaDB, whichever the application has. */
+/** Logs in with the MySQL or the MariaDB driver, whichever the application has. */
 final class Drivers {
 
   /*
-   * The mode between the scheme and the hosts chooses how the driver continues on another server,
-   * which Primacy does itself. There is no host if a socket factory finds the server.
+   * The mode between the scheme and the hosts selects the driver's failover behaviour. It is
+   * dropped, because Primacy handles failover itself. The host is empty if a socket factory finds
+   * the server.
    */
   private static final Pattern URL =
       Pattern.compile(
@@ -27,24 +28,27 @@ final class Drivers {
               + "(?<address>//(?<hosts>[^/?]*)(?<database>/[^/?]+(?:\\?.*)?))");
 
   /*
-   * Of drivers that find or start the server themselves, such as jdbc:tc:mysql:8.4:///app. Not with
-   * a list of hosts, among which Primacy could not choose.
+   * Matches the URLs of drivers that find or start the server themselves, such as
+   * jdbc:tc:mysql:8.4:///app. Host lists are excluded, because Primacy could not choose among the
+   * hosts.
    */
-  private static final Pattern OF_ANOTHER_DRIVER =
+  private static final Pattern WRAPPING_DRIVER_URL =
       Pattern.compile("jdbc[a-z0-9:-]+:(?:mysql|mariadb):[^/,]*//[^/?,]*/.*");
 
-  /* Only a host and a port: other descriptions of a server can contain a password. */
+  /*
+   * Matches only a host and port, because other forms of server address can contain a password.
+   */
   private static final Pattern SERVER = Pattern.compile("//(?:[^/?]*@)?([\\w.:\\[\\]-]+)/");
 
   private static final List<String> SCHEMES = List.of("jdbc:mariadb:", "jdbc:mysql:");
 
-  /** The drivers for the schemes. */
+  /** The driver classes, in the same order as the schemes. */
   private static final List<String> CLASSES =
       List.of("org.mariadb.jdbc.Driver", "com.mysql.cj.jdbc.Driver");
 
   private static final List<String> PACKAGES = List.of("com.mysql.cj.jdbc.", "org.mariadb.jdbc.");
 
-  /** The data sources that lead to such a database. */
+  /** Describes the data sources for MySQL and MariaDB. */
   static final ApplicationDataSource.Kind KIND =
       new ApplicationDataSource.Kind(
           "a MySQL or MariaDB database",
@@ -66,7 +70,7 @@ final class Drivers {
               .newInstance();
       return created instanceof DataSource source ? Optional.of(source) : Optional.empty();
     } catch (ReflectiveOperationException | LinkageError e) {
-      return Optional.empty(); // As if the pool did not name it. The message says what to set.
+      return Optional.empty(); // Act as if the pool named no class. The error says what to set.
     }
   }
 
@@ -82,7 +86,7 @@ final class Drivers {
       Driver other = anotherDriver(login.url()).orElse(null);
       Connection connection = other == null ? null : other.connect(login.url(), login.options());
       if (connection == null) {
-        throw new SQLException("The URL of the database is not one of MySQL or MariaDB.");
+        throw new SQLException("The database URL is not a MySQL or MariaDB URL.");
       }
       return connection;
     }
@@ -108,7 +112,7 @@ final class Drivers {
 
   private static Optional<Driver> anotherDriver(String url) {
     try {
-      return OF_ANOTHER_DRIVER.matcher(url).matches()
+      return WRAPPING_DRIVER_URL.matcher(url).matches()
           ? Optional.of(DriverManager.getDriver(url))
           : Optional.empty();
     } catch (SQLException e) {
@@ -116,11 +120,14 @@ final class Drivers {
     }
   }
 
-  /* MySQL Connector/J does not say which server it cannot reach. */
+  /*
+   * Adds the server's address, because MySQL Connector/J does not say which server it cannot
+   * reach.
+   */
   private static SQLException withServer(SQLException e, String url) {
     Matcher server = SERVER.matcher(url);
     String message = String.valueOf(e.getMessage());
-    if (!MysqlErrors.isOfConnection(e)
+    if (!MysqlErrors.isConnectionError(e)
         || !server.lookingAt()
         || message.contains(server.group(1))) {
       return e;
@@ -132,11 +139,11 @@ final class Drivers {
         e);
   }
 
-  /** A URL for each host that can be the primary: none that this URL calls a replica. */
+  /** One URL for each host that can be the primary, which excludes hosts marked as replicas. */
   static List<String> primaries(String text) {
     Matcher url = URL.matcher(text);
     if (!url.matches()) {
-      return OF_ANOTHER_DRIVER.matcher(text).matches() ? List.of(text) : List.of();
+      return WRAPPING_DRIVER_URL.matcher(text).matches() ? List.of(text) : List.of();
     }
     boolean isMysql = text.startsWith("jdbc:mysql:");
     boolean isReplication = "replication".equals(url.group("mode"));
@@ -156,15 +163,15 @@ final class Drivers {
         : primaries(text);
   }
 
-  /** The name and the port of the only host in the URL. */
+  /** The name and port of the only host in the URL. */
   static String address(JdbcLogin login) {
     Matcher url = URL.matcher(login.url());
     return url.matches() ? Hosts.address(url.group("hosts")) : "";
   }
 
   /*
-   * Not through DriverManager: at its first use, it looks for all drivers of the process with the
-   * class loader of the thread, which can be that of this store alone.
+   * Loads a driver without DriverManager, which discovers drivers only once per process, using the
+   * current thread's class loader. That loader may see only this store.
    */
   private static Optional<Driver> driver(String name) {
     for (ClassLoader loader :

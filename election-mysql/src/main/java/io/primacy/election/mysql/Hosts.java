@@ -37,8 +37,8 @@ final class Hosts {
    *
    * @param isReplication whether the URL has the mode {@code replication}, in which the position of
    *     a host gives its role
-   * @param isMysql whether the URL is one of MySQL Connector/J, which infers a primary only if no
-   *     host is declared as one
+   * @param isMysql whether the URL is for MySQL Connector/J, which infers a primary only if no host
+   *     is declared as one
    */
   static List<String> primaries(String list, boolean isReplication, boolean isMysql) {
     List<String> hosts = split(list);
@@ -51,7 +51,7 @@ final class Hosts {
               : !isReplication || i == 0;
       Role role = role(hosts.get(i));
       if (role == Role.PRIMARY || (role == Role.UNSTATED && isInferred)) {
-        // The drivers have different words for a role, and the other one may get this URL.
+        // Strip the role: the drivers name roles differently, and either one may get this URL.
         primaries.add(ROLE_OF_ADDRESS.matcher(hosts.get(i)).replaceAll(""));
       }
     }
@@ -104,7 +104,9 @@ final class Hosts {
     return hosts;
   }
 
-  /* A comma in parentheses or brackets belongs to one entry. */
+  /*
+   * Splits the list at commas, except those inside parentheses or brackets.
+   */
   private static List<String> entries(String list) {
     List<String> entries = new ArrayList<>();
     int depth = 0;

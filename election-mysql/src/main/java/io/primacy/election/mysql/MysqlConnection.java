@@ -19,7 +19,9 @@ import java.util.TreeMap;
  */
 final class MysqlConnection implements SqlConnection {
 
-  /* Each exists on some servers only. */
+  /*
+   * Not every server has all of these variables.
+   */
   private static final List<String> VARIABLES =
       List.of(
           "aurora_version",
@@ -60,7 +62,7 @@ final class MysqlConnection implements SqlConnection {
   }
 
   /**
-   * Whether the tables of this store certainly do not exist. A failed query would show that too,
+   * Whether the tables of this store certainly do not exist. Simply querying them would also tell,
    * but MariaDB Connector/J logs each error as a warning.
    */
   boolean lacksTables() throws SQLException {
@@ -69,12 +71,12 @@ final class MysqlConnection implements SqlConnection {
       return false;
     }
     try {
-      // The list omits tables that the user may not read. This fails then, and not if it is
-      // missing.
+      // SHOW TABLES omits tables that the user may not read. CHECKSUM TABLE fails for such a table,
+      // but succeeds for a missing one.
       query("CHECKSUM TABLE primacy_server QUICK", row -> {});
       return true;
     } catch (SQLException e) {
-      if (MysqlErrors.isMissingRight(e)) {
+      if (MysqlErrors.isMissingPrivilege(e)) {
         return false;
       }
       throw e;
@@ -88,7 +90,9 @@ final class MysqlConnection implements SqlConnection {
     return found;
   }
 
-  /** The settings of the server, in lower case. Those that it does not have are missing. */
+  /**
+   * The server's global variables, by lower-case name. Variables that it does not have are omitted.
+   */
   Map<String, String> variables() throws SQLException {
     return pairs(
         "SHOW GLOBAL VARIABLES WHERE Variable_name IN (" + parameters(VARIABLES.size()) + ")",
@@ -104,14 +108,14 @@ final class MysqlConnection implements SqlConnection {
   }
 
   /*
-   * The server or the user can have other defaults. A timeout, for example, would end the
-   * connection, or a commit that waits for a replica.
+   * Overrides the defaults of the server and the user. A timeout, for example, would close the
+   * connection or cancel a commit that waits for a replica.
    */
   void prepareSession() throws SQLException {
     connection.setAutoCommit(true);
     Map<String, String> server = variables();
     if (isReadOnly(server)) {
-      throw new SQLException("The server only reads", JdbcLogin.NO_PRIMARY);
+      throw new SQLException("The server is read-only", JdbcLogin.NO_PRIMARY);
     }
     StringBuilder settings =
         new StringBuilder(
@@ -129,7 +133,8 @@ final class MysqlConnection implements SqlConnection {
             });
     execute(settings.toString());
     execute("SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED");
-    // The number can be text in later versions, and text is never equal to 0 here.
+    // Compare read_only as text: newer servers may return text instead of a number, and a numeric
+    // comparison with 0 would then be wrong.
     here =
         "("
             + (server.containsKey("server_uuid")
@@ -140,17 +145,18 @@ final class MysqlConnection implements SqlConnection {
   }
 
   /**
-   * A condition: this is the server to which the connection was opened, and it accepts writes. A
-   * proxy can send each statement to another server, and an administrator can write to a replica.
+   * An SQL condition that holds only on the server that this connection was opened to, and only
+   * while it accepts writes. It is needed because a proxy can route each statement to a different
+   * server, and an administrator account can write even to a replica.
    */
   String here() {
     return here;
   }
 
   /**
-   * Whether the server still executes a statement of an earlier connection: of this process, or one
-   * of this node that takes long. A commit that waits for a replica goes on after its client has
-   * gone.
+   * Whether the server is still executing a statement from an earlier connection: any statement of
+   * this process, or a long-running one of this node. A commit that waits for a replica keeps
+   * running after its client has disconnected.
    */
   boolean hasEarlierStatements() throws SQLException {
     List<Long> earlier = new ArrayList<>();
@@ -170,7 +176,7 @@ final class MysqlConnection implements SqlConnection {
   @Override
   public void close() {
     try {
-      connection.abort(Runnable::run); // To say goodbye to the server could block.
+      connection.abort(Runnable::run); // A graceful close could block on the network.
     } catch (SQLException e) {
       // The connection is unusable, which is all that matters.
     }
@@ -200,7 +206,7 @@ final class MysqlConnection implements SqlConnection {
     update(sql, List.of());
   }
 
-  /** Executes a statement that changes rows, and returns their number. */
+  /** Executes a statement that changes rows, and returns the row count. */
   int update(String sql, List<Object> parameters) throws SQLException {
     try (PreparedStatement statement = prepare(sql, parameters)) {
       return statement.executeUpdate();

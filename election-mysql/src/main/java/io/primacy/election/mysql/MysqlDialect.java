@@ -16,8 +16,8 @@ record MysqlDialect(BackendContext context, MysqlDurability durability)
   public RecordSql records(MysqlConnection database) throws SQLException {
     if (database.hasEarlierStatements()) {
       throw new BackendException(
-          "MySQL has not finished an earlier write. It probably waits for a replica: check SHOW"
-              + " PROCESSLIST.");
+          "MySQL has not finished an earlier write. It is probably waiting for a replica:"
+              + " check SHOW PROCESSLIST.");
     }
     return new MysqlRecordSql(database, durability, context.environment().nonce());
   }

@@ -27,19 +27,21 @@ final class MysqlErrors {
   static final int NO_TABLE = 1146;
 
   private static final Set<Integer> WRONG_LOGIN = Set.of(1045, 1698, 3118, 4151);
-  private static final Set<Integer> MISSING_RIGHT = Set.of(1044, 1142, 1143, 1227, 1370);
-  private static final Set<Integer> ONLY_READS = Set.of(1290, 1836, 3032);
+  private static final Set<Integer> MISSING_PRIVILEGE = Set.of(1044, 1142, 1143, 1227, 1370);
+  private static final Set<Integer> READ_ONLY = Set.of(1290, 1836, 3032);
 
   /* A deadlock, or a conflict with another member of a group. */
   private static final Set<Integer> WITHOUT_EFFECT = Set.of(1213, 3101);
 
   private static final String ELSEWHERE =
-      "The server changed, or only reads now. If a proxy sends statements to several servers, set"
-          + " election.mysql.url to the database itself.";
+      "The server changed, or is now read-only. If a proxy sends statements to several"
+          + " servers, set election.mysql.url to the database itself.";
 
   private static final String LINK_FAILURE = "Communications link failure";
 
-  /* MariaDB Connector/J has neither a code nor a cause for these. */
+  /*
+   * MariaDB Connector/J reports these errors without a code or a cause, so the text is matched.
+   */
   private static final Pattern UNTRUSTED =
       Pattern.compile("(?i)self.signed certificate|hostname verification failed");
 
@@ -49,34 +51,34 @@ final class MysqlErrors {
     return WRONG_LOGIN.contains(e.getErrorCode());
   }
 
-  static boolean isMissingRight(SQLException e) {
-    return MISSING_RIGHT.contains(e.getErrorCode());
+  static boolean isMissingPrivilege(SQLException e) {
+    return MISSING_PRIVILEGE.contains(e.getErrorCode());
   }
 
   /** Whether the connection has failed, or could not be opened. */
-  static boolean isOfConnection(SQLException e) {
+  static boolean isConnectionError(SQLException e) {
     return String.valueOf(e.getSQLState()).startsWith("08");
   }
 
-  /** Whether a single statement that failed in this way changed nothing, and can be repeated. */
+  /** Whether a single statement that failed in this way changed nothing, and can be retried. */
   static boolean hadNoEffect(SQLException e) {
     return WITHOUT_EFFECT.contains(e.getErrorCode());
   }
 
-  /** A statement has reached another server than the one before, or a server that only reads. */
+  /** The error for a statement that reached a different server than before, or a read-only one. */
   static BackendException elsewhere() {
     return new BackendException("MySQL: " + ELSEWHERE);
   }
 
-  /** One sentence that says what the database answered, and one that says what to do. */
+  /** The database's error message, followed by the remedy. */
   static BackendException explain(SQLException e) {
     String message = withCause(e);
     String text =
         ("MySQL: " + message + (message.endsWith(".") ? " " : ". ") + remedy(e, message)).strip();
     boolean isRefusal =
         isWrongLogin(e)
-            || isMissingRight(e)
-            || ONLY_READS.contains(e.getErrorCode())
+            || isMissingPrivilege(e)
+            || READ_ONLY.contains(e.getErrorCode())
             || Set.of(1049, 1665).contains(e.getErrorCode());
     SQLException cause =
         isWrongLogin(e)
@@ -86,7 +88,10 @@ final class MysqlErrors {
     return isRefusal ? BackendException.refused(text, cause) : new BackendException(text, cause);
   }
 
-  /* MySQL Connector/J has one message for all problems of the network and of TLS. */
+  /*
+   * Appends the root cause, because MySQL Connector/J has one message for all network and TLS
+   * errors.
+   */
   private static String withCause(SQLException e) {
     String message = firstLine(e);
     List<Throwable> causes = causes(e);
@@ -102,7 +107,9 @@ final class MysqlErrors {
     return String.valueOf(e.getMessage()).strip().lines().findFirst().orElse("");
   }
 
-  /* The error itself is the first. Causes can form a circle. */
+  /*
+   * The error followed by its causes. The length is limited because causes can form a cycle.
+   */
   private static List<Throwable> causes(Throwable e) {
     return Stream.iterate(e, Objects::nonNull, Throwable::getCause).limit(20).toList();
   }
@@ -123,37 +130,38 @@ final class MysqlErrors {
       return "The server cannot be trusted: " + expired.get() + ". Renew it there.";
     }
     if (isUntrusted(e, message)) {
-      return "The certificate of the server is not trusted. Name its authority in the URL of the"
-          + " database: serverSslCert=ca.pem (MariaDB Connector/J) or trustCertificateKeyStoreUrl"
-          + " (MySQL Connector/J). If it does not contain the name of the host, also set sslMode to"
-          + " verify-ca or VERIFY_CA.";
+      return "The server's certificate is not trusted. Name its CA certificate in the database"
+          + " URL: serverSslCert=ca.pem (MariaDB Connector/J) or trustCertificateKeyStoreUrl"
+          + " (MySQL Connector/J). If the server's certificate does not contain the host name,"
+          + " also set sslMode to verify-ca or VERIFY_CA.";
     }
     if (message.toLowerCase(Locale.ROOT).contains("public key")) {
-      return "Use TLS, or add allowPublicKeyRetrieval=true to the URL of the database.";
+      return "Use TLS, or add allowPublicKeyRetrieval=true to the database URL.";
     }
     if (isWrongLogin(e)) {
       return "Check the user and the password.";
     }
-    if (JdbcLogin.NO_PRIMARY.equals(e.getSQLState()) || ONLY_READS.contains(e.getErrorCode())) {
-      return "Check that the primary runs and accepts writes, and that the URL of the database names"
-          + " it.";
+    if (JdbcLogin.NO_PRIMARY.equals(e.getSQLState()) || READ_ONLY.contains(e.getErrorCode())) {
+      return "Check that the primary is running and accepts writes, and that the database URL"
+          + " names it.";
     }
     return switch (e.getErrorCode()) {
-      case 1044 -> // Also if the database does not exist.
-          "Check the name of the database in its URL. If it is right, let an administrator grant"
-              + " SELECT, INSERT, UPDATE and CREATE in it.";
-      case 1049 -> "Check the name of the database in its URL.";
+      case 1044 -> // Also returned if the database does not exist.
+          "Check the database name in the URL. If it is correct, ask an administrator to"
+              + " grant SELECT, INSERT, UPDATE and CREATE on the database.";
+      case 1049 -> "Check the database name in the URL.";
       case 1048 -> ELSEWHERE;
       case 1205 ->
-          "Another transaction locks the tables of Primacy. Look for it in SHOW PROCESSLIST.";
+          "Another transaction holds a lock on Primacy's tables. Look for it in SHOW"
+              + " PROCESSLIST.";
       case 1665 -> "Set binlog_format = ROW.";
       case 1040, 1203, 1226 ->
-          "The database accepts no further connection. Increase max_connections, or the limit of the"
-              + " user.";
-      case 1021, 1114 -> "The disk of the database is full. Free some space.";
+          "The database has reached its connection limit. Increase max_connections, or the"
+              + " user's limit.";
+      case 1021, 1114 -> "The database's disk is full. Free some space.";
       default ->
-          isOfConnection(e)
-              ? "Check that the primary runs, and that the URL of the database names it."
+          isConnectionError(e)
+              ? "Check that the primary is running and that the database URL names it."
               : "";
     };
   }

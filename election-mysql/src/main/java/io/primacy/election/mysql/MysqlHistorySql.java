@@ -72,7 +72,9 @@ final class MysqlHistorySql implements HistorySql {
     }
   }
 
-  /* The name of the server or cluster in the table; nothing if there is no table. */
+  /*
+   * The server or cluster name stored in the table; empty if there is no table.
+   */
   static Optional<String> stored(MysqlConnection database) throws SQLException {
     if (database.lacksTables()) {
       return Optional.empty();
@@ -94,9 +96,9 @@ final class MysqlHistorySql implements HistorySql {
   }
 
   /*
-   * What the server can be called; the first name is the best. The members of a cluster have all
-   * commits, but only while they belong to it: a former primary that was started alone has the same
-   * settings.
+   * The names under which this server may own the tables, preferred name first. A cluster's
+   * members have all commits, but only while they belong to it. Membership is therefore checked
+   * explicitly, because a former primary that was started standalone has the same settings.
    */
   static List<String> names(MysqlConnection database, Map<String, String> variables)
       throws SQLException {
@@ -125,8 +127,8 @@ final class MysqlHistorySql implements HistorySql {
                   + " WHERE MEMBER_ID = @@server_uuid AND MEMBER_STATE = 'ONLINE'")
           > 0;
     } catch (SQLException e) {
-      if (MysqlErrors.isMissingRight(e)) {
-        return false; // Then it counts as a single server.
+      if (MysqlErrors.isMissingPrivilege(e)) {
+        return false; // Treat it as a standalone server.
       }
       throw e;
     }

@@ -75,13 +75,12 @@ public final class MysqlProvider implements ElectionProvider, SqlProvider {
   }
 
   /**
-   * Uses the database of the application. Reads only the URL, the credentials and the properties of
-   * the driver from its data source, and takes no connection from a pool: there, the renewal of a
-   * lease would wait for other work. Pass the provider to {@link
-   * io.primacy.election.ElectionsConfig.Builder#provider(ElectionProvider)}.
+   * Uses the application's database. Reads only the URL, credentials and driver properties from the
+   * data source and bypasses the pool, so an exhausted pool cannot delay lease renewals. Pass the
+   * provider to {@link io.primacy.election.ElectionsConfig.Builder#provider(ElectionProvider)}.
    *
    * @param application a data source of MySQL Connector/J or MariaDB Connector/J; or a connection
-   *     pool, such as HikariCP; or a data source around one of them
+   *     pool, such as HikariCP; or a data source that wraps one of them
    * @throws IllegalArgumentException if it does not contain the URL of a MySQL or MariaDB database
    */
   public MysqlProvider(DataSource application) {
@@ -131,13 +130,13 @@ public final class MysqlProvider implements ElectionProvider, SqlProvider {
         .recoveredBy(connector.recovery(primary.get()));
   }
 
-  /** How to log in now: the application may have changed its password. */
+  /** Builds the login afresh, because the application may have changed its password. */
   JdbcLogin login(Settings settings) {
     JdbcLogin login = logins.login(settings);
     if (login.url().contains("password=***")) {
       throw BackendException.refused(
-          "MariaDbDataSource does not say its password. Set election.mysql.password, or pass a"
-              + " connection pool.");
+          "MariaDbDataSource does not reveal its password. Set election.mysql.password, or"
+              + " pass a connection pool.");
     }
     return login;
   }
@@ -164,7 +163,9 @@ public final class MysqlProvider implements ElectionProvider, SqlProvider {
     return url;
   }
 
-  /* Otherwise, each node would send queries as fast as the database answers. */
+  /*
+   * With an interval of zero, each node would send queries as fast as the database answers.
+   */
   private static void requirePause(Duration poll) {
     if (poll.isZero()) {
       throw new IllegalArgumentException("write at least 1ms");

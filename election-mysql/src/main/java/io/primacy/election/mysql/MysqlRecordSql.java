@@ -25,7 +25,10 @@ import java.util.Set;
  */
 final class MysqlRecordSql implements RecordSql {
 
-  /** People can write a record of any size with SQL. This much shows that it is too large. */
+  /**
+   * Anyone with SQL access can write a record of any size, so read only enough bytes to show that a
+   * record is too large.
+   */
   static final String VALUE = "LEFT(value, " + (StoredRecord.MAX_BYTES + 1) + ")";
 
   static final String VERSION = "origin * " + Origins.PER_ORIGIN + " + writes";
@@ -87,7 +90,9 @@ final class MysqlRecordSql implements RecordSql {
     return versions;
   }
 
-  /* One row at least, so that the condition is always returned. */
+  /*
+   * The left join yields at least one row, so the condition's value is always returned.
+   */
   private static void select(
       MysqlConnection database,
       String condition,
@@ -165,7 +170,9 @@ final class MysqlRecordSql implements RecordSql {
     return written;
   }
 
-  /* If one of several records exists, the statement creates none. */
+  /*
+   * The INSERT creates nothing if any record already exists, so it is retried without those.
+   */
   @Override
   public Map<String, Long> create(List<Write> writes) throws SQLException {
     List<Write> missing = writes;
@@ -189,12 +196,12 @@ final class MysqlRecordSql implements RecordSql {
         return Map.of();
       }
     }
-    throw new SQLException("Records are created and deleted again and again");
+    throw new SQLException("Records keep being created and deleted concurrently");
   }
 
   /*
-   * The server rejects a path that is null. The number of rows is known before, so their origins
-   * follow each other.
+   * If the server has changed, the path evaluates to NULL and the INSERT is rejected. The row
+   * count is known in advance, so the rows get consecutive auto-increment values as origins.
    */
   private Map<String, Long> insert(List<Write> writes) throws SQLException {
     writer++;
@@ -219,7 +226,9 @@ final class MysqlRecordSql implements RecordSql {
     return versions;
   }
 
-  /* After some errors, a single statement had no effect. */
+  /*
+   * Executes an update, and retries it after errors that guarantee that it had no effect.
+   */
   private int changed(String sql, List<Object> parameters) throws SQLException {
     for (int attempt = 1; ; attempt++) {
       try {

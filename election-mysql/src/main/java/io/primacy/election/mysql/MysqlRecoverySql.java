@@ -14,22 +14,24 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * The SQL for a recovery. Primacy's own rows name their origin, so they use up none, and count
- * their changes in {@code writes}.
+ * The SQL for a recovery. Primacy's internal rows set their origin explicitly, so they consume no
+ * auto-increment value, and they count their changes in {@code writes}.
  */
 final class MysqlRecoverySql implements RecoverySql {
 
-  /** Stands in place of the server during a recovery. Earlier releases print it. */
+  /** Replaces the server's name during a recovery. Earlier releases print it in their errors. */
   static final String MARK = "a recovery that is under way";
 
-  /* A new record every 333 s, and below 2^53 until the year 2121. */
+  /*
+   * Allows one new record every 333 s and keeps versions below 2^53 until the year 2121.
+   */
   private static final long VERSIONS_PER_MILLI = 3000;
 
   private final MysqlConnection database;
   private final Supplier<String> owner;
 
   /**
-   * @param owner what the table of the server is to name afterwards
+   * @param owner the owner to store in the server table when the recovery finishes
    */
   MysqlRecoverySql(MysqlConnection database, Supplier<String> owner) {
     this.database = database;
@@ -53,7 +55,10 @@ final class MysqlRecoverySql implements RecoverySql {
     }
   }
 
-  /* Returns false if the row exists. A failed statement would be a warning in the driver's log. */
+  /*
+   * Returns false if the row exists. It checks first, because the driver would log a failed INSERT
+   * as a warning.
+   */
   private boolean insert(String path, long version, byte[] value) throws SQLException {
     if (database.query("SELECT 1 FROM primacy_record WHERE path = ?", row -> {}, path) > 0) {
       return false;
@@ -138,8 +143,9 @@ final class MysqlRecoverySql implements RecoverySql {
   }
 
   /*
-   * A higher origin in any row raises the counter for new ones, without the right to alter the
-   * table. One origin stays free, so each raised record has 10^9 writes left below the counter.
+   * Setting a higher origin in any row raises the auto-increment counter, which avoids the need
+   * for the ALTER privilege. One origin is left unused, so each raised record has room for 10^9
+   * writes below the counter.
    */
   @Override
   public void finish(long expectedVersion, long floor) throws SQLException {
@@ -151,12 +157,16 @@ final class MysqlRecoverySql implements RecoverySql {
       replaceProgress(expectedVersion, new byte[0], owner.get());
     } else if (row(PROGRESS).version() == expectedVersion) {
       throw new SQLException(
-          "The counter of primacy_record did not rise. Execute: ALTER TABLE primacy_record"
+          "The auto-increment counter of primacy_record did not increase. Execute: ALTER"
+              + " TABLE primacy_record"
               + (" AUTO_INCREMENT = " + (origin + 1)));
     }
   }
 
-  /* Each statement ends with a condition, to which this adds that the server is still the same. */
+  /*
+   * Executes a statement that ends with a WHERE clause, adding the condition that the server is
+   * still the same.
+   */
   private void update(String sql, List<Object> parameters) throws SQLException {
     try {
       database.update(sql + " AND " + database.here(), parameters);

@@ -26,15 +26,15 @@ final class MysqlServerChecks {
   static void requireOnePrimary(Map<String, String> variables) {
     if (variables.getOrDefault("group_replication_single_primary_mode", "ON").equals("OFF")) {
       throw BackendException.refused(
-          "MySQL runs with group_replication_single_primary_mode = OFF: a primary that lags behind"
-              + " can show an old leader, and two nodes could lead. Let an administrator execute"
-              + " SELECT group_replication_switch_to_single_primary_mode();");
+          "MySQL runs with group_replication_single_primary_mode = OFF: a primary that lags"
+              + " behind can show an old leader, and two nodes could lead. Ask an administrator"
+              + " to run SELECT group_replication_switch_to_single_primary_mode();");
     }
   }
 
   /**
    * Refuses a server that confirms commits before they are on its disk. After a power failure it
-   * could grant a token twice, and it would be the same server.
+   * could grant a token twice, and the loss would go unnoticed because it is still the same server.
    */
   static void requireSynced(Map<String, String> variables, MysqlDurability durability) {
     Optional<String> unsynced = durability.unsyncedVariable(variables);
@@ -45,14 +45,14 @@ final class MysqlServerChecks {
 
   private static BackendException unsynced(String setting, String value) {
     return BackendException.refused(
-        ("MySQL runs with %1$s = %2$s: after a power failure it lacks confirmed commits, and two"
-                + " nodes could lead. Let an administrator execute SET GLOBAL %1$s = 1; and write it"
-                + " into the configuration of the server. If the storage below the database keeps all"
+        ("MySQL runs with %1$s = %2$s: after a power failure it lacks confirmed commits, and"
+                + " two nodes could lead. Ask an administrator to run SET GLOBAL %1$s = 1; and add"
+                + " the setting to the server's configuration. If the underlying storage keeps all"
                 + " commits, set election.mysql.durability = managed.")
             .formatted(setting, value));
   }
 
-  /** Warns if the checks are off although nobody has chosen that. */
+  /** Warns if the checks were turned off by auto-detection rather than by an explicit setting. */
   static Optional<String> assumedStorage(
       Map<String, String> variables, MysqlDurability durability) {
     return durability == MysqlDurability.AUTO && durability.trustsStorage(variables)
@@ -64,7 +64,7 @@ final class MysqlServerChecks {
         : Optional.empty();
   }
 
-  /** What a failover can lose, and a connection that does not check the server. */
+  /** Warns if a failover can lose commits, or if the connection does not verify the server. */
   static List<String> warnings(
       MysqlConnection database, JdbcLogin login, MysqlDurability durability) throws SQLException {
     List<String> found = new ArrayList<>();
@@ -72,18 +72,18 @@ final class MysqlServerChecks {
     assumedStorage(variables, durability).ifPresent(found::add);
     if (!durability.trustsStorage(variables) && hasReplicas(database)) {
       found.add(
-          "MySQL has replicas, and a failover can lose the last commits, also with semi-synchronous"
-              + " replication, which ends silently after a timeout. So nodes must recover the store after"
-              + " a failover, which takes one lease and can need 'primacy accept'. Group Replication"
-              + " avoids that.");
+          "MySQL has replicas, and a failover can lose the last commits, even with"
+              + " semi-synchronous replication, which silently becomes asynchronous after a"
+              + " timeout. So nodes must recover the store after a failover, which takes one"
+              + " lease and can need 'primacy accept'. Group Replication avoids that.");
     }
     boolean isEncrypted =
         database.pairs("SHOW SESSION STATUS LIKE 'Ssl_cipher'").values().stream()
             .anyMatch(cipher -> !cipher.isEmpty());
     if (!(isEncrypted && isVerified(login)) && !LOOPBACK.matcher(login.url()).matches()) {
       found.add(
-          "The connection to MySQL does not check the certificate of the server: an attacker in the"
-              + " network can pretend to be the database. Add sslMode=verify-full (MariaDB"
+          "The connection to MySQL does not verify the server's certificate: an attacker on"
+              + " the network can impersonate the database. Add sslMode=verify-full (MariaDB"
               + " Connector/J) or sslMode=VERIFY_IDENTITY (MySQL Connector/J) to its URL.");
     }
     return found;
@@ -98,7 +98,9 @@ final class MysqlServerChecks {
         || (all.startsWith("jdbc:mariadb:") && !all.contains("sslmode="));
   }
 
-  /* Without the right PROCESS, only MariaDB shows them. */
+  /*
+   * Without the PROCESS privilege, only MariaDB reveals its replicas.
+   */
   private static boolean hasReplicas(MysqlConnection database) throws SQLException {
     List<Integer> counts = new ArrayList<>();
     database.query(

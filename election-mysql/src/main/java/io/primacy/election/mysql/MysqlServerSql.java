@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Logs in to servers of MySQL or MariaDB, and asks what distinguishes them. */
+/** Logs in to MySQL or MariaDB servers and reads what distinguishes them. */
 final class MysqlServerSql implements ServerSql<MysqlConnection> {
 
   private final ConnectionName name;
@@ -53,11 +53,11 @@ final class MysqlServerSql implements ServerSql<MysqlConnection> {
         .with("connectTimeout", limit)
         .with("socketTimeout", limit)
         .with("tcpKeepAlive", "true")
-        .with("autoReconnect", "false") // It would continue without a notice.
+        .with("autoReconnect", "false") // The driver would reconnect silently.
         .with("useServerPrepStmts", "false"); // One message for each statement.
     if (urls.isEmpty()) {
       throw BackendException.refused(
-          "MySQL: each host in the URL of the database has the role of a replica. Add the primary,"
+          "MySQL: each host in the database URL has the role of a replica. Add the primary,"
               + " or set election.mysql.url to it.");
     }
     return urls.stream().map(url -> new JdbcLogin(url, login.options())).toList();
@@ -87,7 +87,7 @@ final class MysqlServerSql implements ServerSql<MysqlConnection> {
     }
     Map<String, String> installation = installation(database);
     String id = name + installation;
-    // A server stays in its place with a new server_id. Only MySQL has a server_uuid.
+    // A new server_id must not change the server's place. Only MySQL has a server_uuid.
     installation.remove("server_id");
     String place = variables.getOrDefault("server_uuid", "") + installation;
     return new ServerIdentity(
@@ -109,7 +109,7 @@ final class MysqlServerSql implements ServerSql<MysqlConnection> {
       throws SQLException {
     Map<String, String> variables = database.variables();
     List<String> names = MysqlHistorySql.names(database, variables);
-    boolean isManaged = durability.trustsStorage(variables); // The tables name no server then.
+    boolean isManaged = durability.trustsStorage(variables); // If so, the tables name no server.
 
     return new WritableServer<>(
         database,
@@ -119,7 +119,10 @@ final class MysqlServerSql implements ServerSql<MysqlConnection> {
         Optional.empty());
   }
 
-  /* Unrelated MariaDB servers share the server_id 1, and a cloned MySQL keeps its server_uuid. */
+  /*
+   * Identifies the installation, because unrelated MariaDB servers share server_id 1, and a cloned
+   * MySQL server keeps its server_uuid.
+   */
   private static Map<String, String> installation(MysqlConnection database) throws SQLException {
     return database.pairs(
         "SHOW GLOBAL VARIABLES WHERE Variable_name IN"
@@ -136,10 +139,10 @@ final class MysqlServerSql implements ServerSql<MysqlConnection> {
           .filter(owner -> isManaged || owner.isEmpty() || names.contains(owner))
           .isPresent();
     } catch (BackendException e) {
-      if (e.getCause() instanceof SQLException cause && MysqlErrors.isOfConnection(cause)) {
-        throw cause; // Also the answer of a Galera member that has lost its cluster.
+      if (e.getCause() instanceof SQLException cause && MysqlErrors.isConnectionError(cause)) {
+        throw cause; // A Galera member that has lost its cluster also answers this way.
       }
-      return true; // Other nodes may be able to read them. Using the server reports the problem.
+      return true; // Other nodes may be able to read them. The error is reported on first use.
     }
   }
 }

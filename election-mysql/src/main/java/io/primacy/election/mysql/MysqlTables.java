@@ -5,7 +5,7 @@ import io.primacy.election.spi.BackendException;
 import java.sql.SQLException;
 
 /**
- * The tables of this store. If a right is missing, the message contains the SQL for an
+ * This store's tables. If a privilege is missing, the error message contains the SQL for an
  * administrator.
  */
 final class MysqlTables {
@@ -44,7 +44,7 @@ final class MysqlTables {
     }
   }
 
-  /** Creates the tables, and gives the user of this connection the rights of a node. */
+  /** The SQL that creates the tables and grants this connection's user a node's privileges. */
   static String forAdministrator(MysqlConnection database) throws SQLException {
     String user = database.text("SELECT CURRENT_USER()");
     int host = user.lastIndexOf('@');
@@ -58,15 +58,15 @@ final class MysqlTables {
         + Dialect.END_OF_SQL;
   }
 
-  /** Explains an error, with the SQL for an administrator if a right is missing. */
+  /** Explains an error, with the SQL for an administrator if a privilege is missing. */
   static BackendException explain(SQLException e, MysqlConnection database) {
     BackendException explained = MysqlErrors.explain(e);
-    if (!MysqlErrors.isMissingRight(e)) {
+    if (!MysqlErrors.isMissingPrivilege(e)) {
       return explained;
     }
     try {
       return BackendException.refused(
-          explained.getMessage() + " Let an administrator execute:\n" + forAdministrator(database),
+          explained.getMessage() + " Ask an administrator to run:\n" + forAdministrator(database),
           e);
     } catch (SQLException ended) {
       return explained;

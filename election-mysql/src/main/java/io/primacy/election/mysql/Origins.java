@@ -10,14 +10,16 @@ final class Origins {
   /** The distance between the first versions of two records, created one after the other. */
   static final long PER_ORIGIN = 1_000_000_000;
 
-  /* A new table does not have it. */
+  /*
+   * A new table's definition has no such clause.
+   */
   private static final Pattern COUNTER = Pattern.compile(" AUTO_INCREMENT=(\\d+)");
 
   private Origins() {}
 
   /*
-   * The origin of the next record. Not from information_schema: after a crash of MySQL, it returns
-   * the last origin there, until a statement opens the table, as this one does.
+   * The origin of the next record. It is not read from information_schema, because after a MySQL
+   * crash, that shows the last used origin until a statement opens the table, as this one does.
    */
   static long counter(MysqlConnection database) throws SQLException {
     String definition;

@@ -110,7 +110,7 @@ final class FailoverTest {
       assertInstanceOf(WriteOutcome.Unknown.class, write(backend, "other", 0, "2"));
       assertEquals(
           "1", sql(server.url(), "SELECT value FROM primacy_record WHERE path LIKE 'test/%'"));
-      await("the reason").until(() -> read(backend, "ledger").contains("The server only reads"));
+      await("the reason").until(() -> read(backend, "ledger").contains("The server is read-only"));
       sql(server.administratorUrl(), "SET GLOBAL read_only = 0");
       await("it writes again").until(() -> read(backend, "ledger").equals("1"));
     }

@@ -29,8 +29,9 @@ final class ProblemsTest {
   void aWriteOnAnotherServerIsExplainedInOneMessage() {
     SQLException error = new SQLException("Column 'path' cannot be null", "23000", 1048);
     assertEquals(
-        "MySQL: Column 'path' cannot be null. The server changed, or only reads now. If a proxy sends"
-            + " statements to several servers, set election.mysql.url to the database itself.",
+        "MySQL: Column 'path' cannot be null. The server changed, or is now read-only."
+            + " If a proxy sends statements to several servers, set election.mysql.url to the"
+            + " database itself.",
         MysqlErrors.explain(error).getMessage());
   }
 
@@ -48,7 +49,7 @@ final class ProblemsTest {
               .getMessage();
       assertEquals(2, message.split(server, -1).length, message);
       assertEquals(2, message.split("Connection refused", -1).length, message);
-      assertThat(message).contains("Check that the primary runs");
+      assertThat(message).contains("Check that the primary is running");
       assertThat(message).doesNotContain("secret");
     }
   }
@@ -57,8 +58,8 @@ final class ProblemsTest {
   @Test
   void theCauseOfALinkFailureIsNamed() {
     assertEquals(
-        "MySQL: Communications link failure: Read timed out. Check that the primary runs, and that"
-            + " the URL of the database names it.",
+        "MySQL: Communications link failure: Read timed out. Check that the primary is"
+            + " running and that the database URL names it.",
         MysqlErrors.explain(linkFailure(new SocketTimeoutException("Read timed out")))
             .getMessage());
 
@@ -67,7 +68,7 @@ final class ProblemsTest {
     String message = MysqlErrors.explain(linkFailure(handshake)).getMessage();
     assertThat(message).contains("link failure: No trust anchor. ");
     assertThat(message).contains("trustCertificateKeyStoreUrl");
-    assertThat(message).doesNotContain("primary runs");
+    assertThat(message).doesNotContain("primary is running");
   }
 
   /* MariaDB Connector/J says this about the certificate that MySQL creates at its first start. */
@@ -81,7 +82,7 @@ final class ProblemsTest {
     String message = MysqlErrors.explain(new SQLException(error, "08006")).getMessage();
     assertThat(message).contains("serverSslCert");
     assertThat(message).contains("verify-ca");
-    assertThat(message).doesNotContain("primary runs");
+    assertThat(message).doesNotContain("primary is running");
   }
 
   /* A user without rights on all databases is not told whether this one exists. */
@@ -90,9 +91,9 @@ final class ProblemsTest {
     SQLException error =
         new SQLException("Access denied for user 'shop'@'%' to database 'ap'", "42000", 1044);
     assertEquals(
-        "MySQL: Access denied for user 'shop'@'%' to database 'ap'. Check the name of the database"
-            + " in its URL. If it is right, let an administrator grant SELECT, INSERT, UPDATE and"
-            + " CREATE in it.",
+        "MySQL: Access denied for user 'shop'@'%' to database 'ap'. Check the database"
+            + " name in the URL. If it is correct, ask an administrator to grant SELECT,"
+            + " INSERT, UPDATE and CREATE on the database.",
         MysqlErrors.explain(error).getMessage());
   }
 

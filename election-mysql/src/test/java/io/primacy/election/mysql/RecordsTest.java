@@ -131,7 +131,7 @@ final class RecordsTest {
         ElectionBackend node = Nodes.open("n2", Nodes.url(server), "user", "application")) {
       long version = committed(write(owner, "rights", 0, "1"));
       sql(administrator, "CREATE USER application; GRANT SELECT ON primacy_server TO application");
-      await("the SQL").until(() -> read(node, "rights").contains("Let an administrator execute"));
+      await("the SQL").until(() -> read(node, "rights").contains("Ask an administrator to run"));
 
       sql(administrator, "GRANT SELECT ON primacy_record TO application");
       await("a command that only reads").until(() -> read(reader, "rights").equals("1"));

@@ -41,12 +41,12 @@ final class ApplicationDatabase {
     this.source = new ApplicationDataSource(source, POSTGRES);
   }
 
-  /** Reads everything again, because the application may change its password. */
+  /** Rereads the data source each time, because the application may change its password. */
   JdbcLogin login() {
     return source.login();
   }
 
-  /** The schema that a pool sets for each connection, if it says so. */
+  /** The schema that a pool sets on each connection, if the pool exposes it. */
   Optional<String> schema() {
     for (DataSource level : source.levels()) {
       Optional<String> name = ApplicationDataSource.find(String.class, level, SCHEMA);
@@ -59,9 +59,9 @@ final class ApplicationDatabase {
   }
 
   /**
-   * Asks the database of the application, with its login.
+   * Queries the application's database, using the application's login.
    *
-   * @param limit of each wait for the server, or a second if that is longer
+   * @param limit the timeout for each wait for the server; rounded up to at least one second
    */
   Set<String> askForSchemas(Duration limit) throws SQLException {
     Optional<String> ofPool = schema();

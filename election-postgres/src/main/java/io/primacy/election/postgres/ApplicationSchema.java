@@ -9,15 +9,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which schema contains the tables of the application. Several applications in one database, for
- * example one for each customer, have a schema each.
+ * Determines which schema contains the application's tables. Applications that share a database,
+ * for example one per tenant, each have their own schema.
  */
 final class ApplicationSchema {
 
   /** The columns for {@link #possible}. */
   static final String COLUMNS = "current_setting('search_path'), current_user, current_schema()";
 
-  /* An element of a search path: in quotes, or without. */
+  /*
+   * An element of a search path, quoted or unquoted.
+   */
   private static final Pattern ELEMENT = Pattern.compile("\"((?:[^\"]|\"\")*)\"|([^\",\\s]+)");
   private static final Pattern SET_PATH =
       Pattern.compile(
@@ -43,9 +45,10 @@ final class ApplicationSchema {
   }
 
   /**
-   * The schemas in which an application with this search path creates its tables: the first one,
-   * also if it does not exist yet. By default, the path begins with a schema of the role, which
-   * seldom exists and can be created at any time. Then, the next one is possible too.
+   * The schemas in which an application with this search path may create its tables. Normally that
+   * is the first one, even if it does not exist yet. The default path, however, starts with a
+   * schema named after the role, which rarely exists but can be created at any time; in that case,
+   * the next schema is possible too.
    *
    * @param current the first schema that exists
    */

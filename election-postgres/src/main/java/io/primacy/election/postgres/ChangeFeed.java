@@ -23,9 +23,10 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells watchers of changes, on a connection and a thread of its own that never wait for a commit.
- * Notifications report most changes at once. Comparing versions finds renewals of sessions, which
- * are not notified, and changes whose notification was lost with a connection.
+ * Tells watchers about changes, using a dedicated connection and thread that never wait for a
+ * commit. Notifications deliver most changes immediately. Polling the versions finds the rest:
+ * session renewals, which send no notification, and changes whose notification was lost with a
+ * connection.
  */
 final class ChangeFeed {
 
@@ -35,8 +36,8 @@ final class ChangeFeed {
   private static final long RECONNECT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   /*
-   * So many records are compared as often as sessions. This costs no further statement, and finds
-   * changes soon that are not notified on the channel of this version.
+   * Up to this many watched records are polled as often as sessions are. That needs no extra
+   * statement, and it quickly finds changes that are not announced on this release's channel.
    */
   private static final int FEW = 100;
 
@@ -89,13 +90,14 @@ final class ChangeFeed {
   CompletableFuture<List<String>> durability() {
     CompletableFuture<List<String>> check = new CompletableFuture<>();
     if (!durabilityChecks.offer(check)) {
-      check.completeExceptionally(new BackendException("PostgreSQL did not answer earlier ones"));
+      check.completeExceptionally(
+          new BackendException("PostgreSQL has not answered the earlier requests"));
     }
     wake();
     return check;
   }
 
-  /** Ends the connection. Its thread ends soon after. */
+  /** Closes the connection. The thread exits shortly afterwards. */
   void close() {
     closed = true;
     PostgresConnection open = database;
@@ -124,14 +126,17 @@ final class ChangeFeed {
         follow(fresh);
       } catch (SQLException | RuntimeException e) {
         if (!closed) {
-          LOG.log(Level.DEBUG, "The connection to PostgreSQL for notifications failed", e);
+          LOG.log(Level.DEBUG, "The PostgreSQL connection for notifications failed", e);
           pause.await(e, renewals.mayHaveLease(), () -> closed);
         }
       }
     }
   }
 
-  /* A supervisor keeps only one connection beside the two of its node. */
+  /*
+   * Client-only processes connect on demand, so that a supervisor adds just one connection to its
+   * node's two.
+   */
   private boolean isNeeded() {
     return !isClientOnly
         || !watchers.paths().isEmpty()
@@ -143,8 +148,8 @@ final class ChangeFeed {
     long start = System.nanoTime();
     long nextComparison = start;
     long nextOfSessions = start;
-    // While a request waits for a standby, connect again and again: another server may be the
-    // primary now, and then abortIfLost gives up the request.
+    // While a request is waiting for a standby, reconnect periodically: another server may have
+    // become the primary, in which case abortIfLost abandons the request.
     while (!closed
         && isNeeded()
         && !(requests.isStuck() && System.nanoTime() - start > compareEvery.toNanos())) {

@@ -20,8 +20,8 @@ final class ConnectionSource {
   private volatile Set<String> schemasAtLogin = Set.of();
 
   /**
-   * @param login returns a new object with the URL, the credentials and the options for TLS
-   * @param schema contains the tables of Primacy
+   * @param login returns a new object with the URL, the credentials and the TLS options
+   * @param schema the schema that contains Primacy's tables
    */
   ConnectionSource(
       BackendContext context, Supplier<JdbcLogin> login, String schema, boolean isManaged) {
@@ -32,7 +32,7 @@ final class ConnectionSource {
     this.name = ConnectionName.of(context);
   }
 
-  /** Whether the storage below PostgreSQL keeps every commit, so that a failover loses none. */
+  /** Whether the underlying storage keeps every commit, so that a failover loses none. */
   boolean isManaged() {
     return isManaged;
   }
@@ -56,7 +56,7 @@ final class ConnectionSource {
     schemasAtLogin = database.schemasAtLogin();
   }
 
-  /** The schema with which the last connection began, see {@link ApplicationSchema#possible}. */
+  /** The schemas that the last connection had at login; see {@link ApplicationSchema#possible}. */
   Set<String> schemasAtLogin() {
     return schemasAtLogin;
   }

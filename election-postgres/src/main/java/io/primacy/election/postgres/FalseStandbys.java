@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Clients that receive the log of PostgreSQL and are no standbys: subscribers, change data capture,
+ * Clients that stream PostgreSQL's WAL but are not standbys: subscribers, change data capture,
  * archives and backups. PostgreSQL counts them as synchronous standbys if {@code
  * synchronous_standby_names} matches their name. It then confirms commits that no standby has, and
  * after a failover, a token can be granted twice.
@@ -15,16 +15,19 @@ import java.util.stream.Collectors;
 final class FalseStandbys {
 
   /**
-   * Whether a row of pg_stat_replication AS r is such a client. A role without the rights of
-   * pg_monitor sees only the name and the slot. The names are those of pg_receivewal, also when
-   * Barman starts it.
+   * Whether a row of pg_stat_replication AS r is such a client. A role without pg_monitor
+   * privileges sees only the name and the slot. The two names are those that pg_receivewal uses by
+   * default and when Barman starts it.
    */
   static final String IS_CONNECTED =
       "(r.application_name IN ('pg_receivewal', 'barman_receive_wal') OR EXISTS ("
           + "SELECT FROM pg_replication_slots WHERE active_pid = r.pid"
           + " AND (slot_type = 'logical' OR starts_with(slot_name, 'pg_basebackup_'))))";
 
-  /* The client of an inactive slot can connect at any time. By default, both have the same name. */
+  /*
+   * Includes inactive slots, because their clients can connect at any time. By default, a client
+   * has the same name as its slot.
+   */
   private static final String NAMES =
       "SELECT application_name FROM pg_stat_replication r WHERE "
           + IS_CONNECTED
@@ -44,7 +47,7 @@ final class FalseStandbys {
    * What an administrator must change if commits can wait for such a client instead of a standby.
    *
    * @param setting synchronous_standby_names
-   * @param names those of the clients
+   * @param names the clients' names
    */
   static Optional<String> problem(String setting, List<String> names) {
     StandbyNames standbys = StandbyNames.parse(setting);
@@ -58,7 +61,7 @@ final class FalseStandbys {
         : Optional.of(
             "synchronous_standby_names = '"
                 + setting
-                + "' matches clients that are no standbys: "
+                + "' matches clients that are not standbys: "
                 + counted
                 + ". PostgreSQL can confirm commits that only they have, so after a failover, two nodes"
                 + " can lead with the same token. Name the standbys instead, by the application_name in"

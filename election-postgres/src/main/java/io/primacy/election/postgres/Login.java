@@ -21,10 +21,13 @@ import org.postgresql.Driver;
 import org.postgresql.PGConnection;
 import org.postgresql.PGProperty;
 
-/** Logs in with the PostgreSQL driver, or with a driver around it. */
+/** Logs in with the PostgreSQL driver, or with a driver that wraps it. */
 final class Login {
 
-  /* Of drivers that find or start the server themselves, such as jdbc:tc:postgresql:16:///app. */
+  /*
+   * Matches the URLs of drivers that find or start the server themselves, such as
+   * jdbc:tc:postgresql:16:///app.
+   */
   private static final Pattern OF_ANOTHER_DRIVER =
       Pattern.compile("jdbc[a-z0-9:-]*:(postgresql|postgis|timescaledb|pgvector):.*");
 
@@ -47,7 +50,7 @@ final class Login {
     }
   }
 
-  /** The same for each server that the URL names. A URL without such names stays as it is. */
+  /** One login for each server in the URL. A URL that names no servers is left unchanged. */
   static List<JdbcLogin> servers(JdbcLogin login) {
     String type = PGProperty.TARGET_SERVER_TYPE.getName();
     List<String> urls = inAuthority(login.url());
@@ -59,7 +62,10 @@ final class Login {
         : urls.stream().map(url -> new JdbcLogin(url, login.options()).with(type, "any")).toList();
   }
 
-  /* Another driver can give a single name its own meaning, such as that of a container. */
+  /*
+   * One URL for each host in the authority. Another driver's URL with a single host is left alone,
+   * because that driver may give the name its own meaning, such as a container's name.
+   */
   private static List<String> inAuthority(String url) {
     Matcher hosts = HOSTS.matcher(url);
     if (!hosts.find() || !(url.startsWith("jdbc:postgresql:") || hosts.group(2).contains(","))) {
@@ -71,8 +77,8 @@ final class Login {
   }
 
   /*
-   * The driver also takes a list from the parameters host and port, from its properties, and from a
-   * service file. The last parameter of the URL overrides them all.
+   * The driver also accepts a host list in the host and port parameters, in its properties, and in
+   * a service file. The last parameter in the URL overrides all of these.
    */
   private static List<String> inParameters(JdbcLogin login) {
     List<Host> hosts = parsed(login);
@@ -104,7 +110,7 @@ final class Login {
     return hosts;
   }
 
-  /** The name and the port of one of the {@link #servers}, without credentials. */
+  /** The host and port of one of the {@link #servers}, without credentials. */
   static String address(JdbcLogin server) {
     List<Host> hosts = parsed(server);
     if (!hosts.isEmpty()) {
@@ -114,7 +120,7 @@ final class Login {
     return host.find() ? host.group(2).replaceFirst(".*@", "") : "";
   }
 
-  /** Opens a connection. {@link #direct} returns the one to the server behind it. */
+  /** Opens a connection, possibly a wrapped one. {@link #direct} unwraps it. */
   static Connection open(JdbcLogin login) throws SQLException {
     requireShortFiles(login);
     String url = login.url();
@@ -122,12 +128,15 @@ final class Login {
         url.startsWith("jdbc:postgresql:") ? new Driver() : DriverManager.getDriver(url);
     Connection connection = driver.connect(url, login.options());
     if (connection == null) {
-      throw new SQLException("The driver does not accept the URL of the database.");
+      throw new SQLException("The driver does not accept the database URL.");
     }
     return connection;
   }
 
-  /* The driver would read all of them. It finds others beside these, which only it knows. */
+  /*
+   * Rejects oversized key and certificate files, which the driver would read in full. The driver
+   * also has default locations for such files; those are not checked here.
+   */
   private static void requireShortFiles(JdbcLogin login) throws SQLException {
     Properties all = Driver.parseURL(login.url(), login.options());
     for (PGProperty file : all == null ? List.<PGProperty>of() : KEY_FILES) {
@@ -136,7 +145,7 @@ final class Login {
         ShortFile.require(Path.of(name == null ? "" : name), TlsFiles.LARGEST);
       } catch (IOException e) {
         throw new SQLException(
-            e.getMessage() + " with " + file.getName() + " in the URL of the database.", e);
+            e.getMessage() + " with " + file.getName() + " in the database URL.", e);
       } catch (InvalidPathException e) {
         // The driver reports it.
       }
@@ -144,14 +153,14 @@ final class Login {
   }
 
   /**
-   * The connection of the PostgreSQL driver. The driver around it could trace each statement, or
-   * continue on another server without a notice.
+   * Unwraps the PostgreSQL driver's own connection. A wrapping driver could trace every statement,
+   * or silently fail over to another server.
    */
   static Connection direct(Connection connection) {
     try {
       return connection.unwrap(PGConnection.class) instanceof Connection found ? found : connection;
     } catch (SQLException e) {
-      return connection; // Not of PostgreSQL. Its first use reports this.
+      return connection; // Not a PostgreSQL connection; its first use will report that.
     }
   }
 }

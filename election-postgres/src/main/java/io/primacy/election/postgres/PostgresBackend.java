@@ -25,8 +25,8 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * Adds to a {@link BlockingBackend}, which reads and writes on one connection, a second connection
- * that listens for changes and never waits for a commit.
+ * Extends a {@link BlockingBackend}, which reads and writes on one connection, with a second
+ * connection that listens for changes and never waits for a commit.
  */
 final class PostgresBackend implements ElectionBackend {
 
@@ -43,7 +43,7 @@ final class PostgresBackend implements ElectionBackend {
   private final ChangeFeed changes;
 
   /**
-   * @param schemas turns the schema with which a connection begins into that of the application
+   * @param schemas derives the application's schemas from a connection's schemas at login
    * @param schemaQuery asks for the schema instead, if the application has another database or
    *     login
    */
@@ -64,7 +64,8 @@ final class PostgresBackend implements ElectionBackend {
     this.requests = new RequestMonitor(status, context.callTimeout());
     SessionRenewals renewals = new SessionRenewals(context);
     PostgresDialect dialect = new PostgresDialect(source, requests, renewals);
-    // It watches nothing, so at this interval it only forgets the versions that it has seen.
+    // The BlockingBackend watches nothing here, so this interval only controls how often it clears
+    // its cache of seen versions.
     Duration poll = context.lease();
     Connector<PostgresConnection> connector =
         new Connector<>(context, source.primary("requests"), dialect, status);
@@ -76,7 +77,9 @@ final class PostgresBackend implements ElectionBackend {
             context, source, requests, renewals, watchers, threads.forPurpose("changes"));
   }
 
-  /* Between two attempts to connect, calls fail at once after a refusal: none could succeed. */
+  /*
+   * After a refusal, calls fail fast until the next connection attempt, since none could succeed.
+   */
   @Override
   public CompletionStage<Optional<StoredRecord>> read(RecordKey key) {
     Optional<BackendException> refusal = status.refusal();
@@ -138,7 +141,7 @@ final class PostgresBackend implements ElectionBackend {
           watchers.clear();
           requests.close();
           changes.close();
-          // A thread that connects ends after the connection timeout.
+          // A thread that is still connecting exits after the connection timeout.
           records.close();
           changes.awaitEnd();
         });

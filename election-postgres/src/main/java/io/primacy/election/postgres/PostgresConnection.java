@@ -26,51 +26,53 @@ import org.postgresql.util.PSQLWarning;
  * One connection to the primary. Confined to one thread, except {@link #abort} and {@link
  * #isWaitingFor}.
  *
- * <p>Each statement is one message and one transaction. So a client that stops at any moment, or
- * whose packets are lost, leaves no lock behind that keeps other nodes from writing. For the same
- * reason, the answer to a write fits into the send buffer of the server (8 KB; a transaction has at
- * most 100 writes with 40 bytes each): the server commits even if nobody reads the answer.
+ * <p>Each statement is one message and one transaction. A client that freezes or loses its network
+ * therefore never leaves a lock behind that blocks other nodes' writes. For the same reason, the
+ * answer to a write fits into the server's send buffer (8 KB; a transaction has at most 100 writes
+ * with 40 bytes each): the server commits even if nobody reads the answer.
  */
 final class PostgresConnection implements SqlConnection {
 
-  /** The SQL state of an error if the primary only reads. */
-  static final String ONLY_READS = "25006";
+  /** The SQLSTATE for a write on a read-only primary. */
+  static final String READ_ONLY = "25006";
 
   private static final String INVALID_PARAMETER_VALUE = "22023";
   private static final String INSUFFICIENT_PRIVILEGE = "42501";
   private static final String UNDEFINED_TABLE = "42P01";
 
-  private final Connection opened; // By the driver of the application.
-  private final Connection connection; // To the server, behind the other one.
+  private final Connection opened; // As the application's driver returned it.
+  private final Connection connection; // The unwrapped connection to the server.
   private final String address;
   private final String schema;
   private final String group;
   private final String name;
 
   /*
-   * The role that has logged in, by its number. Every role can take any application_name, so a name
-   * counts only together with the role. Not changed after the connection is shared.
+   * The OID of the logged-in role. Any role can choose any application_name, so a name identifies
+   * a connection only together with the role. Not modified once the connection is shared between
+   * threads.
    */
   private long role;
 
   private Set<String> schemasAtLogin = Set.of();
-  private String channel = ""; // To which this connection listens.
-  private @Nullable SQLWarning warning; // Of the last statement.
-  private volatile long sentAt; // When the statement under way was sent; 0 if there is none.
+  private String channel = ""; // The channel that this connection listens on.
+  private @Nullable SQLWarning warning; // From the last statement.
+  private volatile long sentAt; // When the running statement was sent; 0 if there is none.
 
   PostgresConnection(Connection opened, String address, String schema, String group, String name) {
     this.address = address;
     this.opened = opened;
     this.connection = Login.direct(opened);
-    // In quotes, it can be a word of SQL, for example order.
+    // Quoting allows a schema name that is an SQL keyword, such as "order".
     this.schema = schema.equals("primacy") ? schema : '"' + schema + '"';
     this.group = group;
     this.name = name;
   }
 
   /*
-   * The role or the database can have other defaults. A statement timeout, for example, would cancel
-   * commits that wait for a standby. The server ends the session of a client that is gone.
+   * Overrides the defaults of the role and the database. A statement timeout, for example, would
+   * cancel commits that wait for a standby. Also makes the server close the session if the client
+   * disappears.
    */
   void prepareSession(Duration callTimeout) throws SQLException {
     List<Integer> processes = new ArrayList<>();
@@ -84,7 +86,7 @@ final class PostgresConnection implements SqlConnection {
             throw new SQLException("The server is a standby", JdbcLogin.NO_PRIMARY);
           }
           if (row.getString(7).equals("on")) {
-            throw new SQLException("default_transaction_read_only is on", ONLY_READS);
+            throw new SQLException("default_transaction_read_only is on", READ_ONLY);
           }
           processes.add(row.getInt(1));
           role = row.getLong(2);
@@ -93,9 +95,9 @@ final class PostgresConnection implements SqlConnection {
         });
     if (!processes.contains(connection.unwrap(PGConnection.class).getBackendPID())) {
       throw BackendException.refused(
-          "The URL leads to a connection pooler such as PgBouncer. Let Primacy connect to"
-              + " PostgreSQL itself: it keeps two connections, and must know which server commits"
-              + " its writes.");
+          "The URL points to a connection pooler such as PgBouncer. Connect Primacy"
+              + " directly to PostgreSQL: it keeps two connections, and must know which server"
+              + " commits its writes.");
     }
     query(
         "SELECT set_config(s.name, v.value, false) FROM pg_settings s JOIN (VALUES"
@@ -119,7 +121,7 @@ final class PostgresConnection implements SqlConnection {
     }
   }
 
-  /** The schema with which this connection began, see {@link ApplicationSchema#possible}. */
+  /** The schemas that this connection had at login; see {@link ApplicationSchema#possible}. */
   Set<String> schemasAtLogin() {
     return schemasAtLogin;
   }
@@ -129,27 +131,27 @@ final class PostgresConnection implements SqlConnection {
     return address;
   }
 
-  /** The schema, as SQL contains it. */
+  /** The schema, quoted for use in SQL. */
   String schema() {
     return schema;
   }
 
-  /** The role of this connection, as SQL contains it. */
+  /** This connection's role, quoted for use in SQL. */
   String user() throws SQLException {
     return text("SELECT quote_ident(current_user)");
   }
 
-  /** Lets each statement wait for an answer for at most this time; zero stands for no limit. */
-  void limitAnswers(Duration limit) throws SQLException {
+  /** Sets the network timeout for each statement; zero means no timeout. */
+  void setNetworkTimeout(Duration limit) throws SQLException {
     connection.setNetworkTimeout(Runnable::run, (int) limit.toMillis());
   }
 
   /* ---- Records ---- */
 
   /*
-   * Every role can send notifications to a channel whose name it knows: false ones, or so many that
-   * they fill the memory of the listeners. So the name depends on a secret in the table. Earlier
-   * versions listen to the channel that is named after the schema, and it is only for them.
+   * Any role that knows a channel's name can send notifications to it: forged ones, or enough to
+   * exhaust the listeners' memory. The name is therefore derived from a secret in the table. The
+   * channel named after the schema is kept only for earlier releases, which listen on it.
    */
   static final String CHANNEL =
       "SELECT 'primacy_' || left(encode(sha256(value), 'hex'), 40) FROM %1$s.record"
@@ -167,15 +169,15 @@ final class PostgresConnection implements SqlConnection {
       if (!UNDEFINED_TABLE.equals(e.getSQLState())) {
         throw e;
       }
-      // No node has created the tables yet, and a command does not.
+      // No node has created the tables yet, and read-only commands do not create them.
     }
     return versions;
   }
 
   /**
-   * Returns when a synchronous standby has everything that was visible on this server before.
-   * Readers also see a commit that never reached a standby, if its wait was cancelled or the server
-   * restarted meanwhile. After a failover, it is lost.
+   * Blocks until a synchronous standby has everything that was visible on this server before the
+   * call. This is needed because readers can see a commit that never reached a standby, if its wait
+   * was cancelled or the server restarted meanwhile, and a failover would lose that commit.
    */
   void awaitReplication() throws SQLException {
     query("SELECT pg_logical_emit_message(true, 'primacy', '')", row -> {});
@@ -183,8 +185,9 @@ final class PostgresConnection implements SqlConnection {
   }
 
   /*
-   * If an administrator cancels the wait for a standby, PostgreSQL commits and only warns. The text
-   * of a warning depends on the language of the server, the function that sent it does not.
+   * If an administrator cancels the wait for a standby, PostgreSQL commits anyway and only sends a
+   * warning. The warning is recognized by the routine that sent it, because its text depends on
+   * the server's locale.
    */
   void requireReplicated() throws SQLException {
     for (SQLWarning each = warning; each != null; each = each.getNextWarning()) {
@@ -204,8 +207,8 @@ final class PostgresConnection implements SqlConnection {
   }
 
   /**
-   * Listens to the channel for changes, which the first notification creates. An administrator who
-   * deletes all records also deletes the channel, and then there is another one.
+   * Listens on the change channel, whose secret is created by the first notification. If an
+   * administrator deletes all records, the secret is deleted too and the channel gets a new name.
    */
   void listen() throws SQLException {
     String found = "";
@@ -224,7 +227,7 @@ final class PostgresConnection implements SqlConnection {
     }
   }
 
-  /** The paths and versions that were notified; waits for the first at most this time. */
+  /** The paths and versions from pending notifications. Waits up to the limit for the first one. */
   Map<String, Long> notified(Duration limit) throws SQLException {
     Map<String, Long> changes = new HashMap<>();
     PGNotification[] notifications =
@@ -241,15 +244,15 @@ final class PostgresConnection implements SqlConnection {
 
   /* ---- Statements without an answer ---- */
 
-  /** Whether the statement under way got no answer within this time. */
+  /** Whether the running statement has been waiting for an answer for longer than this. */
   boolean isWaitingFor(Duration time) {
     long sent = sentAt;
     return sent != 0 && System.nanoTime() - sent > time.toNanos();
   }
 
   /**
-   * What the statement of the other connection waits for, as {@code pg_stat_activity} names it;
-   * empty if the server of this connection executes none.
+   * The {@code pg_stat_activity} wait event of the other connection's statement; empty if this
+   * connection's server is not executing such a statement.
    */
   Optional<String> waitEventOf(PostgresConnection other) throws SQLException {
     List<String> events = new ArrayList<>();
@@ -265,13 +268,14 @@ final class PostgresConnection implements SqlConnection {
   }
 
   /**
-   * Ends earlier connections of this backend that wait for their client, which is gone.
+   * Terminates this backend's earlier connections that are waiting for a client that is gone.
    *
-   * @param patience how long a commit may normally wait for a standby
-   * @return whether statements of earlier connections are left: of this backend, or commits of any
-   *     process of this node or application that wait for a standby for longer than normal
+   * @param normalWait how long a commit may normally wait for a standby
+   * @return whether earlier connections still have statements running: any statement of this
+   *     backend, or a commit by any process of this node or application that has waited for a
+   *     standby for longer than normal
    */
-  boolean hasEarlierStatements(Duration patience) throws SQLException {
+  boolean hasEarlierStatements(Duration normalWait) throws SQLException {
     return query(
             "SELECT CASE WHEN wait_event IN ('ClientRead', 'ClientWrite')"
                 + " THEN pg_terminate_backend(pid) END"
@@ -283,11 +287,11 @@ final class PostgresConnection implements SqlConnection {
             role,
             name,
             group,
-            patience.toMillis())
+            normalWait.toMillis())
         > 0;
   }
 
-  /** Ends the connection at once, from any thread. A statement under way fails. */
+  /** Closes the connection immediately, from any thread. A running statement fails. */
   void abort() {
     try {
       connection.abort(Runnable::run);
@@ -298,12 +302,12 @@ final class PostgresConnection implements SqlConnection {
 
   @Override
   public void close() {
-    abort(); // To say goodbye to the server could block.
+    abort(); // A graceful close sends a message to the server, which could block.
     if (opened != connection) {
       try {
-        opened.close(); // Its driver can keep something for it, for example a container.
+        opened.close(); // The wrapping driver may hold resources, such as a container.
       } catch (SQLException e) {
-        // The connection behind it has ended.
+        // Expected, because the underlying connection is already closed.
       }
     }
   }
@@ -311,7 +315,7 @@ final class PostgresConnection implements SqlConnection {
   /* ---- JDBC ---- */
 
   /**
-   * Executes a statement that returns rows, in a transaction of its own.
+   * Executes a statement that returns rows, in its own transaction.
    *
    * @param sql with %s or %1$s for the schema
    * @return the number of rows

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.ServerTable {
 
   private static final String UNDEFINED_TABLE = "42P01";
-  private static final String NO_REPLICA_IDENTITY = "55000"; // Among others.
+  private static final String NO_REPLICA_IDENTITY = "55000"; // Other errors share this state.
 
   private static final String HAS_CHANGED =
       "SELECT 1 FROM %s.server"
@@ -36,8 +36,8 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
   private boolean lacksKey; // Whether the table has no primary key yet.
 
   /**
-   * @param isManaged whether the storage below PostgreSQL keeps every commit, so that a failover
-   *     loses none
+   * @param isManaged whether the underlying storage keeps every commit, so that a failover loses
+   *     none
    */
   PostgresHistorySql(PostgresConnection database, boolean isManaged) {
     this.database = database;
@@ -45,7 +45,7 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
   }
 
   /**
-   * What the tables and the server say.
+   * The stored and the actual state of the server.
    *
    * @param system identifies the server and its standbys, as stored in the table; 0 if an
    *     administrator accepted the next server
@@ -103,7 +103,7 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
         owner,
         state.system == PostgresRecoverySql.MARK,
         !isCopy && state.timeline != state.actualTimeline,
-        // A standby that commits waited for has all of them when it is promoted.
+        // If commits waited for the standby, it has all of them when it is promoted.
         !isCopy && state.wasReplicated ? List.of(own, owner) : List.of(own),
         isCopy
             ? "its tables were copied from another server"
@@ -118,7 +118,10 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
     return "system " + system + " on timeline " + timeline;
   }
 
-  /* While a connection lasts, only the mark and the standbys can change, and the missing key. */
+  /*
+   * Only three things can change during a connection: the recovery mark, the standby
+   * configuration, and whether the primary key is missing.
+   */
   @Override
   public boolean mayHaveChanged(boolean mayWrite) throws SQLException {
     return (lacksKey && mayWrite)
@@ -133,7 +136,8 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
       lacksKey = !ServerKey.add(database);
     }
     if (!isManaged && (!state.isSameServer() || state.wasReplicated != state.isReplicated)) {
-      // This commit also waits for a standby. So everything before it is replicated from now on.
+      // This commit waits for a standby too, so once it returns, all earlier commits are
+      // replicated.
       update(
           "UPDATE %s.server SET system = ?, timeline = ?, replicated = ? WHERE system <> ?"
               + " RETURNING 1",

@@ -15,8 +15,8 @@ final class PostgresProblems {
   static final String TITLE = "PostgreSQL";
 
   static final String WAITS_FOR_STANDBY =
-      "PostgreSQL has not finished an earlier write. It probably waits for a synchronous standby:"
-          + " check pg_stat_replication";
+      "PostgreSQL has not finished an earlier write. It is probably waiting for a"
+          + " synchronous standby: check pg_stat_replication";
 
   private static final String ANY_OF_TWO =
       "Run two standbys, and set synchronous_standby_names = 'ANY 1 (a, b)' with their names.";
@@ -26,27 +26,30 @@ final class PostgresProblems {
           + FalseStandbys.IS_CONNECTED
           + ")";
 
-  /* The last minor versions that can confirm commits without a standby after their start. */
+  /*
+   * For each major version, the last minor version that can confirm commits without a standby just
+   * after startup.
+   */
   private static final Map<Integer, Integer> CONFIRM_EARLY = Map.of(14, 17, 15, 12, 16, 8, 17, 4);
 
   private PostgresProblems() {}
 
-  /** Why a statement that the server is still executing has no answer. */
+  /** Explains why a statement that the server is still executing has not returned. */
   static String unfinished(String waitEvent) {
     return waitEvent.equals("SyncRep")
         ? WAITS_FOR_STANDBY
         : "PostgreSQL is still executing a statement, which waits for "
             + waitEvent
-            + ": check pg_stat_activity, and the load and the disks of the server";
+            + ": check pg_stat_activity, and the server's load and disks";
   }
 
-  /** One sentence that says what PostgreSQL answered, and one that says what to do. */
+  /** PostgreSQL's error message, followed by the remedy. */
   static String explain(SQLException e) {
     String message = String.valueOf(e.getMessage()).strip().lines().findFirst().orElse("");
     return ("PostgreSQL: " + message + (message.endsWith(".") ? " " : ". ") + remedy(e)).strip();
   }
 
-  /** The same as an exception, which is a refusal if a person must change something first. */
+  /** Like {@link #explain}, but as an exception. It is a refusal if an operator must act first. */
   static BackendException failure(SQLException e) {
     SQLException cause =
         lacksPassword(e) || (isWrongLogin(e) && !isAddressRejected(e))
@@ -79,13 +82,13 @@ final class PostgresProblems {
 
   private static String remedy(SQLException e) {
     if (lacksPassword(e)) {
-      return "Set the password of the role.";
+      return "Set the role's password.";
     }
     if (isAddressRejected(e)) {
-      return "Permit the address of this machine in pg_hba.conf.";
+      return "Allow this machine's address in pg_hba.conf.";
     }
     if (String.valueOf(e.getMessage()).contains("alert: certificate_")) {
-      return "Renew the certificate of this process (sslcert in the URL).";
+      return "Renew the client certificate (sslcert in the URL).";
     }
     Optional<String> expired = TlsFiles.expired(e);
     if (expired.isPresent()) {
@@ -93,26 +96,27 @@ final class PostgresProblems {
     }
     return switch (String.valueOf(e.getSQLState())) {
       case "28P01", "28000" -> "Check the user and the password.";
-      case "3D000" -> "Check the name of the database in its URL.";
-      case PostgresConnection.ONLY_READS ->
-          "The primary only reads. Find out whether an administrator or a full disk caused this,"
-              + " then set default_transaction_read_only = off for the server, the database and the"
-              + " role.";
-      case "53100" -> "The disk of the database is full. Free some space.";
+      case "3D000" -> "Check the database name in the URL.";
+      case PostgresConnection.READ_ONLY ->
+          "The primary is read-only. Find out whether an administrator or a full disk"
+              + " caused this, then set default_transaction_read_only = off for the server, the"
+              + " database and the role.";
+      case "53100" -> "The database's disk is full. Free some space.";
       case "53300" ->
-          "The database accepts no further connection. Increase max_connections, or the CONNECTION"
-              + " LIMIT of the role or the database.";
-      case "55P03" -> "Another transaction locks the tables of Primacy. Look for it in pg_locks.";
+          "The database has reached its connection limit. Increase max_connections, or the"
+              + " CONNECTION LIMIT of the role or the database.";
+      case "55P03" ->
+          "Another transaction holds a lock on Primacy's tables. Look for it in pg_locks.";
       case "08001", "08004", "08006" ->
-          "Check that the primary runs, and that the URL of the database names it.";
+          "Check that the primary is running and that the database URL names it.";
       default -> "";
     };
   }
 
   /**
-   * Settings of the server with which a failure can lose commits, or stop them.
+   * Finds server settings under which a failure can lose or block commits.
    *
-   * @param isManaged whether the storage below PostgreSQL replicates commits
+   * @param isManaged whether the underlying storage replicates commits
    */
   static List<String> durability(PostgresConnection database, boolean isManaged)
       throws SQLException {
@@ -130,8 +134,8 @@ final class PostgresProblems {
       found.add(
           "The default of synchronous_commit is "
               + forApplication
-              + ": a failure of the primary can lose the last commits of the application."
-              + " Those of Primacy are safe, because it uses its own setting. Set"
+              + ": a failure of the primary can lose the application's last commits."
+              + " Primacy's commits are safe, because it uses its own setting. Set"
               + " synchronous_commit = on.");
     }
     if (!isManaged) {
@@ -148,7 +152,7 @@ final class PostgresProblems {
   }
 
   /**
-   * What a failover can lose, or which standby all writes depend on.
+   * Warns if a failover can lose commits, or if losing one standby would block all writes.
    *
    * @param names the setting synchronous_standby_names
    * @param connected the number of standbys, synchronous or not
@@ -169,17 +173,17 @@ final class PostgresProblems {
     return usable > needed
         ? Optional.empty()
         : Optional.of(
-            "Commits of PostgreSQL wait for "
+            "PostgreSQL commits wait for "
                 + needed
                 + " of "
                 + usable
-                + " synchronous standbys: if one fails, all writes stop, also those of the"
-                + " application. "
+                + " synchronous standbys: if one fails, all writes stop, including the"
+                + " application's. "
                 + ANY_OF_TWO);
   }
 
   /**
-   * Whether the server can confirm commits without its standby.
+   * Warns if this server version can confirm commits without its standby.
    *
    * @param names the setting synchronous_standby_names
    * @param number the version as PostgreSQL numbers it: 170004 is 17.4

@@ -37,9 +37,9 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
 
   /** What keeps commits when the primary fails. */
   enum Durability {
-    /** Standbys of PostgreSQL, or nothing. */
+    /** PostgreSQL's own standbys, if there are any. */
     REPLICATION,
-    /** The storage below PostgreSQL. */
+    /** The underlying storage. */
     MANAGED
   }
 
@@ -97,26 +97,25 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
   }
 
   /**
-   * Uses the database that the settings name, for an application with a data source that leads to
-   * another one, or to a pooler. Asks the application's database once for the schema of the
-   * application, to notice another application with the same name.
+   * Uses the database named in the settings, for an application whose data source points to a
+   * different database or to a pooler. Queries the application's database once for its schema, in
+   * order to detect another application with the same name.
    *
-   * @param application returns the data source of the application, if it has one. Called on a
-   *     thread of its own when the node takes part in an election
+   * @param application returns the application's data source, if it has one. Called on a separate
+   *     thread when the node joins an election
    */
   public static PostgresProvider beside(Supplier<Optional<DataSource>> application) {
     return new PostgresProvider(null, requireNonNull(application, "application"));
   }
 
   /**
-   * Uses the database of the application. Reads only the URL, the credentials and the properties of
-   * the driver from its data source, and takes no connection from a pool: there, the renewal of a
-   * lease would wait for other work. Pass the provider to {@link
-   * io.primacy.election.ElectionsConfig.Builder#provider(ElectionProvider)}.
+   * Uses the application's database. Reads only the URL, credentials and driver properties from the
+   * data source and bypasses the pool, so an exhausted pool cannot delay lease renewals. Pass the
+   * provider to {@link io.primacy.election.ElectionsConfig.Builder#provider(ElectionProvider)}.
    *
    * @param application a data source of the PostgreSQL driver; or a connection pool that has the
    *     methods {@code getJdbcUrl} or {@code getUrl}, {@code getUsername} and {@code getPassword},
-   *     such as HikariCP; or a data source around one of them that supports {@link
+   *     such as HikariCP; or a data source that wraps one of them and supports {@link
    *     DataSource#unwrap} or has the method {@code getTargetDataSource}
    * @throws IllegalArgumentException if it does not contain the URL of a PostgreSQL database
    */
@@ -161,7 +160,7 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
         context,
         connections(context, () -> login(settings)),
         schemas(settings),
-        question(settings, context));
+        schemaQuery(settings, context));
   }
 
   static ConnectionSource connections(BackendContext context, Supplier<JdbcLogin> login) {
@@ -175,15 +174,18 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
       Optional<Set<String>> ofPool = application.schema().map(Set::of);
       return atLogin -> ofPool.orElse(atLogin);
     }
-    // Without a data source, the role of Primacy counts as that of the application, unless its path
-    // leads to the tables of Primacy.
+    // Without a data source, assume that the application uses Primacy's role, unless that role's
+    // search path points to Primacy's own schema.
     boolean isNamed = login(settings).url().contains("currentSchema=");
     String own = settings.get(SCHEMA);
     return atLogin -> isNamed || !atLogin.contains(own) ? atLogin : Set.of();
   }
 
-  /* Necessary if Primacy does not log in like the application. */
-  private Optional<SchemaLookup.Query> question(Settings settings, BackendContext context) {
+  /*
+   * The query for the application's schema, needed if Primacy's login differs from the
+   * application's.
+   */
+  private Optional<SchemaLookup.Query> schemaQuery(Settings settings, BackendContext context) {
     if (context.clientOnly()) {
       return Optional.empty(); // A command belongs to no application.
     }
@@ -211,13 +213,14 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
     return Optional.of(database.askForSchemas(limit));
   }
 
-  /** How to log in now: the application may have changed its password. */
+  /** Builds the login afresh, because the application may have changed its password. */
   JdbcLogin login(Settings settings) {
     return logins.login(settings);
   }
 
   private static String url(String raw) {
-    // The parsed parameters also contain a password from ~/.pgpass, which is allowed.
+    // Check the raw URL: the parsed parameters also include a password from ~/.pgpass, which is
+    // allowed.
     if (PASSWORD_PARAMETER.matcher(raw).find()) {
       throw new IllegalArgumentException("write the password into election.postgres.password");
     }
@@ -228,7 +231,7 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
                 found ->
                     Matcher.quoteReplacement(
                         ServerList.requireCommas(found.group()).replaceAll("\\s*,\\s*", ",")));
-    // The driver logs a URL that it cannot read. It cannot read user:password@host.
+    // The driver cannot parse user:password@host, and would log the URL with the password.
     boolean hasUser = url.split("\\?", 2)[0].contains("@");
     if (hasUser) {
       throw new IllegalArgumentException(

@@ -22,14 +22,17 @@ final class PostgresRecordSql implements RecordSql {
 
   private static final Logger LOG = System.getLogger(PostgresRecordSql.class.getName());
 
-  /* Shorter than the hexadecimal digits of PostgreSQL. Its function encode adds line breaks. */
+  /*
+   * Base64 is more compact than PostgreSQL's hex format. Decoding needs the MIME variant, because
+   * PostgreSQL's encode() inserts line breaks.
+   */
   private static final Base64.Encoder TO_BASE64 = Base64.getEncoder();
 
   private static final Base64.Decoder FROM_BASE64 = Base64.getMimeDecoder();
 
   /*
-   * The list of paths follows. People can write a record of any size with SQL; the server sends
-   * only as much as shows that it is too large.
+   * The caller appends the list of paths. Anyone with SQL access can write a record of any size,
+   * so the server sends only enough bytes to show that a record is too large.
    */
   private static final String READ =
       "SELECT path p, version v, encode(substr(value, 1, "
@@ -81,7 +84,9 @@ final class PostgresRecordSql implements RecordSql {
     this.renewals = renewals;
   }
 
-  /* Not before the first use, because the tables must exist. */
+  /*
+   * Prepares the statements lazily, because the tables must exist first.
+   */
   private void prepareStatements() throws SQLException {
     if (!arePrepared) {
       String schema = database.schema();
@@ -132,13 +137,17 @@ final class PostgresRecordSql implements RecordSql {
     return database.versions(paths);
   }
 
-  /* The new version is drawn while the record is locked, so it is higher than all before. */
+  /*
+   * The new version is drawn while the record is locked, so it is higher than all earlier ones.
+   */
   @Override
   public Map<String, Long> replace(List<Write> writes) throws SQLException {
     return write("EXECUTE replace_records(?, ?, ?)", writes);
   }
 
-  /* The order of the paths prevents a deadlock between nodes that create the same records. */
+  /*
+   * Inserting in path order prevents a deadlock between nodes that create the same records.
+   */
   @Override
   public Map<String, Long> create(List<Write> writes) throws SQLException {
     return write("EXECUTE create_records(?, ?, ?)", writes);
@@ -160,8 +169,8 @@ final class PostgresRecordSql implements RecordSql {
   }
 
   /*
-   * This transaction waits neither for the disk nor for standbys: PostgreSQL commits transactions
-   * with notifications one after the other, in the whole server.
+   * This transaction waits for neither the disk nor a standby, because PostgreSQL serializes the
+   * commits of all transactions that send notifications, server-wide.
    */
   @Override
   public void announce(List<Write> writes, Map<String, Long> versions) {

@@ -18,10 +18,15 @@ import java.util.Optional;
 /** The SQL for a recovery. */
 final class PostgresRecoverySql implements RecoverySql {
 
-  /** Stands in place of the system during a recovery. Real identifiers begin with a time. */
+  /**
+   * Replaces the system identifier during a recovery. It cannot clash with a real identifier, which
+   * starts with a timestamp.
+   */
   static final long MARK = -1;
 
-  /* 100,000 writes a second, and below 2^53 for 2,800 years. */
+  /*
+   * Allows 100,000 writes per second and keeps versions below 2^53 for 2,800 years.
+   */
   private static final long VERSIONS_PER_MILLI = 100;
 
   private static final String REWRITE =
@@ -40,15 +45,17 @@ final class PostgresRecoverySql implements RecoverySql {
       "WITH changed AS (UPDATE %1$s.record SET value = ?, version = version + 1"
           + (" WHERE path = '" + PROGRESS + "' AND version = ? RETURNING 1)");
 
-  /* Under the lock of the progress, so a process that was suspended cannot lower the sequence. */
+  /*
+   * Runs while the progress row is locked, so a process that was paused cannot lower the sequence.
+   */
   private static final String RAISE_SEQUENCE =
       ", raised AS (SELECT setval('%1$s.version', greatest(?, (SELECT last_value FROM %1$s.version),"
           + " (SELECT max(version) FROM %1$s.record))) FROM changed)";
 
-  /** A row of the table {@code server}. */
+  /** A row of the {@code server} table. */
   record Owner(long system, long timeline, boolean isReplicated) {}
 
-  /** The table {@code server}. */
+  /** The {@code server} table. */
   interface ServerTable {
 
     /** The row that names the connected server, as it was last read. */
@@ -112,9 +119,9 @@ final class PostgresRecoverySql implements RecoverySql {
       return Optional.empty();
     }
     return Optional.of(
-        "This role may not raise the versions. Run 'primacy accept' as the owner of the schema, or"
-            + " let an administrator execute in this database:\n"
-            + "GRANT UPDATE ON SEQUENCE %s.version TO %s;"
+        ("This role may not raise the versions. Run 'primacy accept' as the owner of the"
+                    + " schema, or ask an administrator to run this in the database:\nGRANT UPDATE ON"
+                    + " SEQUENCE %s.version TO %s;")
                 .formatted(database.schema(), database.user())
             + Dialect.END_OF_SQL);
   }

@@ -15,12 +15,15 @@ import java.util.Map;
 import java.util.Optional;
 import org.postgresql.PGProperty;
 
-/** Logs in to servers of PostgreSQL, and asks what distinguishes them. */
+/** Logs in to PostgreSQL servers and reads what distinguishes them. */
 final class PostgresServerSql implements ServerSql<PostgresConnection> {
 
   private static final String UNDEFINED_TABLE = "42P01";
 
-  /* To the microsecond. A server and its copies have the same system identifier. */
+  /*
+   * Identifies a server by its start time, to the microsecond, and its port. The system identifier
+   * would not do, because copies of a server share it.
+   */
   private static final String IDENTITY =
       "SELECT extract(epoch FROM pg_postmaster_start_time()) || ' ' || current_setting('port')";
 
@@ -38,12 +41,12 @@ final class PostgresServerSql implements ServerSql<PostgresConnection> {
 
   /**
    * @param purpose distinguishes the connections of one backend for administrators
-   * @param isManaged whether the storage keeps every commit; the tables name no server then
-   * @param callTimeout how long each step waits for the server, or a second if that is longer
+   * @param isManaged whether the storage keeps every commit; if so, the tables name no server
+   * @param callTimeout the timeout for each step; rounded up to at least one second
    */
   PostgresServerSql(
       ConnectionName name, String purpose, String schema, boolean isManaged, Duration callTimeout) {
-    // In pg_stat_activity, which has at most 63 bytes for it.
+    // The application_name in pg_stat_activity, which is limited to 63 bytes.
     this.group = name.node() + " " + purpose + " ";
     this.name = group + name.run();
     this.schema = schema;
@@ -68,7 +71,7 @@ final class PostgresServerSql implements ServerSql<PostgresConnection> {
             PGProperty.APPLICATION_NAME, name,
             PGProperty.CONNECT_TIMEOUT, seconds,
             PGProperty.SOCKET_TIMEOUT, seconds,
-            PGProperty.QUERY_TIMEOUT, "0", // It would cancel waiting commits.
+            PGProperty.QUERY_TIMEOUT, "0", // A timeout would cancel waiting commits.
             PGProperty.TCP_KEEP_ALIVE, "true",
             PGProperty.HOST_RECHECK_SECONDS, "0", // Any standby can become the primary.
             PGProperty.ASSUME_MIN_SERVER_VERSION, "13", // Saves statements when connecting.
@@ -84,7 +87,8 @@ final class PostgresServerSql implements ServerSql<PostgresConnection> {
 
   /*
    * A primary and its standbys have the same data, so only their addresses tell them apart. Both
-   * addresses count: a name can move to another server, and containers can share an inner address.
+   * the URL's address and the server's own are used, because a DNS name can move to another server
+   * and containers can have the same internal address.
    */
   @Override
   public ServerIdentity identify(PostgresConnection database) throws SQLException {
@@ -95,7 +99,7 @@ final class PostgresServerSql implements ServerSql<PostgresConnection> {
             + " current_setting('transaction_read_only') = 'on'",
         row -> {
           String place = database.address() + " at " + row.getString(2);
-          // A default for transactions does not stop the connections that were open before.
+          // default_transaction_read_only does not stop connections that were already open.
           Mode mode = row.getBoolean(4) ? Mode.UNCERTAIN : Mode.WRITABLE;
           found.add(
               new ServerIdentity(
@@ -115,7 +119,7 @@ final class PostgresServerSql implements ServerSql<PostgresConnection> {
 
   @Override
   public void prepare(PostgresConnection database) throws SQLException {
-    database.limitAnswers(callTimeout);
+    database.setNetworkTimeout(callTimeout);
     database.prepareSession(callTimeout);
   }
 
@@ -132,7 +136,8 @@ final class PostgresServerSql implements ServerSql<PostgresConnection> {
       if (String.valueOf(e.getSQLState()).startsWith("08")) {
         throw e;
       }
-      // Other nodes may be able to read the tables. Using the server reports the problem.
+      // Other nodes may be able to read the tables, so assume that they are here. The error is
+      // reported once this server is used.
       ownsTables = !UNDEFINED_TABLE.equals(e.getSQLState());
     }
     return new WritableServer<>(database, Login.address(server), identity, ownsTables, lineage);

@@ -5,8 +5,8 @@ import io.primacy.election.spi.BackendException;
 import java.sql.SQLException;
 
 /**
- * The tables of this store, and the rights that a role needs to use them. If a right is missing,
- * the message contains the SQL for an administrator.
+ * This store's tables, and the privileges that a role needs to use them. If a privilege is missing,
+ * the error message contains the SQL for an administrator.
  */
 final class PostgresTables {
 
@@ -39,8 +39,9 @@ final class PostgresTables {
   private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
   /*
-   * One message, so one transaction. Without a lock: every role of the database can hold every
-   * advisory lock. If nodes start together, one of them creates the tables and the others fail.
+   * Sent as one message, and therefore one transaction. It takes no advisory lock, because any
+   * role in the database could hold that lock. If nodes start together, one creates the tables and
+   * the others fail.
    */
   private static final String CREATE =
       """
@@ -55,7 +56,9 @@ final class PostgresTables {
 
   private static final String CREATE_SCHEMA = "CREATE SCHEMA IF NOT EXISTS %1$s;\n";
 
-  /* These also work without a right to use the schema. */
+  /*
+   * These queries work even without the USAGE privilege on the schema.
+   */
   private static final String SCHEMA = " FROM pg_namespace n WHERE nspname = btrim('%1$s', '\"')";
   private static final String EXIST =
       "SELECT (SELECT count(*) FROM pg_class WHERE relnamespace = n.oid AND relname = 'server')"
@@ -75,7 +78,8 @@ final class PostgresTables {
    */
   static void create(PostgresConnection database) throws SQLException {
     String schema = database.schema();
-    // A role that owns its schema must not create any, not even with IF NOT EXISTS.
+    // A role that owns its schema may still lack the privilege to create schemas, and then even
+    // CREATE SCHEMA IF NOT EXISTS fails.
     String sql = (database.text(OWNER).isEmpty() ? CREATE_SCHEMA : "") + CREATE;
     try {
       database.execute(sql.formatted(schema));
@@ -87,29 +91,32 @@ final class PostgresTables {
         throw e;
       }
       throw BackendException.refused(
-          "The role cannot create the tables of Primacy in PostgreSQL. Let an administrator execute"
-              + " in this database:\n"
+          "The role cannot create Primacy's tables in PostgreSQL. Ask an administrator to"
+              + " run this in the database:\n"
               + forAdministrator(database, Use.WRITE),
           e);
     }
   }
 
   /**
-   * Returns if this role may create the missing tables, as that of a node usually may. Then there
-   * are no elections yet.
+   * Returns normally if this role may create the missing tables, as a node's role usually may. In
+   * that case, there are simply no elections yet.
    *
    * @throws BackendException otherwise
    */
   static void requireOwner(PostgresConnection database) throws SQLException {
     if (database.number(MAY_CREATE) == 0) {
       throw BackendException.refused(
-          "PostgreSQL does not contain the tables of Primacy yet. Start a node whose role may"
-              + " create them, or let an administrator execute in this database:\n"
+          "PostgreSQL does not contain Primacy's tables yet. Start a node whose role may"
+              + " create them, or ask an administrator to run this in the database:\n"
               + forAdministrator(database, Use.READ));
     }
   }
 
-  /* The owner of the schema also owns the tables, as if it had created them. */
+  /*
+   * The SQL that an administrator must run. It creates the tables as the schema's owner, so that
+   * they belong to that role.
+   */
   private static String forAdministrator(PostgresConnection database, Use use) throws SQLException {
     String owner = database.text(OWNER);
     boolean exist = database.number(EXIST) > 0;
@@ -122,20 +129,21 @@ final class PostgresTables {
         + Dialect.END_OF_SQL;
   }
 
-  /** Adds to a refusal of PostgreSQL how an administrator permits what was refused. */
+  /** Explains an error and, if a privilege is missing, appends the SQL that grants it. */
   static BackendException explain(SQLException refusal, PostgresConnection database, Use use) {
     if (!INSUFFICIENT_PRIVILEGE.equals(refusal.getSQLState())
-        || String.valueOf(refusal.getMessage()).contains("pg_")) { // A function of the server.
+        || String.valueOf(refusal.getMessage()).contains("pg_")) { // The privilege is for a
+      // built-in function.
       return PostgresProblems.failure(refusal);
     }
     try {
       return BackendException.refused(
           PostgresProblems.explain(refusal)
-              + " Let an administrator execute in this database:\n"
+              + " Ask an administrator to run this in the database:\n"
               + forAdministrator(database, use),
           refusal);
     } catch (SQLException e) {
-      return PostgresProblems.failure(refusal); // The connection has ended.
+      return PostgresProblems.failure(refusal); // The connection is closed.
     }
   }
 }

@@ -4,8 +4,8 @@ import io.primacy.election.spi.EventLoop;
 import java.util.concurrent.ThreadFactory;
 
 /**
- * Creates the threads of one backend. An error that ends one, for example a lack of memory, is
- * thrown again on the backend's event loop, so that it cannot go unnoticed.
+ * Creates the threads of one backend. An error that kills a thread, such as an OutOfMemoryError, is
+ * rethrown on the backend's event loop so that it cannot go unnoticed.
  */
 record PostgresThreads(String node, EventLoop loop) {
 

@@ -10,13 +10,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when the connection for reads and writes is given up. Thread-safe.
+ * Decides when to abandon the connection for reads and writes. Thread-safe.
  *
- * <p>A request without an answer in time fails for its caller, but its statement is never
- * cancelled: a commit that waits for a standby becomes visible to others once it is cancelled, and
- * can still be lost. The connection is kept and later requests wait for it, however long that
- * takes, so the number of connections stays constant. {@link #abortIfLost} ends the wait if no
- * server executes the statement.
+ * <p>A request that times out fails for its caller, but its statement is never cancelled:
+ * cancelling a commit that waits for a standby makes it visible to others although it can still be
+ * lost. The connection is kept, and later requests wait for it however long that takes, so the
+ * number of connections stays constant. {@link #abortIfLost} ends the wait if no server is
+ * executing the statement.
  */
 final class RequestMonitor {
 
@@ -38,9 +38,9 @@ final class RequestMonitor {
    * @throws BackendException if one is still left after the call timeout
    */
   void adopt(PostgresConnection fresh) throws SQLException {
-    // If the last connection broke while its commit waited for a standby, the commit still waits.
-    // Until it ends, this server has only one more connection. After the call timeout, the next
-    // one may lead to another primary.
+    // If the last connection broke while its commit was waiting for a standby, that commit is still
+    // waiting. Wait for it here, so that the server has at most one extra connection. Give up after
+    // the call timeout, because the next connection may reach a new primary.
     long end = System.nanoTime() + callTimeout.toNanos();
     while (fresh.hasEarlierStatements(callTimeout.dividedBy(2))) {
       status.report(PostgresProblems.WAITS_FOR_STANDBY);
@@ -49,7 +49,7 @@ final class RequestMonitor {
       }
     }
     // From now on, a statement is given up only if abortIfLost finds that it is lost.
-    fresh.limitAnswers(Duration.ZERO);
+    fresh.setNetworkTimeout(Duration.ZERO);
     database = fresh;
     if (closed.getCount() == 0) {
       fresh.abort();
@@ -66,9 +66,9 @@ final class RequestMonitor {
   }
 
   /**
-   * Closes the connection if its statement is lost: without an answer within the call timeout, and
-   * not executed by the server, because the connection is broken or another server is the primary
-   * now.
+   * Closes the connection if its statement is lost, which means that it has timed out and the
+   * server is not executing it. That happens if the connection is broken or another server has
+   * become the primary.
    *
    * @param other a connection to the primary
    */
@@ -85,13 +85,13 @@ final class RequestMonitor {
     }
   }
 
-  /** Whether the statement under way got no answer within the call timeout. */
+  /** Whether the running statement has exceeded the call timeout. */
   boolean isStuck() {
     PostgresConnection mine = database;
     return mine != null && mine.isWaitingFor(callTimeout);
   }
 
-  /** Ends the connection, and every later one. */
+  /** Closes the current connection and any that is adopted later. */
   void close() {
     closed.countDown();
     PostgresConnection open = database;

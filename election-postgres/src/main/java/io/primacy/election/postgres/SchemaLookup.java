@@ -8,8 +8,8 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Asks the application's database once for the schema of the application, on a thread of its own.
- * It is necessary if Primacy uses another role or another database than the application.
+ * Queries the application's database once, on a separate thread, for the application's schema. This
+ * is needed if Primacy uses a different role or database than the application.
  */
 final class SchemaLookup implements AutoCloseable {
 
@@ -18,10 +18,10 @@ final class SchemaLookup implements AutoCloseable {
   interface Query {
 
     /**
-     * The possible schemas of the application: none if they cannot be found out, and an empty
-     * Optional if the application has no other database than Primacy.
+     * The application's possible schemas: an empty set if they cannot be determined, and an empty
+     * Optional if the application has no database other than Primacy's.
      *
-     * @throws SQLException or a RuntimeException to be retried
+     * @throws SQLException if the query should be retried; a RuntimeException has the same effect
      */
     Optional<Set<String>> run() throws SQLException;
   }
@@ -62,7 +62,7 @@ final class SchemaLookup implements AutoCloseable {
     }
   }
 
-  /** Does not wait for the thread: it ends after the timeout of the connection. */
+  /** Does not wait for the thread, which exits after the connection timeout at the latest. */
   @Override
   public void close() {
     closed = true;

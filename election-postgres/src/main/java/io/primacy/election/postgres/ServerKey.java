@@ -6,26 +6,28 @@ import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 
 /**
- * The primary key of the table {@code server}. PostgreSQL rejects updates of a table without one as
- * soon as a publication contains it, and a publication {@code FOR ALL TABLES} does. Tables that
- * earlier versions created have no key; it is added to them.
+ * The primary key of the {@code server} table. PostgreSQL rejects updates to a table without a key
+ * once a publication includes it, as any {@code FOR ALL TABLES} publication does. Earlier releases
+ * created the table without a key, so this class adds it.
  */
 final class ServerKey {
 
   private static final Logger LOG = System.getLogger(ServerKey.class.getName());
 
-  /** For an administrator. */
+  /** Also shown to administrators. */
   static final String STATEMENT = "ALTER TABLE %1$s.server ADD PRIMARY KEY (format);";
 
-  /* An administrator can choose another replica identity instead. */
+  /*
+   * The key does not count as missing if an administrator has chosen another replica identity.
+   */
   private static final String MISSING =
       "SELECT count(*) FROM pg_class c WHERE c.oid = to_regclass('%1$s.server')"
           + " AND relreplident = 'd'"
           + " AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary)";
 
   /*
-   * Each failed attempt is an error in the log of the server, and a backup can lock the table for
-   * hours.
+   * Checked first, because each failed attempt logs an error on the server, and a backup can lock
+   * the table for hours.
    */
   private static final String CAN_BE_ADDED =
       MISSING
@@ -34,8 +36,9 @@ final class ServerKey {
           + " AND database = (SELECT oid FROM pg_database WHERE datname = current_database()))";
 
   /*
-   * One message, so one transaction. While it waited for a lock or for a standby, all readers of the
-   * table would wait, too. If a failover loses the key, it is added again.
+   * Sent as one message, and therefore one transaction. It must not wait for a lock or a standby,
+   * because it would block all readers of the table meanwhile. If a failover loses the key, it is
+   * added again.
    */
   private static final String ADD =
       "SET LOCAL lock_timeout = '10ms'; SET LOCAL synchronous_commit = off; " + STATEMENT;
@@ -56,8 +59,8 @@ final class ServerKey {
       try {
         database.execute(ADD.formatted(database.schema()));
       } catch (SQLException e) {
-        // Another node adds it, or another transaction has just locked the table.
-        LOG.log(Level.DEBUG, "The primary key of the table server was not added", e);
+        // Another node is adding the key, or another transaction has just locked the table.
+        LOG.log(Level.DEBUG, "Could not add the primary key to the server table", e);
       }
     }
     return !isMissing(database);
@@ -67,7 +70,7 @@ final class ServerKey {
   static String problem(String schema) {
     return ("The table %1$s.server has no primary key. If a publication contains it, for example"
             + " one FOR ALL TABLES, PostgreSQL rejects its updates, and no node leads after a"
-            + " failover. Let the owner of the table execute: "
+            + " failover. Ask the table's owner to run: "
             + STATEMENT
             + Dialect.END_OF_SQL)
         .formatted(schema);

@@ -5,16 +5,16 @@ import io.primacy.election.spi.BlockingBackend.Write;
 import java.time.Duration;
 
 /**
- * Recognizes the writes with which this backend renews a session. They are not notified, because
- * PostgreSQL wakes all listeners in the database for each notification, and this load would grow
- * with the square of the number of nodes. Others find renewals by comparing versions.
+ * Recognizes this backend's session renewals. They send no notification, because PostgreSQL wakes
+ * every listener in the database for each one, so the load would grow quadratically with the number
+ * of nodes. Other nodes detect renewals by polling the versions.
  */
 final class SessionRenewals {
 
   private final String sessions;
   private final Duration lease;
-  private long sessionVersion; // Of the session that was written last. Confined to the writer.
-  private volatile long leaseEnd = System.nanoTime(); // At the latest.
+  private long sessionVersion; // Of the last session written. Confined to the writer thread.
+  private volatile long leaseEnd = System.nanoTime(); // An upper bound.
 
   SessionRenewals(BackendContext context) {
     this.sessions = context.namespace() + "/sessions/";
@@ -36,7 +36,7 @@ final class SessionRenewals {
     return renews;
   }
 
-  /** Whether the session of this node may be valid, because this backend wrote one. */
+  /** Whether this node's session may still be valid, because this backend wrote it recently. */
   boolean mayHaveLease() {
     return leaseEnd - System.nanoTime() > 0;
   }

@@ -1,4 +1,4 @@
-/** A store that keeps election records in a table of PostgreSQL. */
+/** A store that keeps election records in a PostgreSQL table. */
 @NullMarked
 package io.primacy.election.postgres;
 

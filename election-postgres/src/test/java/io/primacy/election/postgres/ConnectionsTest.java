@@ -97,7 +97,7 @@ final class ConnectionsTest {
     try (PostgresServer server = PostgresServer.start();
         PostgresConnection database =
             Nodes.source("n1", Nodes.url(server) + "?queryTimeout=1").open("requests")) {
-      database.limitAnswers(Duration.ZERO);
+      database.setNetworkTimeout(Duration.ZERO);
       assertEquals(1, database.query("SELECT pg_sleep(2)", row -> {}));
     }
   }

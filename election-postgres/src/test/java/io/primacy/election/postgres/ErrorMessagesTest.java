@@ -98,7 +98,7 @@ final class ErrorMessagesTest {
   void aStandbyIsNoPrimary() throws Exception {
     try (PostgresServer standby = server.standby()) {
       assertMessage(
-          "Check that the primary runs, and that the URL of the database names it.",
+          "Check that the primary is running and that the database URL names it.",
           Nodes.url(standby));
     }
   }
@@ -110,8 +110,8 @@ final class ErrorMessagesTest {
     try (PostgresServer standby = server.standby()) {
       for (int i = 0; i < 8; i++) {
         assertMessage(
-            "too many connections for role \"crowded\". The database accepts no further"
-                + " connection.",
+            "too many connections for role \"crowded\". The database has reached its"
+                + " connection limit.",
             Nodes.url(server, standby),
             "user",
             "crowded");
@@ -124,7 +124,7 @@ final class ErrorMessagesTest {
     sql(server, "CREATE ROLE careful LOGIN");
     sql(server, "ALTER ROLE careful SET default_transaction_read_only = on");
     assertMessage(
-        "PostgreSQL: default_transaction_read_only is on. The primary only reads.",
+        "PostgreSQL: default_transaction_read_only is on. The primary is read-only.",
         Nodes.url(server),
         "user",
         "careful");
@@ -140,7 +140,7 @@ final class ErrorMessagesTest {
             + Files.readString(access));
     sql(server, "SELECT pg_reload_conf()");
     assertMessage(
-        "Permit the address of this machine in pg_hba.conf.", Nodes.url(server), "user", "remote");
+        "Allow this machine's address in pg_hba.conf.", Nodes.url(server), "user", "remote");
   }
 
   @Test
@@ -154,7 +154,7 @@ final class ErrorMessagesTest {
         """);
     try (ElectionBackend backend = Nodes.connected("n1", Nodes.url(server))) {
       String message = unknown(write(backend, "big", 0, "1"));
-      assertThat(message).endsWith("The disk of the database is full. Free some space.");
+      assertThat(message).endsWith("The database's disk is full. Free some space.");
       assertEquals("1", read(backend, "first"));
     }
   }
@@ -182,8 +182,8 @@ final class ErrorMessagesTest {
     }
     sql(server, "UPDATE later.server SET format = 2");
     assertMessage(
-        "The tables of Primacy in PostgreSQL have format 2, and this version of Primacy supports"
-            + " only format 1.",
+        "Primacy's tables in PostgreSQL have format 2, and this version of Primacy"
+            + " supports only format 1.",
         Nodes.url(server),
         "schema",
         "later");
@@ -314,7 +314,7 @@ final class ErrorMessagesTest {
       Thread accepting = new Thread(() -> accept(pooler), "pooler");
       accepting.start();
       assertMessage(
-          "The URL leads to a connection pooler such as PgBouncer.",
+          "The URL points to a connection pooler such as PgBouncer.",
           "jdbc:postgresql://127.0.0.1:" + pooler.getLocalPort() + "/postgres");
     }
   }
@@ -366,7 +366,7 @@ final class ErrorMessagesTest {
           .until(
               () -> {
                 message[0] = unknown(write(backend, "ledger", 0, "1"));
-                return !message[0].contains("did not answer yet");
+                return !message[0].contains("has not answered yet");
               });
       return message[0];
     }

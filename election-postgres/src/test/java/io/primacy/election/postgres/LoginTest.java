@@ -45,7 +45,7 @@ final class LoginTest {
         image
             + " has 100000000 bytes; at most 4194304 are read. Check that this is the right file with "
             + option
-            + " in the URL of the database.",
+            + " in the database URL.",
         assertThrows(SQLException.class, () -> Login.open(login)).getMessage());
   }
 }

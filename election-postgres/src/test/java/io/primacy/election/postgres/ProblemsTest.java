@@ -62,7 +62,7 @@ final class ProblemsTest {
   void aClientThatIsNoStandbyIsReportedIfCommitsCanWaitForIt(String names, String expected) {
     String found =
         FalseStandbys.problem(names, List.of("Debezium Streaming", "b2")).orElse("nothing");
-    assertThat(found).contains(expected == null ? "nothing" : "no standbys: " + expected + ". ");
+    assertThat(found).contains(expected == null ? "nothing" : "not standbys: " + expected + ". ");
   }
 
   @ParameterizedTest
@@ -142,8 +142,8 @@ final class ProblemsTest {
         sql(server, "ALTER SYSTEM SET synchronous_standby_names = '*'");
         sql(server, "SELECT pg_reload_conf()");
         await("a warning")
-            .until(() -> reports(backend, "no standbys: \"PostgreSQL JDBC Driver\"."));
-        assertTrue(reports(backend, "Commits of PostgreSQL wait for 1 of 0 synchronous standbys"));
+            .until(() -> reports(backend, "not standbys: \"PostgreSQL JDBC Driver\"."));
+        assertTrue(reports(backend, "PostgreSQL commits wait for 1 of 0 synchronous standbys"));
 
         sql(server, "SELECT pg_terminate_backend(pid) FROM pg_stat_replication");
         backup.join();

@@ -29,7 +29,8 @@ final class SeveralServersTest {
 
   /* Says nothing about the choice of a server: a busy machine can cause it. */
   private static final Pattern TOO_SLOW =
-      Pattern.compile("did not answer yet|answers slowly|attempt failed|I/O error|timed out");
+      Pattern.compile(
+          "has not answered yet|is responding slowly|attempt failed|I/O error|timed out");
 
   private static PostgresServer primary;
   private static PostgresServer other;

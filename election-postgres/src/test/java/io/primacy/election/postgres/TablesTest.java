@@ -193,7 +193,7 @@ final class TablesTest {
         .until(
             () -> {
               answer[0] = question.ask();
-              return !answer[0].contains("did not answer yet");
+              return !answer[0].contains("has not answered yet");
             });
     assertEquals(isPermitted, !answer[0].contains("permission denied"), answer[0]);
   }
@@ -213,6 +213,6 @@ final class TablesTest {
 
   private static void paste(String message) throws Exception {
     String printed = (message + " Also check the settings.").replaceAll("\\R", " ");
-    sql(server, Arrays.asList(printed.split("in this database: ", 2)).get(1));
+    sql(server, Arrays.asList(printed.split("in the database: ", 2)).get(1));
   }
 }
