@@ -16,16 +16,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The API server, and how this process proves who it is.
+ * The API server's address and this process's credentials.
  *
- * <p>Where the rules of {@code kubectl} differ from those of earlier releases, the earlier ones
- * come first. Otherwise an updated node could use another cluster or namespace than its peers, and
+ * <p>Where the rules of {@code kubectl} differ from those of earlier releases, the earlier rules
+ * win. Otherwise an updated node could use a different cluster or namespace from its peers, and
  * both would lead.
  *
- * @param routes the ways to the server, in the order in which to try them
- * @param namespace the namespace of Kubernetes that contains the objects
- * @param headers for each request
- * @param warnings where the result may not be what the user meant
+ * @param routes the routes to the server, in order of preference
+ * @param namespace the Kubernetes namespace that contains the objects
+ * @param headers added to each request
+ * @param warnings about parts of the configuration that may not do what the user meant
  */
 record Access(
     List<Route> routes,
@@ -35,12 +35,12 @@ record Access(
     List<Map.Entry<String, String>> headers,
     List<String> warnings) {
 
-  /** Where Kubernetes puts the files of the service account into each container. */
+  /** Where Kubernetes mounts the service account's files in each container. */
   static final Path SERVICE_ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
 
   private static final String HOST = "KUBERNETES_SERVICE_HOST";
 
-  /** The address of the server, without a slash at the end. */
+  /** The server's address, without a trailing slash. */
   URI server() {
     return routes.get(0).server();
   }
@@ -50,19 +50,19 @@ record Access(
   }
 
   /**
-   * Finds the API server: with the setting, the variable KUBECONFIG, the service account of a pod,
-   * or the file .kube/config, in this order.
+   * Finds the API server. Tries the setting, the KUBECONFIG variable, the pod's service account and
+   * ~/.kube/config, in that order.
    *
    * @param variables the environment variables
-   * @param account contains the token of the pod
-   * @throws BackendException if there is none, or a file cannot be used
+   * @param account the directory that contains the pod's token
+   * @throws BackendException if none is found, or a file cannot be used
    */
   static Access find(
       Settings settings, Function<String, @Nullable String> variables, Path account) {
     return new Finder(settings, variables, account).find();
   }
 
-  /** Without secrets. */
+  /** Omits secrets. */
   @Override
   public String toString() {
     return routes + ", namespace " + namespace;
@@ -96,13 +96,13 @@ record Access(
       if (variable("HOME").isEmpty() && !Files.exists(file)) {
         file = Path.of(System.getProperty("user.home"), ".kube", "config");
       }
-      // An empty variable is the usual way to hide the pod from kubectl.
+      // Setting KUBERNETES_SERVICE_HOST to "" is the usual way to make kubectl ignore the pod.
       if (isPod && !("".equals(variables.apply(HOST)) && Files.exists(file))) {
         return ofPod(List.of());
       }
       if (!Files.exists(file)) {
         throw new BackendException(
-            "No Kubernetes was found: there is neither a service account in "
+            "No Kubernetes cluster was found: there is neither a service account in "
                 + account
                 + " nor the file "
                 + file
@@ -140,7 +140,7 @@ record Access(
     }
 
     private Access ofPod(List<String> warnings) {
-      // Some pods replace the environment of their program.
+      // Some pods clear the environment before they start their program.
       String host = variable(HOST).orElse("kubernetes.default.svc");
       List<Route> routes =
           Stream.concat(
@@ -178,7 +178,9 @@ record Access(
       return mounted.isEmpty() ? variable("POD_NAMESPACE").orElse("default") : mounted;
     }
 
-    /* A projected volume can contain the token alone. */
+    /*
+     * A missing file reads as empty, because a projected volume may contain only the token.
+     */
     private String accountFile(String name) {
       Path file = account.resolve(name);
       try {

@@ -12,11 +12,11 @@ import java.time.format.DateTimeParseException;
 import java.util.Optional;
 
 /**
- * An answer of the API server. Only a JSON object of Kubernetes counts: a proxy in front of the
- * server can use the same status codes with another meaning.
+ * A response from the API server. The status code is trusted only together with a Kubernetes JSON
+ * body, because a proxy in front of the server can use the same codes with a different meaning.
  *
- * @param body missing if it is no JSON
- * @param retryAfter how long the server wants to be left alone
+ * @param body a missing node if the body is not JSON
+ * @param retryAfter how long the server asks clients to back off
  */
 record Answer(int status, JsonNode body, Duration retryAfter, String dateHeader) {
 
@@ -24,7 +24,10 @@ record Answer(int status, JsonNode body, Duration retryAfter, String dateHeader)
       "{apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, list, watch, create,"
           + " patch]}";
 
-  /* The cause can be at the end of the text of the server, for example a Role that is missing. */
+  /*
+   * Generous, because the cause, such as a missing Role, can be at the end of the server's
+   * message.
+   */
   private static final int LONGEST_TEXT = 600;
 
   /** What an answer means for a request about one object. */
@@ -33,13 +36,13 @@ record Answer(int status, JsonNode body, Duration retryAfter, String dateHeader)
     DONE,
     /** There is no such object. */
     MISSING,
-    /** The object has another version, or exists. */
+    /** The object has a different version, or already exists. */
     CONFLICT,
-    /** A person must change something. The request had no effect. */
+    /** An operator must change something. The request had no effect. */
     REFUSED,
-    /** The server has not begun to execute the request, because it has too much work. */
+    /** The server is overloaded and has not started to execute the request. */
     BUSY,
-    /** The request can have had an effect, or can have one later. */
+    /** The request may have taken effect, or may still do so. */
     UNKNOWN
   }
 
@@ -57,7 +60,7 @@ record Answer(int status, JsonNode body, Duration retryAfter, String dateHeader)
     return new Answer(status, json == null ? MissingNode.getInstance() : json, pause, dateHeader);
   }
 
-  /** The time of the server, in whole seconds. */
+  /** The server's time, in whole seconds. */
   Optional<Instant> date() {
     try {
       return Optional.of(DateTimeFormatter.RFC_1123_DATE_TIME.parse(dateHeader, Instant::from));
@@ -69,8 +72,8 @@ record Answer(int status, JsonNode body, Duration retryAfter, String dateHeader)
   /**
    * What the answer means.
    *
-   * @param isCreation whether the request creates the object. Then a missing namespace is reported
-   *     as not found, and a quota can be reported as a conflict
+   * @param isCreation whether the request creates the object. If so, a missing namespace is
+   *     reported as not found, and a quota problem can be reported as a conflict
    */
   Kind kind(boolean isCreation) {
     String reason = body.path("reason").asText();
@@ -88,12 +91,12 @@ record Answer(int status, JsonNode body, Duration retryAfter, String dateHeader)
     };
   }
 
-  /** Explains an answer of another kind than the caller can use. */
+  /** Explains a response that the caller cannot use. */
   BackendException failure(Access access) {
-    return failure(access, "the Lease objects of Primacy", RULE);
+    return failure(access, "Primacy's Lease objects", RULE);
   }
 
-  /** The same for a request about the EndpointSlice of the leader. */
+  /** Like {@link #failure(Access)}, for a request about the leader's EndpointSlice. */
   BackendException failureOfEndpointSlice(Access access, String name) {
     return failure(
         access,
@@ -104,7 +107,7 @@ record Answer(int status, JsonNode body, Duration retryAfter, String dateHeader)
   }
 
   private BackendException failure(Access access, String objects, String rule) {
-    // The beginning is a long name that says nothing about the cause.
+    // Drop the long object name at the start, which says nothing about the cause.
     String said = body.path("message").asText().replaceFirst(".* is forbidden: ", "");
     String shown = said.replaceAll("\\p{C}", "?");
     String message =
@@ -122,13 +125,13 @@ record Answer(int status, JsonNode body, Duration retryAfter, String dateHeader)
         : new BackendException(message);
   }
 
-  /** Whether this is the answer that a namespace does not exist. */
+  /** Whether this response says that the namespace does not exist. */
   boolean isMissingNamespace() {
     return status == 404 && body.path("details").path("kind").asText().equals("namespaces");
   }
 
   private String remedy(String namespace, String said, String objects, String rule) {
-    // Admission uses the status codes of missing rights and of invalid objects.
+    // Admission control reuses the status codes for missing permissions and invalid objects.
     if (said.contains("ValidatingAdmissionPolicy") || said.contains("admission webhook")) {
       return "Ask an administrator to exempt " + objects + " from the admission policies.";
     }
@@ -143,15 +146,15 @@ record Answer(int status, JsonNode body, Duration retryAfter, String dateHeader)
       case 403 ->
           "Add this rule to the Role of this process in the namespace " + namespace + ": " + rule;
       case 404 ->
-          "Check that the namespace " + namespace + " exists, and the address of the server.";
+          "Check that the namespace "
+              + namespace
+              + " exists and that the server's address is correct.";
       case 409 -> "Check the quotas of the namespace " + namespace + ".";
       case 429 ->
-          "The server has too much work: see docs/stores/kubernetes.md for its priority levels.";
+          "The server is overloaded: see docs/stores/kubernetes.md for its priority levels.";
       case 504 -> "etcd did not answer the server in time. Check its disks.";
       default ->
-          status >= 500
-              ? "See the log of the API server."
-              : "Check that it is an API server of Kubernetes.";
+          status >= 500 ? "See the API server's log." : "Check that it is a Kubernetes API server.";
     };
   }
 }

@@ -21,16 +21,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends requests to the API server. Each one is sent at most once, and not after its deadline.
  *
- * <p>The state belongs to the event loop, where all futures complete. Requests are prepared on
- * other threads, because that can take long.
+ * <p>The state is confined to the event loop, where all futures complete. Requests are prepared on
+ * other threads, because that can be slow.
  */
 final class ApiServer {
 
   /* HTTP/1.1 uses a connection for each open request. */
-  private static final int MOST_CONNECTIONS = 32;
+  private static final int MAX_CONNECTIONS = 32;
 
-  /* The longest time that a server accepts. */
-  private static final long MOST_MILLIS = 60_000;
+  /*
+   * The longest request timeout that a server accepts.
+   */
+  private static final long MAX_TIMEOUT_MILLIS = 60_000;
 
   private final ServerLink link;
   private final EventLoop loop;
@@ -38,11 +40,11 @@ final class ApiServer {
   private final Duration longestPause;
   private final ArrayDeque<Exchange> waiting = new ArrayDeque<>();
   private final Set<Sent> underWay = ConcurrentHashMap.newKeySet();
-  private int open; // Requests that are under way.
-  private long notBefore; // The server wants to be left alone until then.
+  private int open; // The number of requests in flight.
+  private long notBefore; // The server has asked us to back off until then.
   private volatile boolean closed;
 
-  /** What the client of the JDK does for a request. Compared by identity. */
+  /** A request in flight in the JDK's HTTP client. Compared by identity. */
   private static final class Sent {
 
     final CompletableFuture<HttpResponse<byte[]>> response;
@@ -52,7 +54,7 @@ final class ApiServer {
     }
   }
 
-  /** A request that has not ended. */
+  /** A request that is queued or in flight. */
   private static final class Exchange {
 
     final String method;
@@ -61,7 +63,7 @@ final class ApiServer {
     final long deadline;
     final CompletableFuture<Answer> answer = new CompletableFuture<>();
     @Nullable CompletableFuture<?> sent;
-    @Nullable SharedHttpClient used; // Since it was sent.
+    @Nullable SharedHttpClient used; // Set once the request is sent.
     @Nullable Registration timer;
     boolean isOpen;
 
@@ -74,8 +76,8 @@ final class ApiServer {
   }
 
   /**
-   * @param source reads the configuration again, to notice new credentials
-   * @param longestPause how long requests wait at most if the server is busy
+   * @param source rereads the configuration, to pick up new credentials
+   * @param longestPause the maximum backoff when the server is busy
    */
   ApiServer(Supplier<Access> source, EventLoop loop, TimeSource time, Duration longestPause) {
     this.link = new ServerLink(source);
@@ -97,10 +99,10 @@ final class ApiServer {
   /**
    * Sends a request about one object, or a list of them.
    *
-   * @param path behind the address of the server, with a query
-   * @param deadline in the time of the clock. If there is no answer until then, the future fails
-   * @return fails with a {@link BackendException} whose message is a clause and one that says what
-   *     to do
+   * @param path relative to the server's address; may include a query
+   * @param deadline on the monotonic clock; the future fails if there is no response by then
+   * @return the response, or a failure with a {@link BackendException} that states the problem and
+   *     the remedy
    */
   CompletableFuture<Answer> send(
       String method, String path, byte @Nullable [] body, long deadline) {
@@ -116,7 +118,7 @@ final class ApiServer {
   }
 
   private void next() {
-    while (open < MOST_CONNECTIONS && !waiting.isEmpty() && !closed) {
+    while (open < MAX_CONNECTIONS && !waiting.isEmpty() && !closed) {
       long pause = notBefore - time.nanoTime();
       if (pause > 0) {
         loop.schedule(Duration.ofNanos(pause), this::next);
@@ -139,7 +141,7 @@ final class ApiServer {
             HttpRequest request = prepared.request().build();
             loop.execute(
                 () -> {
-                  if (!exchange.answer.isDone()) { // The token can have taken too long.
+                  if (!exchange.answer.isDone()) { // Getting the token may have taken too long.
                     transmit(exchange, request, prepared.connections());
                   }
                 });
@@ -154,8 +156,8 @@ final class ApiServer {
     ServerLink.Prepared prepared = link.prepare();
     long left = (exchange.deadline - time.nanoTime()) / 1_000_000;
     String separator = exchange.path.indexOf('?') < 0 ? "?" : "&";
-    // The server gives up a little earlier: otherwise, a write could take effect a minute later.
-    long limit = Math.max(1, Math.min(left * 7 / 8, MOST_MILLIS));
+    // Make the server give up slightly earlier; otherwise a write could take effect a minute later.
+    long limit = Math.max(1, Math.min(left * 7 / 8, MAX_TIMEOUT_MILLIS));
     HttpRequest.Builder request =
         prepared.at(exchange.path + separator + "timeout=" + limit + "ms");
     if (exchange.body == null) {
@@ -241,7 +243,10 @@ final class ApiServer {
     }
   }
 
-  /* Frees the place of a request, whatever happens first. */
+  /*
+   * Ends a request and frees its slot, exactly once, whether the response or the timeout comes
+   * first.
+   */
   private void end(Exchange exchange, Runnable action) {
     if (exchange.answer.isDone()) {
       return;
@@ -271,11 +276,11 @@ final class ApiServer {
   }
 
   /**
-   * Starts a request whose answer has a line for each event, and no end.
+   * Starts a streaming request whose response has one line per event.
    *
-   * @param line called on other threads, one line after the other
-   * @return completes on the loop at the end of the answer, with a body if it is an error. To
-   *     cancel it ends the request
+   * @param line called on other threads, one line at a time
+   * @return completes on the loop when the response ends, with a body if it is an error. Cancelling
+   *     it aborts the request
    */
   CompletableFuture<Answer> follow(String path, Consumer<byte[]> line) {
     CompletableFuture<Answer> end = new CompletableFuture<>();
@@ -323,7 +328,7 @@ final class ApiServer {
                 }));
   }
 
-  /** Ends all requests. */
+  /** Aborts all requests. */
   void close() {
     closed = true;
     link.close();

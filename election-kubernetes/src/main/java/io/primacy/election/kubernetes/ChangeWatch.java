@@ -15,40 +15,43 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch for all records of a namespace. It begins at the version of a list, and continues at
- * the last change that it has reported. Only if Kubernetes no longer has the changes since then, or
- * a restored cluster was recovered, the list is read again, and all watchers are told that they may
- * have missed something.
+ * One watch for all records of a namespace. It starts at the version of a list, and resumes from
+ * the last change that it reported. It lists again only if Kubernetes no longer has the changes
+ * since then, or if a restored cluster was recovered; all watchers are then told that they may have
+ * missed something.
  *
- * <p>The state belongs to the event loop. Hints run on other threads.
+ * <p>The state is confined to the event loop. Hints run on other threads.
  */
 final class ChangeWatch {
 
   private static final Logger LOG = System.getLogger(ChangeWatch.class.getName());
   private static final int GONE = 410;
 
-  /* A watch whose connection is dead ends by then, also if this process writes nothing. */
+  /*
+   * The watch timeout. It bounds how long a dead connection goes unnoticed, even if this process
+   * writes nothing.
+   */
   private static final int SECONDS = 30;
 
   private final ApiServer api;
   private final LeaseRecords records;
-  private final Watchers watchers; // By the name of the object.
+  private final Watchers watchers; // Keyed by object name.
   private final EventLoop loop;
   private final TimeSource time;
   private final Duration callTimeout;
   private final String selector;
-  private final String marker; // Its name.
+  private final String marker; // The recovery marker's object name.
   private final ReconnectPause pause = new ReconnectPause(Duration.ofMillis(200));
   private volatile @Nullable Stream stream;
   private boolean isStarted;
   private boolean isChecked;
   private volatile String problem = "";
 
-  /** One request for changes. */
+  /** One watch request. */
   private final class Stream {
 
     final long begun = time.nanoTime();
-    final int era; // Of the position.
+    final int era; // The era that the position belongs to.
     volatile long position; // The version of the last change.
     volatile boolean isGone;
     CompletableFuture<Answer> end = new CompletableFuture<>();
@@ -68,7 +71,7 @@ final class ChangeWatch {
       String type = event.path("type").asText();
       JsonNode object = event.path("object");
       if (type.equals("ERROR")) {
-        isGone = true; // Whatever it is: begin with a list.
+        isGone = true; // Whatever the error is, start over with a list.
         return;
       }
       problem = "";
@@ -107,7 +110,7 @@ final class ChangeWatch {
         "?labelSelector=" + LeaseObject.NAMESPACE + "%3D" + LeaseObject.label(namespace);
   }
 
-  /** Starts with the first watched record: an operator's command may watch none. */
+  /** Called when the first record is watched, because a CLI command may never watch one. */
   void start() {
     loop.execute(
         () -> {
@@ -147,7 +150,8 @@ final class ChangeWatch {
   }
 
   private void follow(long position, int era) {
-    if (era != records.era()) { // The server would be silent until it reaches the position again.
+    if (era != records.era()) { // The position predates a restore, so the server would send nothing
+      // until it got there again.
       stream = null;
       list();
       return;
@@ -194,12 +198,14 @@ final class ChangeWatch {
   private void refused(Answer answer) {
     String found = String.valueOf(answer.failure(api.access()).getMessage());
     if (!found.equals(problem)) {
-      LOG.log(Level.WARNING, "Changes of records are noticed late: {0}", found);
+      LOG.log(Level.WARNING, "Changes to records will be noticed late: {0}", found);
     }
     problem = found;
   }
 
-  /* A connection can be dead without an error. */
+  /*
+   * Replaces a watch whose connection may have died without an error.
+   */
   private void replace(Stream old) {
     if (old == stream) {
       follow(old.position, old.era);

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides how a node changes the EndpointSlice of the leader.
+ * Decides how a node changes the leader's EndpointSlice.
  *
- * @param election the namespace of Primacy and the name of the election: {@code default/ledger}
+ * @param election the Primacy namespace and the election name: {@code default/ledger}
  * @param addresses the IP addresses of this pod
  */
 record EndpointRules(String election, List<String> addresses) {
@@ -45,7 +45,7 @@ record EndpointRules(String election, List<String> addresses) {
             .put("resourceVersion", Long.toString(LeaseObject.resourceVersion(slice)))
             .putObject("annotations");
     if (term.isPresent() && own.equals(term.map(Term::leader))) {
-      // The token changes the slice even if the address stays, which fails all older writes.
+      // Writing the token changes the slice even if the address is the same, so older writes fail.
       notes.put(ELECTION, election).put(TOKEN, Long.toString(term.get().token()));
       notes.put(LEADER, term.get().leader().node());
       ObjectNode endpoint = patch.putArray("endpoints").addObject();
@@ -55,7 +55,7 @@ record EndpointRules(String election, List<String> addresses) {
           ? Optional.empty()
           : Optional.of(patch);
     }
-    // Another pod can get the address of a former leader, so no request may go there any more.
+    // A former leader's address can be reassigned to another pod, so stop routing requests to it.
     notes.putNull(LEADER);
     patch.putArray("endpoints");
     return isCurrent || written.isEmpty() || endpoints.isEmpty()

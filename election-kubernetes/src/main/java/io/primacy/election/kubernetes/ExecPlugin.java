@@ -23,8 +23,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A program that prints a token or a certificate, as the kubeconfig of many managed clusters names
- * one. It runs again when they have expired or were rejected.
+ * A kubeconfig exec plugin: a program that prints a token or a certificate, as many managed
+ * clusters require. It runs again when the credentials expire or are rejected.
  */
 final class ExecPlugin implements Credentials {
 
@@ -32,17 +32,20 @@ final class ExecPlugin implements Credentials {
 
   private static final int MAX_OUTPUT = 1024 * 1024;
 
-  /* A program that fails at once must not be started for every request. */
+  /*
+   * Backoff, so that a program that fails immediately is not started for every request.
+   */
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
    * How the program is run.
    *
-   * @param entry the entry {@code exec} of a user
-   * @param directory that of the kubeconfig
+   * @param entry the user's {@code exec} entry
+   * @param directory the kubeconfig's directory
    * @param cluster what {@code provideClusterInfo} tells the program
    * @param isOptional whether the user also has a certificate, with which {@code kubectl} would not
-   *     run the program at all. Earlier releases did, and the server may only accept its token
+   *     run the program at all. Earlier releases did, and the server may accept only the program's
+   *     token
    */
   record Program(
       JsonNode entry, Path directory, JsonNode cluster, boolean isOptional, Duration limit) {}
@@ -59,8 +62,8 @@ final class ExecPlugin implements Credentials {
   private record Failure(IOException cause, long at) {}
 
   /*
-   * A command opens several stores, one after the other. They share the last login of the process,
-   * because a program can take seconds, or ask for a code that is valid only once.
+   * A command opens several stores, one after the other. They share the process's last login,
+   * because the program can take seconds or ask for a one-time code.
    */
   private static final AtomicReference<@Nullable LoginOf> LATEST = new AtomicReference<>();
 
@@ -82,7 +85,8 @@ final class ExecPlugin implements Credentials {
 
   @Override
   public KubernetesTls tls(KubernetesTls configured) throws IOException {
-    Login last = login; // Not valid(): a request has just asked for the token.
+    Login last = login; // No expiry check: the request has just made one when it asked for the
+    // token.
     Login present = last == null ? valid() : last;
     return present.certificate.isEmpty() || program.isOptional
         ? configured
@@ -170,7 +174,7 @@ final class ExecPlugin implements Credentials {
     try {
       expiry = Instant.parse(status.path("expirationTimestamp").asText());
     } catch (DateTimeParseException e) {
-      expiry = Instant.MAX; // Until Kubernetes rejects them.
+      expiry = Instant.MAX; // Valid until Kubernetes rejects them.
     }
     return new Login(token, certificate, key, expiry);
   }
@@ -184,7 +188,7 @@ final class ExecPlugin implements Credentials {
         throw new IOException(problem("was stopped."));
       }
       process.getOutputStream().close();
-      // Reading a pipe has no time limit, so another thread does it.
+      // A read from a pipe cannot time out, so do it on another thread.
       FutureTask<byte[]> output = new FutureTask<>(() -> output(process));
       KubernetesThreads.SHARED.execute(output);
       byte[] printed = output.get(end - System.nanoTime(), TimeUnit.NANOSECONDS);
@@ -196,7 +200,7 @@ final class ExecPlugin implements Credentials {
       }
       if (process.exitValue() != 0) {
         throw new IOException(
-            problem("ended with exit code " + process.exitValue() + ". Log in again."));
+            problem("failed with exit code " + process.exitValue() + ". Log in again."));
       }
       return printed;
     } catch (TimeoutException e) {
@@ -222,7 +226,10 @@ final class ExecPlugin implements Credentials {
     }
   }
 
-  /* With its children: the program is often a shell script that waits for the real one. */
+  /*
+   * Kills the children too, because the program is often a shell script that waits for the real
+   * one.
+   */
   private static void kill(Process process) {
     if (process.isAlive()) {
       List<ProcessHandle> children = process.descendants().toList();
@@ -231,7 +238,7 @@ final class ExecPlugin implements Credentials {
     }
   }
 
-  // Some JDKs have a console without a terminal. The program then finds that out by itself.
+  // Some JDKs return a console even without a terminal. The program then detects that itself.
   @SuppressWarnings("SystemConsoleNull")
   private Process start() throws IOException {
     JsonNode entry = program.entry;
@@ -246,7 +253,7 @@ final class ExecPlugin implements Credentials {
     try {
       List<String> command = new ArrayList<>(List.of(command()));
       entry.path("args").forEach(argument -> command.add(argument.asText()));
-      // Its messages belong to the person at the terminal.
+      // Its error output is meant for the user at the terminal.
       ProcessBuilder builder = new ProcessBuilder(command).redirectError(Redirect.INHERIT);
       builder.redirectInput(isInteractive ? Redirect.INHERIT : Redirect.PIPE);
       for (JsonNode each : entry.path("env")) {
@@ -254,7 +261,8 @@ final class ExecPlugin implements Credentials {
       }
       builder.environment().put("KUBERNETES_EXEC_INFO", request.toString());
       return builder.start();
-    } catch (IllegalArgumentException e) { // Its message can contain a secret.
+    } catch (IllegalArgumentException e) { // The exception's message can contain a secret, so it is
+      // dropped.
       throw new IOException(problem("has an invalid command or env. Correct the kubeconfig."));
     } catch (IOException e) {
       String hint = entry.path("installHint").asText().replaceAll("[\\s\\p{C}]+", " ").strip();
@@ -264,7 +272,10 @@ final class ExecPlugin implements Credentials {
     }
   }
 
-  /* Earlier releases looked for a relative path in the working directory, which still works. */
+  /*
+   * Resolves a relative command against the kubeconfig's directory. Falls back to the working
+   * directory, where earlier releases looked.
+   */
   private String command() {
     String command = program.entry.path("command").asText();
     Path path = Path.of(command);
@@ -276,6 +287,6 @@ final class ExecPlugin implements Credentials {
 
   private String problem(String what) {
     String command = program.entry.path("command").asText();
-    return "the program '" + Excerpt.of(command) + "' for the login " + what;
+    return "the login program '" + Excerpt.of(command) + "' " + what;
   }
 }

@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The Leases of one namespace of Primacy as a recovery found them, and what follows for versions.
+ * The Leases of one Primacy namespace as a recovery found them, and the versions derived from them.
  *
- * @param offsetLease empty if it is missing, and this process may not create it
+ * @param offsetLease empty if it is missing and this process may not create it
  * @param objects the records, by path
- * @param resourceVersion of the cluster, when they were listed
+ * @param resourceVersion the cluster's resourceVersion when they were listed
  */
 record InspectedLeases(
     RecoveryMarker marker,
@@ -25,8 +25,9 @@ record InspectedLeases(
   }
 
   /**
-   * The records. Each has its own offset, so that raising one does not make the others look raised.
-   * None is older than the recovery, so that the floor includes etcd's {@code --bump-revision}.
+   * The records. Each uses its own offset, so that raising one does not make the others look
+   * raised. No version is lower than the cluster's at the start of the recovery, so that the floor
+   * includes etcd's {@code --bump-revision}.
    */
   Map<String, StoredRecord> records() {
     Map<String, StoredRecord> records = new HashMap<>();
@@ -52,9 +53,10 @@ record InspectedLeases(
   }
 
   /**
-   * What all versions were raised above, by a recovery or by the command that earlier releases
-   * print; 0 if nothing shows that. The command first raises the offset, then waits for the last
-   * leader, and then deletes the records, so it counts only when no older record is left.
+   * The floor that all versions were raised above, either by a recovery or by the manual command
+   * that earlier releases print; 0 if there is no evidence of either. That command raises the
+   * offset, waits for the last leader, and then deletes the records, so it counts only once no
+   * older record is left.
    */
   long raisedAbove() {
     long annotated = offsetLease.filter(OffsetLease::wasRaised).map(LeaseObject::added).orElse(0L);

@@ -19,16 +19,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the entries of one context of a kubeconfig mean. Each method throws a {@link
- * BackendException} if they are invalid, or contain what Primacy does not support.
+ * Interprets the entries of one kubeconfig context. Each method throws a {@link BackendException}
+ * if they are invalid or unsupported.
  *
- * @param files their names, for messages
+ * @param files the kubeconfig's file names, for error messages
  * @param warnings about the namespace
  */
 record KubeContext(
     String files, String namespace, Entry cluster, Entry user, List<String> warnings) {
 
-  /** An entry, and the directory of its file, which relative paths in it begin from. */
+  /** An entry, and the directory of its file, against which its relative paths are resolved. */
   record Entry(JsonNode content, Path directory) {
 
     String text(String key) {
@@ -37,7 +37,7 @@ record KubeContext(
 
     @Override
     public String toString() {
-      return "an entry in " + directory; // It can contain secrets.
+      return "an entry in " + directory; // The content can contain secrets.
     }
   }
 

@@ -34,7 +34,10 @@ final class KubeYaml {
 
   static final int MAX_BYTES = 8 * 1024 * 1024;
 
-  /* Aliases can contain themselves, or expand a short text to billions of values. */
+  /*
+   * Limits alias expansion: aliases can be recursive, or expand a short text to billions of
+   * values.
+   */
   private static final int MAX_DEPTH = 50;
   private static final int MAX_VALUES = 500_000;
 
@@ -47,7 +50,7 @@ final class KubeYaml {
   /**
    * Reads the first document.
    *
-   * @throws IOException with a clause that quotes nothing, because the text contains secrets
+   * @throws IOException with a message fragment that never quotes the input, which contains secrets
    */
   static JsonNode parse(byte[] bytes) throws IOException {
     boolean isWide = bytes.length > 1 && (bytes[0] & 0xfe) == 0xfe && (bytes[0] ^ bytes[1]) == 1;
@@ -67,7 +70,10 @@ final class KubeYaml {
     }
   }
 
-  /** What earlier releases read, which ignored merge keys. Missing if they read nothing. */
+  /**
+   * Parses as earlier releases did, which ignored merge keys. Returns a missing node if they could
+   * not parse the input.
+   */
   static JsonNode parseAsReleased(byte[] bytes) {
     try {
       return PLAIN.readTree(bytes);
@@ -76,7 +82,9 @@ final class KubeYaml {
     }
   }
 
-  /* SnakeYAML refuses some JSON, for example with tabs. */
+  /*
+   * Normalizes JSON input, because SnakeYAML rejects some valid JSON, for example with tabs.
+   */
   private static String asYaml(String text) {
     try {
       return text.stripLeading().startsWith("{")
@@ -89,7 +97,7 @@ final class KubeYaml {
 
   private JsonNode convert(Node node, int depth) throws IOException {
     if (depth > MAX_DEPTH || ++values > MAX_VALUES) {
-      throw new IOException("has aliases that contain themselves, or too many values");
+      throw new IOException("has recursive aliases, or too many values");
     }
     if (node instanceof MappingNode mapping) {
       return mapping(mapping, depth);
@@ -106,7 +114,7 @@ final class KubeYaml {
     if (node.getTag().equals(Tag.NULL)) {
       return MissingNode.getInstance();
     }
-    // A namespace that looks like a number must remain the one that earlier releases read.
+    // Convert numbers as earlier releases did, so that a numeric-looking namespace stays the same.
     boolean isText = !List.of(Tag.INT, Tag.FLOAT, Tag.BOOL).contains(node.getTag());
     return isText ? TextNode.valueOf(text) : PLAIN.readTree(text);
   }

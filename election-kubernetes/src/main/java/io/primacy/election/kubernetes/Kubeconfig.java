@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The files with which {@code kubectl} finds a cluster. If there are several, the first one that
- * contains an entry counts.
+ * The kubeconfig files that {@code kubectl} uses to find a cluster. If there are several, the first
+ * one that contains an entry wins.
  */
 final class Kubeconfig {
 
@@ -40,7 +40,7 @@ final class Kubeconfig {
     }
     if (contents.isEmpty()) {
       throw new BackendException(
-          "No file of the kubeconfig " + names + " exists. Check the names of the files.");
+          "No file of the kubeconfig " + names + " exists. Check the file names.");
     }
   }
 
@@ -50,7 +50,7 @@ final class Kubeconfig {
       bytes = ShortFile.read(file, KubeYaml.MAX_BYTES);
     } catch (IOException e) {
       throw new BackendException(
-          "The kubeconfig " + file + " cannot be read (" + e + "). Check the name of the file.", e);
+          "The kubeconfig " + file + " cannot be read (" + e + "). Check the file name.", e);
     }
     try {
       Path directory = Optional.ofNullable(file.toAbsolutePath().getParent()).orElse(file);
@@ -115,7 +115,10 @@ final class Kubeconfig {
         names, namespace.isEmpty() ? "default" : namespace, cluster, user, warnings);
   }
 
-  /* If such a release still runs, another namespace would have a second leader. */
+  /*
+   * Whether an earlier release would have used the default namespace with this context. If one is
+   * still running, switching to another namespace would create a second leader.
+   */
   private boolean usedDefaultNamespace(String name, JsonNode context) {
     JsonNode released = released("context", name);
     if (released.has("namespace") || !released.path("cluster").equals(context.path("cluster"))) {

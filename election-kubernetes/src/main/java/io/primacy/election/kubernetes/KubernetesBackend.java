@@ -25,7 +25,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Reads, writes and watches records in Lease objects of Kubernetes. */
+/** Reads, writes and watches records in Kubernetes Lease objects. */
 final class KubernetesBackend implements ElectionBackend {
 
   private static final Logger LOG = System.getLogger(KubernetesBackend.class.getName());
@@ -34,7 +34,7 @@ final class KubernetesBackend implements ElectionBackend {
   private final Duration callTimeout;
   private final TimeSource time;
   private final Calls calls;
-  private final Watchers watchers = new Watchers(); // By the name of the object.
+  private final Watchers watchers = new Watchers(); // Keyed by object name.
   private final ApiServer api;
   private final LeaseRecords records;
   private final KubernetesRecovery recovery;
@@ -60,7 +60,8 @@ final class KubernetesBackend implements ElectionBackend {
     this.recovery = new KubernetesRecovery(api, records, context);
     this.changes = new ChangeWatch(api, records, watchers, loop, time, callTimeout, namespace);
     this.endpoint = slice.map(found -> new LeaderEndpoint(found, api, records, loop, context));
-    // A node logs them at once, because they can be why it never connects. 'doctor' asks for them.
+    // A node logs these warnings immediately, because they may explain why it never connects. A
+    // command keeps them for 'doctor'.
     this.accessWarnings = context.clientOnly() ? api.access().warnings() : List.of();
     if (context.clientOnly()) {
       logIn();
@@ -69,12 +70,15 @@ final class KubernetesBackend implements ElectionBackend {
     }
   }
 
-  /* A login program often takes longer than a call may. A node tries again, but a command would fail. */
+  /*
+   * Logs in up front, because an exec plugin often takes longer than the call timeout. A node
+   * would retry, but a command would fail.
+   */
   private void logIn() {
     try {
       api.access().credentials().token();
     } catch (IOException e) {
-      // The first call reports it.
+      // The first call will report the error.
     }
   }
 
@@ -133,7 +137,9 @@ final class KubernetesBackend implements ElectionBackend {
     return time.nanoTime() + callTimeout.toNanos();
   }
 
-  /* Stages that depend on a failed one wrap its exception. */
+  /*
+   * Removes the CompletionException in which dependent stages wrap a failure.
+   */
   private static <T> CompletableFuture<T> unwrapped(CompletableFuture<T> source) {
     CompletableFuture<T> result = new CompletableFuture<>();
     source.whenComplete(

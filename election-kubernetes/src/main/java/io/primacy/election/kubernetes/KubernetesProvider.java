@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The provider {@code kubernetes}: keeps election records in Lease objects. A pod needs no
+ * The {@code kubernetes} provider, which keeps election records in Lease objects. A pod needs no
  * settings: its service account names the API server.
  */
 public final class KubernetesProvider implements ElectionProvider {

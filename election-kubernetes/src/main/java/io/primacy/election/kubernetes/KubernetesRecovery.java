@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The requests that recover one namespace of Primacy after etcd was restored. They need only the
- * Role of a node, and all answers arrive on the event loop.
+ * The requests that recover one Primacy namespace after etcd was restored. They need only a node's
+ * Role, and all answers arrive on the event loop.
  */
 final class KubernetesRecovery implements StoreRecovery {
 
@@ -71,7 +71,10 @@ final class KubernetesRecovery implements StoreRecovery {
         .thenApply(version -> new InspectedLeases(marker, lease, objects, version));
   }
 
-  /* The header has whole seconds, and the recovery must not be dated too early. */
+  /*
+   * Rounds up, because the Date header has only whole seconds and the recovery's time must not be
+   * too early.
+   */
   private Instant time(Answer answer) {
     return answer
         .date()
@@ -87,7 +90,8 @@ final class KubernetesRecovery implements StoreRecovery {
 
   private Findings findings(InspectedLeases leases, Instant now) {
     records.inspected(leases);
-    // A process keeps the address of its API server, so only the UID can show another cluster.
+    // A process never changes its API server address, so only the UID can reveal a different
+    // cluster.
     String cluster = leases.offsetLease().map(LeaseObject::uid).orElse(UNKNOWN_CLUSTER);
     boolean isSame = offsetLease.firstUid().map(cluster::equals).orElse(true);
     return new Findings(
@@ -112,7 +116,9 @@ final class KubernetesRecovery implements StoreRecovery {
     return context.environment().time().nanoTime() + context.callTimeout().toNanos();
   }
 
-  /* A lost race is no failure: the next inspection shows what the winner has written. */
+  /*
+   * Losing a race is not a failure: the next inspection shows what the winner wrote.
+   */
   private CompletableFuture<Void> write(String url, long resourceVersion, byte[] body) {
     boolean creates = resourceVersion == 0;
     return api.send(
@@ -146,13 +152,17 @@ final class KubernetesRecovery implements StoreRecovery {
       return mark(progress, RecoveryMarker.BEGAN, leases.began());
     }
 
-    /* There is no other server to stop using. */
+    /*
+     * Only rewrites the session, because there is no previous server to stop using.
+     */
     @Override
     public CompletionStage<Void> checkIn(Rewrite session) {
       return rewrite(session, 0);
     }
 
-    /* The first one dates the recovery, so it must not be overtaken. */
+    /*
+     * Writes the first record before all others, because it sets the time of the recovery.
+     */
     @Override
     public CompletionStage<Void> raise(long floor, List<Rewrite> all) {
       long offset = leases.offsetFor(floor);
@@ -169,7 +179,9 @@ final class KubernetesRecovery implements StoreRecovery {
                               .toArray(CompletableFuture<?>[]::new)));
     }
 
-    /* The offset rises no earlier, because nodes of earlier releases continue when it does. */
+    /*
+     * The offset is raised only now, because nodes of earlier releases resume as soon as it rises.
+     */
     @Override
     public CompletionStage<Void> finish(long floor) {
       return offsetLease
@@ -185,7 +197,7 @@ final class KubernetesRecovery implements StoreRecovery {
           LeaseObject.marker(namespace, progress, annotation, number, version));
     }
 
-    /** With the offset 0, the object keeps its own. */
+    /** An offset of 0 leaves the object's own offset unchanged. */
     private CompletableFuture<Void> rewrite(Rewrite record, long offset) {
       String path = record.path();
       JsonNode object = leases.objects().get(path);

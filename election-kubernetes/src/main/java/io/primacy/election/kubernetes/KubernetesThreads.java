@@ -10,13 +10,13 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs what must not block an event loop. While the system refuses new threads, tasks wait for the
- * next one: an error would end the event loop, or the HTTP client, and so all elections of this
- * process. Callers have time limits of their own.
+ * Runs tasks that must not block an event loop. If the system refuses to create a thread, the task
+ * waits for the next available one, because throwing would kill the event loop or the HTTP client,
+ * and with it every election in this process. Callers have their own timeouts.
  */
 final class KubernetesThreads implements Executor {
 
-  /** All stores of this process share it, like their HTTP clients. */
+  /** Shared by all stores in this process, like their HTTP clients. */
   static final KubernetesThreads SHARED =
       new KubernetesThreads(task -> daemon("kubernetes-client", task));
 
@@ -27,8 +27,8 @@ final class KubernetesThreads implements Executor {
     this.pool =
         new ThreadPoolExecutor(
             0,
-            Integer.MAX_VALUE, // Each request needs one for a moment, and their number is limited.
-            1, // An idle thread ends soon.
+            Integer.MAX_VALUE, // Bounded in practice by the limit on open requests.
+            1, // Idle threads exit quickly.
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
             factory);
@@ -39,8 +39,9 @@ final class KubernetesThreads implements Executor {
     waiting.add(task);
     try {
       pool.execute(this::runWaiting);
-    } catch (OutOfMemoryError e) { // Java reports in this way that it can create no thread.
-      // A thread that runs takes the task, or the one of the next task.
+    } catch (OutOfMemoryError e) { // This is how Java reports that it cannot create a thread. The
+      // task stays queued for a running thread, or for the thread that
+      // the next task starts.
     }
   }
 

@@ -30,12 +30,12 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * What TLS needs, as PEM. Empty texts stand for the certificate authorities of the JDK, and for no
- * certificate of this client.
+ * The TLS configuration, as PEM. Empty strings mean the JDK's default CA certificates and no client
+ * certificate.
  */
 record KubernetesTls(String authorities, String certificate, String key) {
 
-  /** Trusts the certificate authorities of the JDK. */
+  /** Trusts the JDK's default CA certificates. */
   static final KubernetesTls DEFAULT = new KubernetesTls("", "", "");
 
   private static final Pattern KEY =
@@ -104,7 +104,10 @@ record KubernetesTls(String authorities, String certificate, String key) {
     return found;
   }
 
-  /* A key store accepts only the first certificate followed by its issuers, each once. */
+  /*
+   * Orders the chain, because a key store accepts only the leaf certificate followed by its
+   * issuers, without duplicates.
+   */
   private static Certificate[] chain(List<X509Certificate> all) {
     List<X509Certificate> chain = new ArrayList<>();
     Optional<X509Certificate> next = Optional.of(all.get(0));
@@ -120,7 +123,10 @@ record KubernetesTls(String authorities, String certificate, String key) {
     return chain.toArray(Certificate[]::new);
   }
 
-  /* The JDK reads only PKCS #8. The tools of Kubernetes write the older formats of RSA and EC. */
+  /*
+   * The JDK reads only PKCS #8, but Kubernetes tools write the older RSA and EC formats, so those
+   * are converted.
+   */
   static PrivateKey privateKey(String pem) throws GeneralSecurityException {
     Matcher found = KEY.matcher(pem);
     if (!found.find()) {
@@ -148,13 +154,17 @@ record KubernetesTls(String authorities, String certificate, String key) {
       try {
         return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(encoded));
       } catch (InvalidKeySpecException e) {
-        // It is a key for another algorithm.
+        // Try the next algorithm.
       }
     }
-    throw new GeneralSecurityException("its private key is damaged, or not of RSA, EC or EdDSA");
+    throw new GeneralSecurityException(
+        "its private key is damaged, or not an RSA, EC or EdDSA key");
   }
 
-  /* SEC 1: a sequence of a version, the key, and the parameters of the curve, all of them short. */
+  /*
+   * Extracts the curve from a SEC 1 key: a sequence of version, key and curve parameters, each
+   * short enough for a one-byte length.
+   */
   private static byte[] curve(byte[] key) throws GeneralSecurityException {
     try {
       int version = (key[1] & 0x80) == 0 ? 2 : 2 + (key[1] & 0x7f);
@@ -171,7 +181,9 @@ record KubernetesTls(String authorities, String certificate, String key) {
     throw new GeneralSecurityException("its private key does not name its curve");
   }
 
-  /* An element in the encoding DER. */
+  /*
+   * Encodes one DER element.
+   */
   private static byte[] element(int tag, byte[]... parts) {
     ByteArrayOutputStream content = new ByteArrayOutputStream();
     for (byte[] part : parts) {

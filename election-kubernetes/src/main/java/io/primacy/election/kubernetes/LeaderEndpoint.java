@@ -26,20 +26,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps one EndpointSlice pointed at the leader's pod, so that a Service reaches only the leader.
- * No call of the election waits for this.
+ * No election call waits for it.
  *
  * <p>A former leader cannot undo the write of its successor, because each attempt reads the slice,
  * then the election, and then writes on condition that the slice is unchanged. If the election
  * still named this node, the slice was read before the successor could write it. So the late write
  * either fails or is overwritten.
  *
- * <p>The state belongs to the event loop.
+ * <p>The state is confined to the event loop.
  */
 final class LeaderEndpoint {
 
   private static final Logger LOG = System.getLogger(LeaderEndpoint.class.getName());
 
-  /* Enough to lose against the former leader and a standby, which both remove the old address. */
+  /*
+   * Enough to lose races against both the former leader and a standby, which each remove the old
+   * address.
+   */
   private static final int MAX_CONFLICTS = 3;
 
   private final ApiServer api;
@@ -51,7 +54,7 @@ final class LeaderEndpoint {
   private final EndpointRules rules;
   private Optional<Session> own = Optional.empty();
   private Optional<Term> term = Optional.empty();
-  private boolean awaitsElection = true; // Until its record was seen, or a search is scheduled.
+  private boolean awaitsElection = true; // Until its record is seen, or a lookup is scheduled.
   private boolean isOutdated; // Something has changed since the running attempt began.
   private Registration timer = () -> {};
   private volatile CompletableFuture<Boolean> idle = completedFuture(true);
@@ -74,9 +77,9 @@ final class LeaderEndpoint {
   }
 
   /**
-   * Learns from an answer to the election what this process is, and who leads.
+   * Learns this process's session and the current leader from the results of election calls.
    *
-   * @param isOwnWrite whether this process has written the record. Only its owner opens a session
+   * @param isOwnWrite whether this process wrote the record. Only a session's owner opens it
    */
   void seen(RecordKey key, byte[] value, boolean isOwnWrite) {
     boolean led = leads();
@@ -89,7 +92,8 @@ final class LeaderEndpoint {
       if (isOwnWrite && open.isPresent()) {
         own = open;
         if (awaitsElection) {
-          // No answer ever concerns a mistyped election, so nothing else would report it.
+          // A mistyped election name never appears in any result, so look it up explicitly in order
+          // to report it.
           awaitsElection = false;
           timer = loop.schedule(context.lease(), this::update);
         }
@@ -205,7 +209,7 @@ final class LeaderEndpoint {
     return Optional.of(problem).filter(found -> !found.isEmpty());
   }
 
-  /** Gives a leader that stops the time to remove its address. Must not be called on the loop. */
+  /** Gives a stopping leader time to remove its address. Must not be called on the loop. */
   void finish() {
     try {
       idle.get(context.callTimeout().toNanos() / 2, TimeUnit.NANOSECONDS);

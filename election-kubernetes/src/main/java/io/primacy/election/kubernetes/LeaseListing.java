@@ -8,12 +8,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Lists the records of Primacy within one namespace of Kubernetes. */
+/** Lists Primacy's records in one Kubernetes namespace. */
 final class LeaseListing {
 
   private static final int PAGE = 500;
 
-  /** So many of the largest records fit into an answer, see {@link LimitedBody#MAX_BYTES}. */
+  /** This many maximum-size records fit into one response; see {@link LimitedBody#MAX_BYTES}. */
   private static final int SMALL_PAGE = 40;
 
   private final ApiServer api;
@@ -32,12 +32,14 @@ final class LeaseListing {
     this.deadline = deadline;
   }
 
-  /** The paths of the records of all namespaces of Primacy. */
+  /** The paths of the records in all Primacy namespaces. */
   CompletableFuture<Set<String>> paths() {
     return from(LeaseObject.NAMESPACE, "", object -> {}).thenApply(version -> Set.copyOf(found));
   }
 
-  /** Passes on each record of one namespace, and returns the version of the cluster. */
+  /**
+   * Passes each record of one namespace to the receiver, and returns the cluster's resourceVersion.
+   */
   CompletableFuture<Long> each(String namespace, Consumer<JsonNode> receiver) {
     return from(LeaseObject.NAMESPACE + "%3D" + LeaseObject.label(namespace), "", receiver);
   }

@@ -25,13 +25,13 @@ final class LeaseObject {
 
   static final ObjectMapper JSON = new ObjectMapper();
 
-  /** The label of all records of a namespace of Primacy, see {@link #label}. */
+  /** The label on all records of a Primacy namespace; see {@link #label}. */
   static final String NAMESPACE = "primacy.io/namespace";
 
-  /** The label of the object with the number for new records of such a namespace. */
+  /** The label on a Primacy namespace's {@link OffsetLease}. */
   static final String VERSIONS = "primacy.io/versions";
 
-  /** The annotation with the number that is added to the versions of an object. */
+  /** The annotation with the offset that is added to an object's resourceVersion. */
   static final String ADDED = "primacy.io/added-to-versions";
 
   private static final String MANAGED_BY = "app.kubernetes.io/managed-by";
@@ -45,8 +45,8 @@ final class LeaseObject {
   private LeaseObject() {}
 
   /**
-   * The name of the object. Names have no upper case and no underscores, so a hash distinguishes
-   * the paths.
+   * The object's name. Kubernetes names allow neither upper case nor underscores, so a hash keeps
+   * different paths distinct.
    */
   static String name(String path) {
     String readable = path.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "-");
@@ -56,14 +56,17 @@ final class LeaseObject {
         + hash(path);
   }
 
-  /** The value of a label for a namespace: the namespace itself, unless Kubernetes forbids it. */
+  /**
+   * The label value for a namespace: the namespace itself, or its hash if Kubernetes would reject
+   * it.
+   */
   static String label(String namespace) {
     return namespace.matches("[A-Za-z0-9]([A-Za-z0-9._-]{0,61}[A-Za-z0-9])?")
         ? namespace
         : hash(namespace);
   }
 
-  /** A text that fits into a name and a label. */
+  /** A hash that is valid in both a name and a label. */
   static String hash(String text) {
     try {
       byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8));
@@ -76,7 +79,7 @@ final class LeaseObject {
   /**
    * The body of a request that creates the object.
    *
-   * @param added to the versions of this object, see {@link VersionHistory}
+   * @param added the object's version offset; see {@link VersionHistory}
    * @param write a random number: without it, Kubernetes would not give equal content a new version
    */
   static byte[] created(String namespace, String path, byte[] value, long added, long write) {
@@ -87,8 +90,8 @@ final class LeaseObject {
   }
 
   /**
-   * The body of a request that creates the object with the number for new records. It has another
-   * label than they, so that an administrator can delete them without it.
+   * The body of a request that creates the {@link OffsetLease}. Its label differs from the
+   * records', so that an administrator can delete the records without deleting it.
    */
   static byte[] offsetCreated(String namespace, long added) {
     ObjectNode object = JSON.createObjectNode();
@@ -100,7 +103,7 @@ final class LeaseObject {
     return bytes(object);
   }
 
-  /** The body of a PATCH that sets this number if the object has this version of Kubernetes. */
+  /** The body of a PATCH that sets the offset if the object has this resourceVersion. */
   static byte[] offsetRaised(long added, long resourceVersion) {
     ObjectNode object = JSON.createObjectNode();
     withAdded(object.putObject("metadata"), added)
@@ -120,7 +123,7 @@ final class LeaseObject {
   /**
    * The body of a request that writes the {@link RecoveryMarker}, and one of its numbers.
    *
-   * @param resourceVersion that it must have; 0 to create it
+   * @param resourceVersion the expected version; 0 to create the marker
    */
   static byte[] marker(
       String namespace, byte[] progress, String annotation, long number, long resourceVersion) {
@@ -139,8 +142,8 @@ final class LeaseObject {
   }
 
   /**
-   * The name of the {@link RecoveryMarker}. {@code kubectl delete} goes by name, so the marker
-   * outlasts the records, "primacy-...".
+   * The name of the {@link RecoveryMarker}. {@code kubectl delete} works in name order, so the
+   * marker is deleted after the records, whose names start with "primacy-".
    */
   static String markerName(String namespace) {
     return "recovery-of-" + name(namespace);
@@ -153,7 +156,7 @@ final class LeaseObject {
     return metadata;
   }
 
-  /** The body of a PATCH that replaces the record if the object has this version of Kubernetes. */
+  /** The body of a PATCH that replaces the record if the object has this resourceVersion. */
   static byte[] replaced(
       String namespace, String path, byte[] value, long added, long resourceVersion, long write) {
     ObjectNode object = JSON.createObjectNode();
@@ -179,11 +182,14 @@ final class LeaseObject {
     try {
       return JSON.writeValueAsBytes(object);
     } catch (JsonProcessingException e) {
-      throw new AssertionError(e); // It contains only texts.
+      throw new AssertionError(e); // Cannot happen: the tree contains only strings.
     }
   }
 
-  /** The record. If another program has damaged it, the text that is there: no node can read it. */
+  /**
+   * The record's bytes. If another program has damaged the encoding, returns the raw text, which no
+   * node can parse.
+   */
   static byte[] value(JsonNode object) {
     String text = annotation(object, RECORD);
     try {
@@ -193,7 +199,7 @@ final class LeaseObject {
     }
   }
 
-  /** What is added to the versions of this object. */
+  /** The object's version offset. */
   static long added(JsonNode object) {
     return count(object, ADDED);
   }
@@ -209,12 +215,12 @@ final class LeaseObject {
     return object.path("metadata").path("uid").asText();
   }
 
-  /** False for the other Leases of Primacy, and for a copy of a record under another name. */
+  /** False for Primacy's other Leases, and for a copy of a record under another name. */
   static boolean isRecord(JsonNode object) {
     return path(object).contains("/") && name(object).equals(name(path(object)));
   }
 
-  /** The version that Kubernetes has given to the last change of an object, or of any in a list. */
+  /** The resourceVersion of an object or of a list. */
   static long resourceVersion(JsonNode object) {
     return number("resourceVersion", object.path("metadata").path("resourceVersion").asText());
   }
@@ -230,7 +236,7 @@ final class LeaseObject {
               + name(object)
               + " is '"
               + Excerpt.of(text)
-              + "', which is not a time. Check that the server is an API server of Kubernetes.");
+              + "', which is not a time. Check that the server is a Kubernetes API server.");
     }
   }
 

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes records. A write is one request with the expected version, which Kubernetes
- * compares: PATCH, because PUT would create a deleted object again.
+ * checks. It uses PATCH, because PUT would recreate a deleted object.
  *
- * <p>The state belongs to the event loop.
+ * <p>The state is confined to the event loop.
  */
 final class LeaseRecords {
 
@@ -70,8 +70,11 @@ final class LeaseRecords {
                             : requireNamespace(deadline).thenApply(exists -> found)));
   }
 
-  /* Kubernetes reports an object in a missing namespace like any missing object. A node has no right
-   * to ask for its namespace, and needs none: its Role could not exist without it. */
+  /*
+   * Checks that the namespace exists, because Kubernetes reports an object in a missing namespace
+   * like any other missing object. A node may not read its namespace, but that is harmless: its
+   * Role could not exist without the namespace.
+   */
   private CompletableFuture<?> requireNamespace(long deadline) {
     CompletableFuture<Answer> check = namespaceCheck;
     if (check == null
@@ -132,7 +135,8 @@ final class LeaseRecords {
   }
 
   private CompletableFuture<WriteOutcome> create(String path, byte[] value, long deadline) {
-    // Each time, because a missing record can mean that all Leases were deleted.
+    // Publish the offset every time, because a missing record can mean that all Leases were
+    // deleted.
     return publishOffset(deadline)
         .thenCompose(
             published -> {
@@ -146,7 +150,7 @@ final class LeaseRecords {
       String path, long expectedVersion, byte[] value, long deadline) {
     long added = history.offset();
     long resourceVersion = expectedVersion - added;
-    if (resourceVersion <= 0) { // From before the offset was raised.
+    if (resourceVersion <= 0) { // The expected version predates the current offset.
       return readNow(path, deadline).thenApply(WriteOutcome.Conflict::new);
     }
     byte[] body =
@@ -191,7 +195,10 @@ final class LeaseRecords {
     return offsetRead;
   }
 
-  /* Otherwise a node of an earlier release could create a record again with a lower offset. */
+  /*
+   * Publishes the offset before the first write. Otherwise a node of an earlier release could
+   * recreate a record with a lower offset.
+   */
   private CompletableFuture<Void> whenOffsetIsPublished(long deadline) {
     if (offsetPublished == null || offsetPublished.isCompletedExceptionally()) {
       offsetPublished = publishOffset(deadline);
@@ -251,7 +258,9 @@ final class LeaseRecords {
         .or(() -> isMarked ? Optional.of("a recovery has begun") : Optional.empty());
   }
 
-  /** Only an inspection ends a suspicion, because that can depend on all records. */
+  /**
+   * Only an inspection clears a suspected restore, because the verdict can depend on all records.
+   */
   void inspected(InspectedLeases leases) {
     isMarked = leases.marker().progress().isPresent();
     freshness.invalidate();
@@ -293,7 +302,7 @@ final class LeaseRecords {
                       isMarked = true;
                     }
                     requireTrusted();
-                    raisedAbove(marker.floor()); // This process can have missed a whole recovery.
+                    raisedAbove(marker.floor()); // This process may have missed an entire recovery.
                     unmarked.run();
                   });
     }
@@ -310,7 +319,9 @@ final class LeaseRecords {
     }
   }
 
-  /* A version of Kubernetes from before a recovery must not get the offset from after it. */
+  /*
+   * A resourceVersion from before a recovery must not be combined with the offset from after it.
+   */
   private void requireEra(int era) {
     if (era != history.era()) {
       throw new BackendException("Kubernetes was recovered during the request. Try again.");

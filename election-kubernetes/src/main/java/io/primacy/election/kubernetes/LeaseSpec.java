@@ -15,8 +15,8 @@ import java.util.OptionalLong;
  * and Primacy never reads them.
  *
  * <p>A field is only set where it means what Kubernetes documents. An election is not renewed, so
- * it has no duration, which would make it look expired. Tokens have gaps, so they do not count
- * transitions.
+ * it has no duration, which would make it look expired. Tokens have gaps, so they cannot serve as
+ * leaseTransitions.
  */
 final class LeaseSpec {
 
@@ -65,7 +65,8 @@ final class LeaseSpec {
     if (record.openSession(node).isEmpty()) {
       return;
     }
-    // An earlier release preserves the name of the process that had the session before it.
+    // Earlier releases carry over the process name from the previous session, so use it only if it
+    // belongs to this run.
     boolean isOwn = record.text("session", "process-run").equals(record.text("session", "run"));
     putHolder(spec, node);
     record.text("session", "process").filter(any -> isOwn).ifPresent(name -> putHolder(spec, name));

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the body of an answer up to a limit. With a consumer, it delivers each line instead, as
- * soon as it arrives.
+ * Collects a response body up to a size limit. If given a consumer, it instead delivers each line
+ * as soon as it arrives.
  */
 final class LimitedBody implements BodySubscriber<byte[]> {
 
@@ -44,7 +44,7 @@ final class LimitedBody implements BodySubscriber<byte[]> {
   public void onNext(List<ByteBuffer> buffers) {
     try {
       buffers.forEach(this::add);
-    } catch (RuntimeException e) { // Of the consumer, or the limit.
+    } catch (RuntimeException e) { // Thrown by the consumer or by the size check.
       if (subscription != null) {
         subscription.cancel();
       }

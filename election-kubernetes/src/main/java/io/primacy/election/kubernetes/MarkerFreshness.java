@@ -35,7 +35,7 @@ final class MarkerFreshness {
     invalidations++;
   }
 
-  /** Call it before a read of the marker, and run the result if that read finds no recovery. */
+  /** Call this before reading the marker, and run the result if the read finds no recovery. */
   synchronized Runnable reading(long now) {
     long before = invalidations;
     return () -> read(before, now);
@@ -46,7 +46,7 @@ final class MarkerFreshness {
     unchangedAt = sentAt;
   }
 
-  /** A watch begins after this version of Kubernetes, which can be from before a restore. */
+  /** A watch starts after this resourceVersion, which may predate a restore. */
   synchronized void watching(long resourceVersion) {
     invalidations++;
     watchedFrom = resourceVersion;
@@ -54,13 +54,13 @@ final class MarkerFreshness {
     awaited = 0;
   }
 
-  /** The watch has reported everything up to this version of Kubernetes. */
+  /** The watch has reported everything up to this resourceVersion. */
   synchronized void watched(long resourceVersion) {
     watchedTo = resourceVersion;
     confirm();
   }
 
-  /** A write of this process got this version of Kubernetes. */
+  /** A write by this process received this resourceVersion. */
   synchronized void written(long resourceVersion, long sentAt) {
     if (awaited == 0 && resourceVersion > watchedFrom) {
       awaited = resourceVersion;

@@ -9,11 +9,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * The Lease with the offset that is added to the versions of a namespace of Primacy.
+ * The Lease with the offset that is added to the versions in a Primacy namespace.
  *
  * <p>The offset is at least the time at which the API server created this Lease. No client can set
- * that time, so deleting the Lease, or creating it again from a backup, cannot lower the offset.
- * Nodes write it into the annotation, because earlier releases read nothing else.
+ * that time, so deleting the Lease, or recreating it from a backup, cannot lower the offset. Nodes
+ * write it into the annotation, because earlier releases read nothing else.
  */
 final class OffsetLease {
 
@@ -64,7 +64,7 @@ final class OffsetLease {
   }
 
   /**
-   * The offset, after making sure that the annotation contains it.
+   * Returns the offset, after making sure that the annotation contains it.
    *
    * @param known the highest offset that this process has seen
    */
@@ -84,7 +84,7 @@ final class OffsetLease {
               + LeaseObject.name(namespace)
               + " or resetting its annotation "
               + LeaseObject.ADDED
-              + ". Exclude the Lease objects of Primacy from tools that synchronize the namespace.");
+              + ". Exclude Primacy's Lease objects from tools that synchronize the namespace.");
     }
     return (found.isEmpty() ? create(wanted, deadline) : raise(found.get(), wanted, deadline))
         .thenCompose(next -> publish(next, wanted, attempts - 1, deadline));
@@ -115,13 +115,18 @@ final class OffsetLease {
     return write("POST", collection.get(), LeaseObject.offsetCreated(namespace, offset), deadline);
   }
 
-  /* On the condition of its version, so that a higher number of an administrator is not lost. */
+  /*
+   * Conditional on the Lease's version, so that a higher offset set by an administrator is not
+   * overwritten.
+   */
   private CompletableFuture<Optional<JsonNode>> raise(JsonNode lease, long offset, long deadline) {
     byte[] body = LeaseObject.offsetRaised(offset, LeaseObject.resourceVersion(lease));
     return write("PATCH", url(), body, deadline);
   }
 
-  /* The result is the Lease afterwards, whoever has written it. */
+  /*
+   * Returns the Lease as it is afterwards, even if another writer won the race.
+   */
   private CompletableFuture<Optional<JsonNode>> write(
       String method, String url, byte[] body, long deadline) {
     return api.send(method, url, body, deadline)

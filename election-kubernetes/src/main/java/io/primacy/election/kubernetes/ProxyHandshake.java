@@ -57,7 +57,7 @@ final class ProxyHandshake {
     }
   }
 
-  /** Reads the first line and the headers of HTTP, and not one byte more. */
+  /** Reads the HTTP start line and headers, without consuming any further byte. */
   static String head(InputStream in) throws IOException {
     StringBuilder head = new StringBuilder();
     while (head.indexOf("\r\n\r\n", head.length() - 4) < 0) {

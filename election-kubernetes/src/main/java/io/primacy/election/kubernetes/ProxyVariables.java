@@ -19,7 +19,10 @@ final class ProxyVariables {
 
   private ProxyVariables() {}
 
-  /** The proxy for a server. There is none for this machine, the only one that may use http. */
+  /**
+   * The proxy for a server. Loopback addresses, the only ones that may use plain HTTP, are never
+   * proxied.
+   */
   static Optional<URI> proxyFor(Route route, Function<String, @Nullable String> variables) {
     String host = route.server().getHost().toLowerCase(Locale.ROOT);
     boolean isExempt =
@@ -60,7 +63,7 @@ final class ProxyVariables {
     if (address.isPresent()) {
       return address.equals(IpAddress.parse(entry));
     }
-    // A leading dot means only the names below the domain.
+    // A leading dot matches only subdomains.
     String domain = entry.replaceFirst("^\\*\\.", ".");
     return domain.startsWith(".") ? host.endsWith(domain) : ("." + host).endsWith("." + domain);
   }

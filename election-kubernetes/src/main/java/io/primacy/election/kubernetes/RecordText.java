@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Reads who leads from the text of a record, to show it to people and to direct a Service. No
- * election depends on this, so a record that cannot be read simply names nobody.
+ * Reads who leads from the text of a record, for display and for routing a Service. No election
+ * depends on this, so a record that cannot be read simply names nobody.
  */
 final class RecordText {
 
@@ -50,7 +50,10 @@ final class RecordText {
         .map(open -> new Session(node, incarnation.getAsLong()));
   }
 
-  /** A number in the last line that begins with a word. Durations are in milliseconds. */
+  /**
+   * A numeric field in the last line that begins with the given word. Durations are in
+   * milliseconds.
+   */
   OptionalLong number(String word, String key) {
     return text(word, key).stream()
         .filter(text -> text.matches("\\d{1,18}(ms)?"))
@@ -58,7 +61,7 @@ final class RecordText {
         .findFirst();
   }
 
-  /** A value in the last line that begins with a word. */
+  /** A field in the last line that begins with the given word. */
   Optional<String> text(String word, String key) {
     try {
       return Optional.ofNullable(last(word).get(key))

@@ -7,9 +7,9 @@ import java.util.Optional;
 /**
  * The Lease that holds the progress of a recovery. It exists from the first recovery on.
  *
- * <p>It has the label of the records, for two reasons. Their watch reports it, so nodes need not
- * poll it. And earlier releases print a command that deletes all records, which then also ends a
- * recovery.
+ * <p>It has the same label as the records, for two reasons: the records' watch reports it, so nodes
+ * need not poll it; and the command that earlier releases print for deleting all records then ends
+ * a recovery too.
  *
  * @param object missing if there is no such Lease
  */
@@ -27,7 +27,7 @@ record RecoveryMarker(JsonNode object) {
     };
   }
 
-  /** Its version of Kubernetes; 0 if it does not exist. */
+  /** The marker's resourceVersion; 0 if it does not exist. */
   long resourceVersion() {
     return object.isMissingNode() ? 0 : LeaseObject.resourceVersion(object);
   }
@@ -37,12 +37,12 @@ record RecoveryMarker(JsonNode object) {
     return Optional.of(LeaseObject.value(object)).filter(bytes -> bytes.length > 0);
   }
 
-  /** The version that the cluster had when the present recovery began; 0 without one. */
+  /** The cluster's resourceVersion when the current recovery began; 0 if there is none. */
   long began() {
     return progress().isPresent() ? LeaseObject.count(object, BEGAN) : 0;
   }
 
-  /** The floor of the last recovery that has ended; 0 without one. */
+  /** The floor of the last completed recovery; 0 if there was none. */
   long floor() {
     return LeaseObject.count(object, FLOOR);
   }

@@ -5,9 +5,9 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * One way to the API server.
+ * One route to the API server.
  *
- * @param server its address, without a slash at the end
+ * @param server its address, without a trailing slash
  * @param proxy with a port, and possibly with a password
  * @param serverName the name in the server's certificate, if it is not the host of the address
  */
@@ -29,13 +29,13 @@ record Route(URI server, Optional<URI> proxy, Optional<String> serverName) {
     return server.getScheme().equals("https");
   }
 
-  /** Whether the HTTP client of the JDK cannot take this way by itself. */
+  /** Whether the JDK's HTTP client needs a {@link Tunnel} to use this route. */
   boolean needsTunnel() {
     return serverName.isPresent()
         || proxy.filter(p -> !p.getScheme().equals("http") || p.getUserInfo() != null).isPresent();
   }
 
-  /** How the URLs of requests begin. The client checks the certificate against their host. */
+  /** The prefix of request URLs. The client verifies the certificate against its host. */
   String base() {
     return serverName
         .map(name -> name.contains(":") ? "[" + name + "]" : name)
@@ -43,7 +43,7 @@ record Route(URI server, Optional<URI> proxy, Optional<String> serverName) {
         .orElse(server.toString());
   }
 
-  /** Reads the URL of a proxy; empty if it is not one. */
+  /** Parses a proxy URL; empty if it is invalid. */
   static Optional<URI> parseProxy(String text) {
     try {
       URI proxy = URI.create(text.strip());
@@ -61,12 +61,13 @@ record Route(URI server, Optional<URI> proxy, Optional<String> serverName) {
       String user = proxy.getRawUserInfo() == null ? "" : proxy.getRawUserInfo() + "@";
       int port = proxy.getPort() < 0 ? usual : proxy.getPort();
       return Optional.of(URI.create(scheme + "://" + user + proxy.getHost() + ":" + port));
-    } catch (IllegalArgumentException e) { // Its message contains the password.
+    } catch (IllegalArgumentException e) { // The exception's message contains the password, so it
+      // is dropped.
       return Optional.empty();
     }
   }
 
-  /** Without the password of the proxy. */
+  /** Omits the proxy's password. */
   @Override
   public String toString() {
     return server

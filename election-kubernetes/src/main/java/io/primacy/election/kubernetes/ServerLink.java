@@ -31,20 +31,24 @@ import java.util.function.Supplier;
  * blocks.
  *
  * <p>Credentials and certificates are read again after a failure. The server and the namespace
- * never change, whatever the files say later: a node that moved would lead beside its former peers.
+ * never change, whatever the files say later: a node that moved could lead at the same time as one
+ * of its former peers.
  */
 final class ServerLink {
 
   private static final Logger LOG = System.getLogger(ServerLink.class.getName());
 
-  /* A firewall often drops packets silently, so the next route does not wait for a failure. */
+  /*
+   * How long to wait before also trying the next route. Waiting for a failure would be too slow,
+   * because firewalls often drop packets silently.
+   */
   private static final Duration HEAD_START = Duration.ofSeconds(1);
   private static final Duration PROBE_LIMIT = Duration.ofSeconds(10);
 
   /** The headers of one request, and the connections that must send it. */
   record Prepared(Route route, HttpRequest.Builder request, SharedHttpClient connections) {
 
-    /** Sets what follows the address of the server: a path with a query. */
+    /** Sets the path and query, relative to the server's address. */
     HttpRequest.Builder at(String path) {
       return request.uri(URI.create(route.base() + path));
     }
@@ -58,7 +62,8 @@ final class ServerLink {
   private final AtomicBoolean isStale = new AtomicBoolean();
   private final Map<Route, Tunnel> tunnels = new ConcurrentHashMap<>();
   private volatile Access access;
-  private volatile SharedHttpClient connections; // Keeps them from the garbage collector.
+  private volatile SharedHttpClient connections; // A strong reference, to prevent garbage
+  // collection.
   private volatile boolean hasReportedMove;
   private volatile boolean closed;
 
@@ -85,7 +90,8 @@ final class ServerLink {
     now.headers().forEach(header -> prepared.request.header(header.getKey(), header.getValue()));
     try {
       token.ifPresent(text -> prepared.request.setHeader("Authorization", "Bearer " + text));
-    } catch (IllegalArgumentException e) { // Its message contains the token.
+    } catch (IllegalArgumentException e) { // The exception's message contains the token, so it is
+      // dropped.
       throw new BackendException("The token for Kubernetes has several lines. Check its file.");
     }
     return prepared;
@@ -108,8 +114,8 @@ final class ServerLink {
       chosen = SharedHttpClient.with(route.server(), tls, proxy);
       connections = chosen;
     } catch (OutOfMemoryError | UncheckedIOException e) {
-      // The system has no thread or file left for a new client, so the old one has to do.
-      if (!chosen.areFor(tls, proxy)) {
+      // The system is out of threads or file descriptors, so keep the old client if it fits.
+      if (!chosen.isFor(tls, proxy)) {
         throw new IOException("no HTTP client can be created (" + e + "). Check the process.");
       }
     }
@@ -164,7 +170,7 @@ final class ServerLink {
         connections = SharedHttpClient.with(read.server(), read.tls(), Optional.empty());
       }
     } catch (BackendException e) { // A file may be half written. The next failure tries again.
-      LOG.log(Level.DEBUG, "The former credentials stay in use: {0}", e.getMessage());
+      LOG.log(Level.DEBUG, "The previous credentials stay in use: {0}", e.getMessage());
       return;
     }
     if (read.namespace().equals(old.namespace())
@@ -224,7 +230,7 @@ final class ServerLink {
           Optional<String> problem =
               failure != null
                   ? Optional.of(describe(route, failure))
-                  : Optional.of("the proxy demands a password")
+                  : Optional.of("the proxy requires a password")
                       .filter(any -> answer.statusCode() == 407);
           results.add(new Probe(route, problem));
         });
@@ -240,13 +246,13 @@ final class ServerLink {
             + route
             + " cannot be used: "
             + what
-            + (what.endsWith(".") ? "" : ". Check its address, and that it runs."),
+            + (what.endsWith(".") ? "" : ". Check its address, and that it is running."),
         failure);
   }
 
   private String describe(Route route, Throwable failure) {
     String what = failure.getClass().getSimpleName();
-    // The last cause says most.
+    // The innermost cause is the most specific.
     for (Throwable each = failure; each != null; each = each.getCause()) {
       what = each.getMessage() == null ? what : each.getMessage();
       if (each instanceof CertificateException) {
@@ -255,9 +261,9 @@ final class ServerLink {
             + "). Check certificate-authority in the kubeconfig, and the name of the server.";
       } else if (each instanceof UnresolvedAddressException
           || each instanceof UnknownHostException) {
-        what = "the name of its host is unknown";
+        what = "its host name cannot be resolved";
       } else if (each instanceof ConnectException && each.getMessage() == null) {
-        what = "it accepts no connection";
+        what = "it does not accept connections";
       }
     }
     Optional<Exception> inTunnel = Optional.ofNullable(tunnels.get(route)).flatMap(Tunnel::failure);

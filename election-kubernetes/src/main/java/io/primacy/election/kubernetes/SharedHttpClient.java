@@ -14,20 +14,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The connections of all stores of this process that use the same certificates and proxy. Java 17
- * cannot close its HTTP client: the thread ends after the garbage collector has found that nobody
- * uses the client. So a store uses the one that exists, instead of leaving another thread behind.
+ * An HTTP client shared by all stores in this process that use the same certificates and proxy.
+ * Java 17 cannot close an HTTP client; its thread exits only after the client is garbage collected.
+ * Reusing a client avoids leaving threads behind.
  */
 final class SharedHttpClient {
 
   private static final List<WeakReference<SharedHttpClient>> SHARED =
-      new ArrayList<>(); // Guarded by it.
+      new ArrayList<>(); // Guarded by itself.
 
   private final KubernetesTls tls;
   private final Optional<InetSocketAddress> proxy;
   private final HttpClient client;
-  private volatile boolean haveWorked;
-  private volatile boolean haveFailed;
+  private volatile boolean hasWorked;
+  private volatile boolean hasFailed;
 
   private SharedHttpClient(URI server, KubernetesTls tls, Optional<InetSocketAddress> proxy) {
     this.tls = tls;
@@ -35,7 +35,7 @@ final class SharedHttpClient {
     try {
       HttpClient.Builder builder =
           HttpClient.newBuilder()
-              // After a lost connection, HTTP/2 of the JDK would send further requests into it.
+              // With HTTP/2, the JDK would keep sending requests on a dead connection.
               .version(HttpClient.Version.HTTP_1_1)
               .sslContext(tls.context())
               .executor(KubernetesThreads.SHARED);
@@ -53,19 +53,19 @@ final class SharedHttpClient {
   }
 
   /**
-   * The present connections with these certificates.
+   * Returns the current client for these certificates, creating it if necessary.
    *
    * @param server only for messages
-   * @param proxy empty for that of the JVM, which usually has none
+   * @param proxy empty for the JVM's default proxy, which is usually none
    * @throws BackendException if the certificates cannot be used
    */
   static SharedHttpClient with(URI server, KubernetesTls tls, Optional<InetSocketAddress> proxy) {
     synchronized (SHARED) {
       for (Iterator<WeakReference<SharedHttpClient>> all = SHARED.iterator(); all.hasNext(); ) {
         SharedHttpClient one = all.next().get();
-        if (one == null || one.haveFailed) {
+        if (one == null || one.hasFailed) {
           all.remove();
-        } else if (one.areFor(tls, proxy)) {
+        } else if (one.isFor(tls, proxy)) {
           return one;
         }
       }
@@ -75,7 +75,7 @@ final class SharedHttpClient {
     }
   }
 
-  boolean areFor(KubernetesTls otherTls, Optional<InetSocketAddress> otherProxy) {
+  boolean isFor(KubernetesTls otherTls, Optional<InetSocketAddress> otherProxy) {
     return tls.equals(otherTls) && proxy.equals(otherProxy);
   }
 
@@ -84,16 +84,17 @@ final class SharedHttpClient {
   }
 
   void worked() {
-    haveWorked = true;
+    hasWorked = true;
   }
 
   /**
-   * A request has failed, so the other kept connections may be dead, too, and each would cost a
-   * request. Without a success before, there are none.
+   * Retires this client after a failed request, because its other pooled connections may be dead
+   * too, and each would fail one more request. A client that has never succeeded has no pooled
+   * connections, so it is kept.
    */
   void failed() {
-    if (haveWorked) {
-      haveFailed = true;
+    if (hasWorked) {
+      hasFailed = true;
     }
   }
 }

@@ -28,7 +28,7 @@ final class SharedRun<T> {
       }
       current = task;
     }
-    current.run(); // Returns at once if another thread runs it.
+    current.run(); // Returns immediately if another thread is running it.
     try {
       return current.get();
     } catch (ExecutionException e) {

@@ -19,10 +19,10 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
 /**
- * Takes the HTTP client of the JDK where it cannot go by itself: through SOCKS, through a proxy
- * with TLS or a password, or to a server whose certificate has another name.
+ * Provides the routes that the JDK's HTTP client does not support: through SOCKS, through a proxy
+ * with TLS or a password, or to a server whose certificate has a different name.
  *
- * <p>To the client, this is a plain proxy on the loopback interface. It only copies encrypted bytes
+ * <p>To the client, this is a plain proxy on the loopback interface. It only relays encrypted bytes
  * to and from the one API server, and only for a client that knows its random key.
  */
 final class Tunnel {
@@ -103,7 +103,7 @@ final class Tunnel {
       }
       answer(client, "200 OK");
       client.setTcpNoDelay(true);
-      client.setSoTimeout(0); // The client has time limits, and closes its side.
+      client.setSoTimeout(0); // The client has its own timeouts and closes its side.
       server.setSoTimeout(0);
       KubernetesThreads.SHARED.execute(() -> copy(client, server, wire));
       copy(server, client, client);
@@ -145,7 +145,7 @@ final class Tunnel {
     try (closedAfterwards) {
       from.getInputStream().transferTo(to.getOutputStream());
     } catch (IOException e) {
-      // One side has ended, which the other one learns from the end of its connection.
+      // One side has closed; closing the other socket passes that on.
     }
   }
 

@@ -6,25 +6,26 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Turns versions of Kubernetes into versions of records, by adding an offset that never falls. An
- * object that was created again from a backup names an old offset, and gets the present one.
+ * Converts Kubernetes resourceVersions into record versions by adding an offset that never
+ * decreases. An object that was recreated from a backup carries an old offset, so the current one
+ * is used instead.
  *
- * <p>Also notices that etcd was restored from a backup, so that versions of Kubernetes are lower.
- * Nothing is read or written then until {@link KubernetesRecovery} has raised all versions.
+ * <p>Also detects that etcd was restored from a backup, which makes resourceVersions go backwards.
+ * Nothing is then read or written until {@link KubernetesRecovery} has raised all versions.
  *
  * <p>Confined to one thread, except for {@link #offset} and {@link #restore}.
  */
 final class VersionHistory {
 
-  /** More versions than a cluster uses in that time, and below 2^53 for 28,000 years. */
+  /** More versions per millisecond than a cluster uses, yet below 2^53 for 28,000 years. */
   static final long PER_MILLI = 10;
 
-  /** What an object says: its version of Kubernetes, and the offset in its annotation. */
+  /** An object's resourceVersion and the offset in its annotation. */
   record Seen(long resourceVersion, long added) {}
 
-  private final Map<String, Long> seen = new HashMap<>(); // Versions of Kubernetes, by path.
-  private long latest; // The highest version of Kubernetes.
-  private long highest; // The highest version with the offset.
+  private final Map<String, Long> seen = new HashMap<>(); // resourceVersions, by path.
+  private long latest; // The highest resourceVersion.
+  private long highest; // The highest version, including the offset.
   private volatile long offset;
   private volatile Optional<String> restore = Optional.empty();
   private long lastFloor;
@@ -35,12 +36,12 @@ final class VersionHistory {
     return time.getEpochSecond() * 1000 * PER_MILLI;
   }
 
-  /** Increases with each recovery. Versions of Kubernetes from different eras are unrelated. */
+  /** Increases with each recovery. resourceVersions from different eras cannot be compared. */
   int era() {
     return era;
   }
 
-  /** The highest version of Kubernetes that this process has seen in this era. */
+  /** The highest resourceVersion that this process has seen in this era. */
   long latest() {
     return latest;
   }
@@ -67,7 +68,7 @@ final class VersionHistory {
     return seen.containsKey(path);
   }
 
-  /** The version of Kubernetes that a read of a record must show at least, if it begins now. */
+  /** The lowest resourceVersion that a read of this record may return if it starts now. */
   long least(String path) {
     return seen.getOrDefault(path, 0L);
   }
@@ -106,7 +107,7 @@ final class VersionHistory {
 
   private long remember(String path, Seen now) {
     if (isRestored()) {
-      return 0; // The caller refuses.
+      return 0; // The caller rejects the result.
     }
     raiseOffset(now.added());
     seen.merge(path, now.resourceVersion(), Math::max);
@@ -126,7 +127,7 @@ final class VersionHistory {
     return restore.isPresent();
   }
 
-  /** What has shown that etcd was restored, as part of a sentence. */
+  /** The evidence that etcd was restored, as a clause for an error message. */
   Optional<String> restore() {
     return restore;
   }

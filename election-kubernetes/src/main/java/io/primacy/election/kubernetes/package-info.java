@@ -1,4 +1,4 @@
-/** A store that keeps election records in Lease objects of Kubernetes. */
+/** A store that keeps election records in Kubernetes Lease objects. */
 @NullMarked
 package io.primacy.election.kubernetes;
 

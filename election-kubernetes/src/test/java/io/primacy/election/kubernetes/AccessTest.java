@@ -297,7 +297,7 @@ final class AccessTest {
           QQ==                     | Q!                        | invalid certificate-authority-data
           token: secret            | as-groups: [secret]       | without 'as'
           token: secret            | auth-provider: {name: gcp} | use a login program
-          {token: secret}          | &a {token: secret, b: *a} | aliases that contain themselves
+          {token: secret}          | &a {token: secret, b: *a} | recursive aliases
           {server: "https://k8s    | {proxy-url: "ftp://a:secret@b", server: "https://k8s | invalid proxy-url
           {server: "https://k8s    | {tls-server-name: a/b, server: "https://k8s | invalid tls-server-name
           https://k8s              | ftp://a:secret@k8s        | Write https://host:port
@@ -326,14 +326,13 @@ final class AccessTest {
     variables.put("KUBECONFIG", "missing" + File.pathSeparator + "absent");
 
     assertEquals(
-        "No file of the kubeconfig [missing, absent] exists. Check the names of the files.",
-        problem());
+        "No file of the kubeconfig [missing, absent] exists. Check the file names.", problem());
   }
 
   @Test
   void withoutAClusterBothPlacesAreNamed() {
     assertEquals(
-        "No Kubernetes was found: there is neither a service account in "
+        "No Kubernetes cluster was found: there is neither a service account in "
             + account
             + " nor the file "
             + directory.resolve(".kube/config")

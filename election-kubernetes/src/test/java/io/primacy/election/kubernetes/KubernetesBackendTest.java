@@ -121,7 +121,7 @@ final class KubernetesBackendTest {
     String message = assertThrows(CompletionException.class, () -> read(store)).getMessage();
 
     assertThat(message)
-        .contains(kubernetes.address() + " cannot be used: it accepts no connection. Check");
+        .contains(kubernetes.address() + " cannot be used: it does not accept connections. Check");
   }
 
   @Test

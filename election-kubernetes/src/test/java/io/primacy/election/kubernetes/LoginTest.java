@@ -143,7 +143,7 @@ final class LoginTest {
 
     String problem = assertThrows(IOException.class, plugin::token).getMessage();
 
-    assertThat(problem).contains("'sleep' for the login did not finish");
+    assertThat(problem).contains("login program 'sleep' did not finish");
     Stores.await("end of the program").until(() -> !sleeps("601"));
   }
 
@@ -166,7 +166,7 @@ final class LoginTest {
         String problem = assertThrows(CompletionException.class, () -> read(store)).getMessage();
 
         assertTrue(first.isCompletedExceptionally());
-        assertThat(problem).contains("for the login is still running");
+        assertThat(problem).contains("the login program '", "' is still running");
         assertFalse(kubernetes.requests.iterator().hasNext());
       }
       Stores.await("end of the program").until(() -> !sleeps("602"));
