@@ -4,22 +4,22 @@ import io.primacy.election.spi.ReconnectPause;
 import java.time.Duration;
 
 /**
- * Decides how long ZooKeeper's client waits before it tries the next server. It waits each time
- * after it has tried all of them.
+ * Decides how long the ZooKeeper client waits before it tries the next server. It backs off after
+ * each full round through the server list.
  */
 /*
- * The client itself would wait for a second, however long the servers refuse it. All clients of a
- * backend share this object, because Curator replaces a client whose session has expired.
+ * On its own, the client would always wait one second, however long the outage lasts. All clients
+ * of a backend share this object, because Curator replaces a client whose session has expired.
  */
 final class Attempts {
 
-  /** As long as ZooKeeper's client waits. */
+  /** The ZooKeeper client's own pause. */
   static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
 
   private final Duration lease;
   private final ReconnectPause pause = new ReconnectPause(FIRST_PAUSE); // Guarded by this.
-  private int tried; // Servers, since the last connection. Guarded by this.
-  private long leaseEnd; // This node has no valid lease after that. Guarded by this.
+  private int tried; // Servers tried since the last connection. Guarded by this.
+  private long leaseEnd; // When this node's lease ends at the latest. Guarded by this.
 
   /**
    * @param lease how long a session of this node can be valid after its last write
@@ -42,7 +42,7 @@ final class Attempts {
     tried = 1;
   }
 
-  /** The servers have ended the session, so they accept a new one. */
+  /** The session has expired, so the servers are reachable and a new session needs no backoff. */
   synchronized void expired() {
     tried = 0;
   }

@@ -18,19 +18,19 @@ import org.apache.zookeeper.data.Stat;
 
 /** One conditional write: usually one transaction, in one round trip. */
 /*
- * ZooKeeper compares a znode's dataVersion, which starts again at 0 when the znode is made again.
- * Each record therefore has a child with a random name, its mark: the mark goes when the record
- * goes, and its name never comes back. An update checks for the mark and compares dataVersion in
- * one transaction, which succeeds only on the very content that was seen.
+ * ZooKeeper compares a znode's dataVersion, which restarts at 0 when the znode is recreated. Each
+ * record therefore has a child with a random name, its mark, which is deleted with the record and
+ * whose name is never reused. An update checks the mark and the dataVersion in one transaction, so
+ * it succeeds only on exactly the content that was read.
  *
- * A refused transaction has changed nothing, so another one may follow it. One without an answer
- * is never followed by another.
+ * A rejected transaction has changed nothing, so it may be retried. A transaction without an
+ * answer is never retried.
  */
 final class ConditionalWrite {
 
   private static final byte[] EMPTY = new byte[0];
 
-  /** No znode has this version; ZooKeeper counts from 0, and -1 would match each version. */
+  /** No znode has this version: ZooKeeper counts from 0, and -1 would match any version. */
   private static final int NO_DATA_VERSION = Integer.MIN_VALUE;
 
   private final ZookeeperConnection connection;
@@ -83,8 +83,9 @@ final class ConditionalWrite {
   }
 
   /*
-   * The record never had the expected version: the caller only wants to know whether it may write.
-   * A server checks the permission before the version.
+   * Handles a permission probe: the record never had the expected version, and the caller only
+   * wants to know whether it may write. This works because servers check permissions before
+   * versions.
    */
   private void testPermission(Optional<Found> found) {
     connection.whenConnected(
@@ -100,7 +101,8 @@ final class ConditionalWrite {
   private void create() {
     Layout.Content content = new Layout.Content(nonces.getAsLong(), value);
     String mark = Layout.mark(path, content.markId());
-    // The second write of the mark changes nothing. Its answer contains the transaction's zxid.
+    // The setData on the mark changes nothing; it is there because its result contains the
+    // transaction's zxid.
     connection.whenConnected(
         call,
         session ->
@@ -123,9 +125,9 @@ final class ConditionalWrite {
   }
 
   /*
-   * Starts with the lowest parent: a client that may write in the root may lack permission to read
-   * above it, and ZooKeeper checks the permission before it reports that a znode exists. Creates
-   * the root, but never its parent.
+   * Creates missing parents, starting with the deepest: a client that may write in the root may
+   * lack permission to read above it, and ZooKeeper checks the permission before it reports that a
+   * znode exists. Creates the root, but never its parent.
    */
   private void createParents(ZookeeperSession session, String parent, Runnable then) {
     session.create(
@@ -156,7 +158,9 @@ final class ConditionalWrite {
                 () -> readBack(this::conflictOrReplaceMark)));
   }
 
-  /* The record is unchanged and yet the update was refused: only the mark was deleted. */
+  /*
+   * If the update was rejected although the record is unchanged, only the mark was deleted.
+   */
   private void conflictOrReplaceMark(Optional<Found> found) {
     if (isExpected(found)) {
       connection.whenConnected(call, this::replaceMark);
@@ -166,8 +170,8 @@ final class ConditionalWrite {
   }
 
   /*
-   * A new mark, made before the record is read, proves as much as the one it replaces: if it is
-   * still there when the update is checked, the record was not made again since it was read.
+   * A new mark that is created before the record is read is as good as the original: if it still
+   * exists when the update is checked, the record has not been recreated since the read.
    */
   private void replaceMark(ZookeeperSession session) {
     long id = nonces.getAsLong();
@@ -227,7 +231,10 @@ final class ConditionalWrite {
     session.commit(new WriteBatcher.Write(call, operations, value.length, then, refused));
   }
 
-  /* A session sees its own refusals: what it reads next is as new as what refused it. */
+  /*
+   * Needs no sync: a session's next read is at least as recent as the state that rejected its
+   * write.
+   */
   private void readBack(Consumer<Optional<Found>> then) {
     reader.read(call, path, then, this::end);
   }

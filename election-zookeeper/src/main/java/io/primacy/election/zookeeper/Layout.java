@@ -13,7 +13,7 @@ import java.util.HexFormat;
 record Layout(String root, String namespace) {
 
   String record(RecordKey key) {
-    return child(child(space(), key.kind()), key.name()).intern(); // Several tables keep it.
+    return child(child(space(), key.kind()), key.name()).intern(); // Several maps hold this path.
   }
 
   /** The parent of all records of this namespace. */
@@ -75,8 +75,8 @@ record Layout(String root, String namespace) {
     }
 
     /**
-     * Replaces the content of a znode that is too large to be read. It is too large for a record,
-     * too, so its reader refuses it.
+     * A placeholder for a znode that is too large to read. The placeholder exceeds the record size
+     * limit too, so whoever parses the record rejects it.
      */
     static Content unread(int length) {
       byte[] value = new byte[StoredRecord.MAX_BYTES + 1];

@@ -27,15 +27,15 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the znodes of a namespace that every client can change. A node with {@code acl = creator}
+ * Finds the znodes of a namespace that any client can modify. A node with {@code acl = creator}
  * restricts access to them.
  */
 /*
- * No node may lose access by this, whatever its credentials are and whenever it is restarted. Each
- * node with acl = creator therefore first adds its identity to the ACL of its own session record.
- * It restricts access only when each session record contains an identity that keeps access. In a
- * rolling restart, this is the last node. If two nodes start at once, at least one of them sees
- * both identities.
+ * Restricting access must never lock a node out, whatever its credentials are and whenever it is
+ * restarted. Each node with acl = creator therefore first adds its identity to the ACL of its own
+ * session record. It restricts access only when each session record contains an identity that
+ * keeps access. In a rolling restart, the last node to restart does this. If two nodes start at
+ * once, at least one of them sees both identities.
  *
  * Only the permissions of world:anyone are ever removed, so nodes with different settings do not
  * undo each other's changes. An ACL does not change the version of its record, so elections
@@ -43,15 +43,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class NamespaceAccess {
 
-  /** The names of more znodes could exceed the largest answer that ZooKeeper's client accepts. */
+  /** With more znodes, a list of their names could exceed the client's maximum response size. */
   static final int MAX_ZNODES = 8_000;
 
-  /** Limits the requests in flight, because renewals of the session wait behind them. */
+  /** Limits the requests in flight, because session renewals queue behind them. */
   private static final int MAX_IN_FLIGHT = 64;
 
   private static final ACL ANYONE = new ACL(Perms.ALL, Ids.ANYONE_ID_UNSAFE);
 
-  /** The server replaces this by the identities of the client that sets it. */
+  /** The server replaces this with the identities of the client that sets it. */
   private static final ACL THIS_NODE = new ACL(Perms.ALL, Ids.AUTH_IDS);
 
   private final ZookeeperConnection connection;
@@ -107,7 +107,7 @@ final class NamespaceAccess {
           cause instanceof KeeperException answer
               && !ZookeeperErrors.isConnectionLoss(answer.code());
       boolean tooManyZnodes = cause instanceof BackendException;
-      // The node repeats a failed check until it succeeds. That must not hide the other warning.
+      // The node retries a failed check until it succeeds. That must not hide the other warning.
       if (!tooManyZnodes && !(refused && expiry.isPresent())) {
         return call.completeExceptionally(explain(cause));
       }
@@ -151,8 +151,8 @@ final class NamespaceAccess {
   }
 
   /*
-   * Other namespaces may share the root, so a node does not restrict it. A client without the
-   * permission to read the ACL has no permission to change it either.
+   * Other namespaces may share the root, so a node does not restrict it. A client that may not
+   * read the ACL may not change it either.
    */
   private CompletableFuture<List<String>> checkRoot(ZooKeeper zooKeeper) {
     if (root.equals("/") || settings.get(ZookeeperSettings.ACL) == Access.OPEN) {
@@ -165,7 +165,7 @@ final class NamespaceAccess {
                 found.filter(ZnodeAcl::isOpen).isEmpty()
                     ? List.of()
                     : List.of(
-                        "Every client of ZooKeeper can change "
+                        "Any ZooKeeper client can change "
                             + root
                             + " (its ACL contains world:anyone), and so take the name of a new"
                             + " namespace. Run 'addauth' with the credentials of the nodes in"
@@ -185,7 +185,10 @@ final class NamespaceAccess {
         .toList();
   }
 
-  /* Without the permission "admin", a client sees only a part of each digest. */
+  /*
+   * Computes a znode's restricted ACL. Note that a client without the "admin" permission sees only
+   * part of each digest.
+   */
   private List<ACL> restricted(ZnodeAcl znode, Set<Id> writers) {
     List<ACL> restricted = new ArrayList<>(znode.acl);
     boolean open = restricted.removeIf(ZnodeAcl::letsAnyoneChange);
@@ -212,7 +215,7 @@ final class NamespaceAccess {
         .limit(1)
         .map(
             znode ->
-                "Every client of ZooKeeper can change "
+                "Any ZooKeeper client can change "
                     + znode.path
                     + " (its ACL contains world:anyone), and so appoint any leader. "
                     + advice)

@@ -9,17 +9,17 @@ import org.apache.zookeeper.OpResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets reads of one session share a request while many others have no answer. A node with many
- * elections reads them all when it starts, and a request costs a server far more than a read in it.
+ * Batches the reads of one session while many are outstanding. A node with many elections reads
+ * them all at startup, and a request costs a server far more than one more read within a request.
  */
 /*
- * The answer to a shared request has room for the largest records. But somebody else can have
- * written larger znodes, and then ZooKeeper's client closes the connection. So this session shares
- * nothing more after a shared request has failed as a whole.
+ * A batch is sized so that its response fits even with maximum-size records. But someone else may
+ * have written a larger znode, and then the ZooKeeper client closes the connection. So once a
+ * batch has failed as a whole, this session stops batching.
  */
 final class ReadBatcher {
 
-  /** Fewer reads are each sent at once, as a request of their own. */
+  /** With fewer outstanding reads than this, each is sent immediately as its own request. */
   static final int MANY = 32;
 
   /**
@@ -30,7 +30,7 @@ final class ReadBatcher {
   record Read(String path, Consumer<OpResult> answered) {}
 
   private final MultiSender sender;
-  private final int mostInRequest;
+  private final int maxBatchSize;
 
   // All guarded by this.
   private final List<Read> waiting = new ArrayList<>();
@@ -38,33 +38,35 @@ final class ReadBatcher {
   private boolean failed;
 
   /**
-   * @param mostInRequest how many of the largest records fit into an answer
+   * @param maxBatchSize how many maximum-size records fit into one response
    */
-  ReadBatcher(MultiSender sender, int mostInRequest) {
+  ReadBatcher(MultiSender sender, int maxBatchSize) {
     this.sender = sender;
-    this.mostInRequest = mostInRequest;
+    this.maxBatchSize = maxBatchSize;
   }
 
-  /** Returns whether it has taken the read; otherwise the caller sends it alone. */
+  /**
+   * Returns whether the read was added to a batch; otherwise the caller must send it separately.
+   */
   boolean offer(Read read) {
     List<Read> batch;
     synchronized (this) {
-      if (unanswered < MANY || failed || mostInRequest < 2) {
+      if (unanswered < MANY || failed || maxBatchSize < 2) {
         return false;
       }
       waiting.add(read);
-      batch = waiting.size() == mostInRequest ? takeWaiting() : List.of();
+      batch = waiting.size() == maxBatchSize ? takeWaiting() : List.of();
     }
     send(batch);
     return true;
   }
 
-  /** The caller has sent a read alone. */
+  /** Counts a read that the caller sent separately. */
   synchronized void sentAlone() {
     unanswered++;
   }
 
-  /** Such a read has ended. */
+  /** Called when a read that was sent separately has finished. */
   void endedAlone() {
     ended(1);
   }
@@ -104,7 +106,7 @@ final class ReadBatcher {
     }
     ended(batch.size());
     for (int i = 0; i < batch.size(); i++) {
-      // Whatever the reason: after this code, the reader tries again.
+      // Report any failure of the batch as a connection loss, which makes the reader retry.
       batch
           .get(i)
           .answered

@@ -69,8 +69,8 @@ final class RecordListing {
   }
 
   /*
-   * The namespaces of other applications can be closed to this client, which hides only them. If
-   * nothing else is found, the refusal is the answer: the store must not look empty.
+   * Other applications' namespaces may be unreadable for this client, and are skipped. If nothing
+   * else is found, the listing fails with that error, so that the store does not look empty.
    */
   private CompletableFuture<List<String>> children(String path) {
     CompletableFuture<List<String>> answer = new CompletableFuture<>();

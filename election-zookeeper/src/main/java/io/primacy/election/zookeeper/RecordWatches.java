@@ -18,30 +18,32 @@ import org.apache.zookeeper.Watcher.Event.EventType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives hints about changed records. Uses one ZooKeeper watch for each record, shared by all
- * listeners: a persistent one, or an ordinary one if the server supports no other. An ordinary
- * watch ends with the first change and is then set again.
+ * Notifies listeners that records may have changed. Uses one ZooKeeper watch for each record,
+ * shared by all listeners: a persistent one, or a one-time watch if the server has no persistent
+ * ones. A one-time watch is set again after each change.
  *
  * <p>A watch belongs to a session. When a session reconnects, ZooKeeper's client sets its watches
  * again but does not report missed changes, so each listener gets a hint. A new session needs new
  * watches, and each listener gets a hint when its watch is set.
  *
  * <p>A node that creates many elections would get an event for each of its own writes, which delays
- * its leaderships. So from {@link #MANY} records on, a new watch is set when a read has found its
- * record, when the session is idle, or after a second.
+ * its leaderships. So above {@link #MANY} records, a new watch is postponed until a read finds its
+ * record, the session is idle, or a second has passed.
  */
 final class RecordWatches {
 
   private static final Logger LOG = System.getLogger(RecordWatches.class.getName());
 
-  /** The first time until a refused watch is tried again. It doubles with each refusal. */
+  /** The initial delay before a refused watch is retried. It doubles with each refusal. */
   static final Duration FIRST_PAUSE = Duration.ofMillis(250);
 
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
 
   private static final int MANY = 32;
-  private static final Duration LOOK_EVERY = Duration.ofMillis(100); // Whether the session is idle.
-  private static final int MOST_LOOKS = 10;
+  private static final Duration IDLE_CHECK_INTERVAL =
+      Duration.ofMillis(100); // Between checks for an idle
+  // session.
+  private static final int MAX_IDLE_CHECKS = 10;
 
   /** The answer of a server whose watch manager supports no persistent watches. */
   private static final Code UNSUPPORTED = Code.MARSHALLINGERROR;
@@ -57,7 +59,7 @@ final class RecordWatches {
   private final Map<String, WatchedRecord> records = new HashMap<>(); // Guarded by lock.
   private @Nullable ZookeeperSession session; // Guarded by lock.
   private boolean persistent = true; // Until the connected server refuses it. Guarded by lock.
-  private boolean postpones; // Whether it will look for postponed watches. Guarded by lock.
+  private boolean postpones; // Whether a check for postponed watches is scheduled. Guarded by lock.
 
   RecordWatches(ZookeeperErrors errors, EventLoop loop) {
     this.errors = errors;
@@ -88,7 +90,7 @@ final class RecordWatches {
     synchronized (lock) {
       session = now;
       persistent = true;
-      boolean asked = false; // Whether this server supports persistent watches.
+      boolean asked = false; // Whether a request has probed this server for persistent watches.
       for (WatchedRecord record : records.values()) {
         if (record.watchedBy == now && (asked || !record.persistent)) {
           hinted.add(record);
@@ -101,7 +103,7 @@ final class RecordWatches {
     hinted.forEach(record -> hint(record, Hint.UNKNOWN));
   }
 
-  /** A read has found this record, so other nodes may use it. */
+  /** A read has found this record, so other nodes may be using it and its watch cannot wait. */
   void exists(String path) {
     synchronized (lock) {
       WatchedRecord record = records.get(path);
@@ -116,18 +118,18 @@ final class RecordWatches {
     record.postponed = true;
     if (!postpones) {
       postpones = true;
-      watchPostponedLater(MOST_LOOKS);
+      watchPostponedLater(MAX_IDLE_CHECKS);
     }
   }
 
-  private void watchPostponedLater(int looks) {
-    loop.schedule(LOOK_EVERY, () -> watchPostponed(looks - 1));
+  private void watchPostponedLater(int checks) {
+    loop.schedule(IDLE_CHECK_INTERVAL, () -> watchPostponed(checks - 1));
   }
 
-  private void watchPostponed(int looksLeft) {
+  private void watchPostponed(int checksLeft) {
     synchronized (lock) {
-      if (looksLeft > 0 && (session == null || session.isBusy())) {
-        watchPostponedLater(looksLeft);
+      if (checksLeft > 0 && (session == null || session.isBusy())) {
+        watchPostponedLater(checksLeft);
         return;
       }
       postpones = false;
@@ -190,7 +192,7 @@ final class RecordWatches {
         return;
       }
       if (unsupported) {
-        useOrdinaryWatches();
+        useOneTimeWatches();
         watch(record);
         return;
       }
@@ -205,13 +207,14 @@ final class RecordWatches {
   }
 
   /*
-   * Called with the lock held. If the session was connected to another server before, this one has
-   * also refused the persistent watches that the client has set again, without a message.
+   * Called with the lock held. If the session has moved here from another server, this server has
+   * also silently rejected the persistent watches that the client re-registered, so those are
+   * replaced too.
    */
-  private void useOrdinaryWatches() {
+  private void useOneTimeWatches() {
     if (persistent) {
       persistent = false;
-      LOG.log(Level.INFO, "The ZooKeeper server supports no persistent watches");
+      LOG.log(Level.INFO, "The ZooKeeper server does not support persistent watches");
       records.values().stream()
           .filter(record -> record.watchedBy != null && record.persistent)
           .forEach(this::watch);
@@ -282,9 +285,9 @@ final class RecordWatches {
     // All guarded by the lock of RecordWatches.
     private List<Listener> listeners = List.of(); // Replaced as a whole.
     private @Nullable ZookeeperSession watchedBy; // The session that has set the watch.
-    private boolean persistent; // The kind of this watch.
+    private boolean persistent; // Whether the watch is persistent or one-time.
     private boolean postponed;
-    private boolean retries; // After a refusal.
+    private boolean retries; // Whether a retry is scheduled after a refusal.
     private Duration pause = FIRST_PAUSE; // Before the next retry.
 
     WatchedRecord(String path) {

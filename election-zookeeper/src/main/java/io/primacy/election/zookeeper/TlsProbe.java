@@ -18,8 +18,8 @@ import org.apache.zookeeper.common.SSLContextAndOptions;
 import org.apache.zookeeper.common.X509Exception;
 
 /**
- * Finds out whether TLS prevents all connections. ZooKeeper's client only says that it is not
- * connected, also if a certificate has expired.
+ * Finds out whether a TLS problem is preventing connections. The ZooKeeper client only reports that
+ * it is not connected, even if the cause is an expired certificate.
  */
 record TlsProbe(Settings settings, ZKClientConfig config, Duration limit) {
 
@@ -55,17 +55,17 @@ record TlsProbe(Settings settings, ZKClientConfig config, Duration limit) {
       connected = true;
       socket.setSoTimeout(millis);
       socket.startHandshake();
-      // With TLS 1.3, a server refuses the certificate of a client after the handshake.
+      // With TLS 1.3, a server rejects a client certificate only after the handshake.
       socket.getInputStream().read();
       return Optional.empty();
     } catch (SSLException e) {
       return Optional.of(reason(e));
     } catch (SocketTimeoutException e) {
-      return Optional.empty(); // The server waits for a request, or it does not answer at all.
+      return Optional.empty(); // The server is waiting for a request, or is not responding.
     } catch (IOException e) {
-      // A server that closes the connection at once can take its reason with it.
+      // If the server closes the connection immediately, its TLS alert can be lost.
       return connected
-          ? Optional.of("ends connections with TLS. It may refuse the " + ownCertificate())
+          ? Optional.of("closes TLS connections. It may refuse the " + ownCertificate())
           : Optional.empty();
     }
   }

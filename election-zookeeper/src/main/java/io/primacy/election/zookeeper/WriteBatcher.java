@@ -19,12 +19,12 @@ import org.apache.zookeeper.OpResult;
  * however many writes it contains.
  *
  * A transaction takes effect completely or not at all. If the ensemble refuses one of several
- * writes, none has changed anything, and each is sent again alone, so that each gets its own
- * answer. A transaction without an answer may have taken effect and is never sent again.
+ * writes, none has changed anything, and each is retried separately, so that each gets its own
+ * answer. A transaction without an answer may have taken effect and is never retried.
  */
 final class WriteBatcher {
 
-  /** With only one, a write would wait for the round trip of the previous one. */
+  /** With only one in flight, each write would wait for the previous one's round trip. */
   static final int MAX_IN_FLIGHT = 2;
 
   static final int MAX_WRITES = 64;
@@ -35,7 +35,8 @@ final class WriteBatcher {
   /**
    * One write.
    *
-   * @param call the call that needs it; the write is not sent after the call has ended
+   * @param call the call that the write belongs to; the write is dropped if the call has already
+   *     ended
    * @param operations take effect together or not at all
    * @param bytes their approximate size
    */

@@ -15,7 +15,7 @@ import org.apache.zookeeper.data.Stat;
 /**
  * Reads records, and remembers the last version of each record that this process has seen.
  *
- * <p>A read that loses its connection, or that a busy server refuses, is repeated until the call
+ * <p>A read that loses its connection, or that a busy server refuses, is retried until the call
  * that needs it has ended. A read never returns a version older than the remembered one.
  */
 final class ZnodeReader {
@@ -42,7 +42,7 @@ final class ZnodeReader {
       };
 
   /**
-   * @param exists receives the path of each record that is found, before the reader does
+   * @param exists receives the path of each record that is found, before the caller gets the record
    */
   ZnodeReader(
       ZookeeperConnection connection,
@@ -64,7 +64,7 @@ final class ZnodeReader {
     new Read(call, path, false, then, failed).send();
   }
 
-  /** Reads a record that is at least as new as this call, also if the connected server lags. */
+  /** Reads a record's state as of this call or later, even if the connected server lags. */
   void readCurrent(
       CompletableFuture<?> call,
       String path,
@@ -74,8 +74,9 @@ final class ZnodeReader {
   }
 
   /*
-   * A znode can have grown since it was read. If it is too large for an answer, the client closes
-   * the connection, so a read without an answer counts as a sign of that.
+   * Returns what is known about a znode's size, and marks it as possibly too large until the read
+   * is answered. The znode may have grown, and an oversized response makes the client close the
+   * connection, so an unanswered read is taken as a sign of that.
    */
   private Size beginToRead(String path) {
     synchronized (versions) {
@@ -123,7 +124,7 @@ final class ZnodeReader {
   /** A record that was read. */
   record Found(StoredRecord stored, CachedVersion version) {}
 
-  /** One read, with its repetitions. */
+  /** One read, with its retries. */
   private final class Read {
 
     private final CompletableFuture<?> call;
@@ -198,7 +199,10 @@ final class ZnodeReader {
       return znode -> ifLatest(session, () -> answered(znode));
     }
 
-    /* The answer of an earlier session may be older than what the latest one has shown. */
+    /*
+     * Discards an answer from an earlier session, which may be older than what the latest session
+     * has seen.
+     */
     private void ifLatest(ZookeeperSession session, Runnable answered) {
       if (connection.isLatest(session)) {
         answered.run();

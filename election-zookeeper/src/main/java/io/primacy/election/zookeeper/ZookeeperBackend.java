@@ -108,8 +108,8 @@ final class ZookeeperBackend implements ElectionBackend {
   }
 
   /*
-   * ZooKeeper's client closes by waiting for its sending thread, which may sleep for up to a second
-   * before it reconnects.
+   * Closing the ZooKeeper client waits for its send thread, which may be sleeping for up to a
+   * second before it reconnects.
    */
   @Override
   public void close() {

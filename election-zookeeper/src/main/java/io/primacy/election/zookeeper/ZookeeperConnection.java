@@ -55,13 +55,13 @@ final class ZookeeperConnection {
   /** The time between two checks whether the server has confirmed the end of the session. */
   private static final Duration CLOSING_CHECK = Duration.ofMillis(2);
 
-  /** The time between two questions why there is no connection with TLS. */
+  /** The time between two TLS probes while there is no connection. */
   private static final Duration TLS_PROBE_INTERVAL = Duration.ofMinutes(1);
 
   private final String servers;
   private final Settings settings;
   private final String root;
-  private final Duration sessionTimeout; // As requested; a server may grant another one.
+  private final Duration sessionTimeout; // As requested; a server may grant a different one.
   private final Duration lease;
   private final TimeSource time;
   private final EventLoop loop;
@@ -140,9 +140,9 @@ final class ZookeeperConnection {
   }
 
   /*
-   * ZooKeeper's client does not replace a thread that ended with an error, but still accepts
-   * requests. Checks twice, because a client that is being closed ends its threads shortly before
-   * it reports that it is closed.
+   * The ZooKeeper client does not replace a thread that died with an error, yet it keeps accepting
+   * requests. This checks twice before it reports that, because a closing client stops its threads
+   * shortly before it reports that it is closed.
    */
   private void watchClient(boolean suspected) {
     boolean broken;
@@ -156,14 +156,16 @@ final class ZookeeperConnection {
               && requireNonNull(session).zooKeeper().getState().isAlive();
     }
     if (broken && suspected) {
-      throw new InternalError("A thread of ZooKeeper's client has ended with an error");
+      throw new InternalError("A ZooKeeper client thread has died with an error");
     }
     retryAuthentication();
     probeTls();
     loop.schedule(lease.dividedBy(4), () -> watchClient(broken));
   }
 
-  /* On a thread of its own, because it waits for the servers. */
+  /*
+   * Runs on its own thread, because it blocks while it waits for the servers.
+   */
   private void probeTls() {
     synchronized (lock) {
       long now = time.nanoTime();
@@ -188,9 +190,10 @@ final class ZookeeperConnection {
   }
 
   /*
-   * After a failed authentication, ZooKeeper's client ends for good. After a failed login, for
-   * example because the key server is down, it continues without credentials. Both may be
-   * temporary. Not repeated more often, because a server keeps each session until its timeout.
+   * After a failed authentication, the ZooKeeper client stops permanently. After a failed SASL
+   * login, for example because the Kerberos KDC is down, it continues without credentials. Both
+   * failures may be temporary, so this retries. It does not retry more often, because a server
+   * keeps each session until it times out.
    */
   private void retryAuthentication() {
     ZooKeeper client;
@@ -241,7 +244,7 @@ final class ZookeeperConnection {
     }
   }
 
-  /** Notes that a write has taken effect, which can have renewed the lease of this node. */
+  /** Notes that a write has committed, which may have renewed this node's lease. */
   void committed() {
     attempts.committed(time.nanoTime());
   }
@@ -256,7 +259,7 @@ final class ZookeeperConnection {
         return tlsProblem.get() + ".";
       }
       String state = usable ? "connected" : "not connected";
-      return "%s: %s for %d ms. Check that a majority of the servers runs and can be reached."
+      return "%s: %s for %d ms. Check that a majority of the servers are running and reachable."
           .formatted(servers, state, sinceLost().toMillis());
     }
   }
@@ -281,8 +284,8 @@ final class ZookeeperConnection {
   }
 
   /*
-   * After the server has confirmed the end of the session, the connection thread of ZooKeeper's
-   * client sleeps for 100 ms, and closing waits for it. An interrupt ends only this sleep.
+   * After the server has confirmed the end of the session, the ZooKeeper client's connection
+   * thread sleeps for 100 ms, and closing waits for it. The interrupt only cuts that sleep short.
    */
   private void endSleepOfClient() {
     synchronized (lock) {
@@ -370,7 +373,10 @@ final class ZookeeperConnection {
         + " start its key server. Still trying.";
   }
 
-  /* Each attempt to authenticate makes and ends a connection, which is not logged. */
+  /*
+   * Logs nothing while authentication is failing, because each attempt opens and closes a
+   * connection.
+   */
   private void logChange(boolean before, boolean connected, KeeperState state) {
     if (connected && !before) {
       if (!authenticationFailed) {
@@ -400,8 +406,9 @@ final class ZookeeperConnection {
   }
 
   /*
-   * A server grants 2 to 20 of its ticks, so a changed timeout reveals its tickTime. That matters
-   * because a server without contact to the others answers reads for tickTime x syncLimit.
+   * A server limits the timeout to between 2 and 20 ticks, so an adjusted timeout reveals its
+   * tickTime. That matters because a server that is cut off from the others keeps answering reads
+   * for tickTime x syncLimit.
    */
   static String timeoutWarning(Duration requested, Duration granted, Duration lease) {
     boolean raised = granted.compareTo(requested) > 0;
@@ -428,7 +435,10 @@ final class ZookeeperConnection {
     }
   }
 
-  /* An error on the loop ends all leadership of this node. ZooKeeper's threads only log it. */
+  /*
+   * Rethrows an error on the loop, where it ends all of this node's leaderships. ZooKeeper's
+   * threads would only log it.
+   */
   private void report(Error error) {
     loop.execute(
         () -> {
@@ -497,7 +507,7 @@ final class ZookeeperConnection {
         }
         retrySession(e);
         throw new IOException(
-            "No session with " + servers, e); // An error would end Curator's thread.
+            "No session with " + servers, e); // An Error would kill Curator's thread.
       }
       ZookeeperSession made =
           new ZookeeperSession(

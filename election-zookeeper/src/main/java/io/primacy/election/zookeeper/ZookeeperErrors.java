@@ -22,7 +22,9 @@ final class ZookeeperErrors {
           Code.SESSIONEXPIRED,
           Code.SESSIONMOVED);
 
-  /* The answers to a check of a znode without a version. */
+  /*
+   * The result codes of an unversioned check that went through the ensemble's transaction order.
+   */
   private static final Set<Code> ORDERED = EnumSet.of(Code.OK, Code.NONODE, Code.NOAUTH);
 
   private static final Set<Code> REFUSALS =
@@ -41,21 +43,23 @@ final class ZookeeperErrors {
   }
 
   /**
-   * Whether the same read can succeed soon: the connection has ended, or the server is too busy.
+   * Whether a retry of the read may succeed: the connection was lost, or the server is overloaded.
    */
   static boolean isTemporary(Code code) {
     return isConnectionLoss(code) || code == Code.THROTTLEDOP;
   }
 
   /**
-   * Whether this answer to a transaction that only checks a znode is part of the order of all
-   * transactions. A server gives other answers alone, for example THROTTLEDOP.
+   * Whether this result of a check-only transaction was ordered with all other transactions. A
+   * server returns other results, such as THROTTLEDOP, without consulting the ensemble.
    */
   static boolean isOrdered(Code code) {
     return ORDERED.contains(code);
   }
 
-  /** Logs all errors again: an error of the last connection may be new on this one. */
+  /**
+   * Resets the suppression of repeated errors, so that each is logged again on the new connection.
+   */
   void connected() {
     synchronized (logged) {
       logged.clear();

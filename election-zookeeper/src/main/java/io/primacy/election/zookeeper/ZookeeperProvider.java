@@ -10,7 +10,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** The provider {@code zookeeper}: keeps election records in a ZooKeeper ensemble. */
+/** The {@code zookeeper} provider, which keeps election records in a ZooKeeper ensemble. */
 public final class ZookeeperProvider implements ElectionProvider {
 
   @Override

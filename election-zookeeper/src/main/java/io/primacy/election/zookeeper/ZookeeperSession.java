@@ -24,21 +24,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * One session with the ensemble, from its first connection to its expiry.
  *
- * <p>Requests are queued and never block or repeat. Answers arrive in the order of the requests, on
+ * <p>Requests are queued and never block or retry. Answers arrive in the order of the requests, on
  * ZooKeeper's event thread. A request without an answer fails with {@link Code#CONNECTIONLOSS} or a
- * similar code. The event thread only logs exceptions of callbacks, so this class reports errors.
+ * similar code. The event thread only logs exceptions from callbacks, so this class reports errors.
  */
 /*
  * Within a session, a client cannot connect to a server that lags behind its last answer. A new
- * session has no such protection: its server may be older than that of the last session, because a
- * server can create local sessions without the others. Therefore, each session begins with a
- * transaction without effect, and reads count only after its answer. A server answers a transaction
- * when it has applied all earlier ones, which include everything that an earlier session has shown.
- * A sync is not sufficient, because it does not require a majority.
+ * session has no such protection: its server may lag behind the last session's, because a server
+ * can create local sessions without consulting the others. Therefore, each session begins with a
+ * no-op transaction, and reads count only after its answer. A server answers a transaction when it
+ * has applied all earlier ones, which include everything that an earlier session has seen. A sync
+ * is not sufficient, because it does not require a majority.
  */
 final class ZookeeperSession {
 
-  /** The most bytes that an answer has besides the data of a znode. */
+  /** An upper bound on a response's size, excluding the znode's data. */
   static final int METADATA = 1024;
 
   private final ZooKeeper zooKeeper;
@@ -71,8 +71,8 @@ final class ZookeeperSession {
   }
 
   /**
-   * ZooKeeper's client closes the connection when an answer has more bytes, and so all other calls
-   * fail, too.
+   * The maximum response size. A larger response makes the client close the connection, which fails
+   * all other calls too.
    */
   int largestAnswer() {
     return largestAnswer;
@@ -107,7 +107,7 @@ final class ZookeeperSession {
         List.of(Op.check(root, -1)),
         (rc, path, context, results) -> {
           Code code = ZookeeperErrors.code(rc);
-          // A refusal by the ensemble is sufficient, because it is part of the same order.
+          // A rejection by the ensemble is enough, because it is ordered like any transaction.
           if (ZookeeperErrors.isOrdered(code)) {
             caughtUp = true;
             then.run();
@@ -117,7 +117,7 @@ final class ZookeeperSession {
         });
   }
 
-  /** Reads the metadata of a znode, which tell how large its data are. */
+  /** Reads a znode's metadata, which includes the size of its data. */
   void readStat(String path, Consumer<Optional<Stat>> then, Consumer<Code> refused) {
     beginToCatchUp();
     reads.sentAlone();
@@ -159,7 +159,7 @@ final class ZookeeperSession {
         null);
   }
 
-  /** Reads together with others if there are many. Returns false if it does not. */
+  /** Adds the read to a batch if many reads are outstanding. Returns false if it was not added. */
   boolean readShared(String path, Consumer<Optional<Znode>> then, Consumer<Code> refused) {
     beginToCatchUp();
     return reads.offer(
@@ -230,7 +230,7 @@ final class ZookeeperSession {
   }
 
   /**
-   * Sets an ordinary watch, which reports only the next change.
+   * Sets a one-time watch, which reports only the next change.
    *
    * @param then receives the version that the record had when the watch was set, or {@link
    *     Hint#UNKNOWN} without a record
@@ -251,7 +251,8 @@ final class ZookeeperSession {
 
   /** Removes the watch of a path. A session has at most one watch for each path. */
   void unwatch(String path, Consumer<Code> refused) {
-    // The server keeps its watch when the client removes a single watcher.
+    // Remove all watches, because the server keeps its watch if the client removes just one
+    // watcher.
     zooKeeper.removeAllWatches(
         path, WatcherType.Any, true, (rc, asked, context) -> answer(rc, () -> {}, refused), null);
   }

@@ -35,9 +35,9 @@ import org.apache.zookeeper.data.Id;
 final class ZookeeperSettings {
 
   private static final String CONNECT_FORM =
-      "write host:port,host:port without spaces, with /path behind it for a chroot";
+      "write host:port,host:port without spaces, followed by /path for a chroot";
   private static final String PATH_FORM =
-      "write an absolute path without a slash at its end, for example /primacy";
+      "write an absolute path without a trailing slash, for example /primacy";
   private static final String ACCESS_FORM = "write open or creator";
   private static final String IDENTITIES_FORM =
       "write identities as ZooKeeper stores them, separated by commas, for example"
@@ -46,7 +46,7 @@ final class ZookeeperSettings {
   static final Setting<String> CONNECT =
       Setting.of(
           "connect",
-          "the ensemble, as host:port,host:port, with /path behind it for a chroot",
+          "the ensemble, as host:port,host:port, followed by /path for a chroot",
           CONNECT_FORM,
           ZookeeperSettings::connect);
 
@@ -93,7 +93,7 @@ final class ZookeeperSettings {
               "identities with full access to new znodes, with acl = creator",
               IDENTITIES_FORM,
               ZookeeperSettings::identities)
-          .secret() // The hash of a short password reveals it.
+          .secret() // A short password can be recovered from its hash.
           .withDefault(List.of());
 
   static final Setting<List<Id>> READERS =
@@ -206,10 +206,10 @@ final class ZookeeperSettings {
   }
 
   /*
-   * A client tries another server after two thirds of its session timeout without an answer. With
-   * half the lease as timeout, a leader has two thirds of the lease left to renew there. If
-   * calls may take longer than a third of the lease, the client must wait a little longer as well:
-   * the server answers in order, so it is silent during a slow write.
+   * The client moves to another server after two thirds of its session timeout without an answer.
+   * With a timeout of half the lease, a leader then has two thirds of the lease left to renew
+   * there. If the call timeout exceeds a third of the lease, the client must wait slightly longer
+   * too, because the server answers in order and so is silent during a slow write.
    */
   static Duration sessionTimeout(BackendContext context) {
     Duration lease = context.lease();
@@ -243,8 +243,8 @@ final class ZookeeperSettings {
   }
 
   /**
-   * Whether this client can access its records only after a login for SASL. Without a section for
-   * it in the JAAS configuration, the client is authenticated by its certificate.
+   * Whether this client needs a SASL login to access its records. If the JAAS configuration has no
+   * section for it, the client is authenticated by its certificate instead.
    */
   static boolean requiresLogin(Settings settings, ZKClientConfig config) {
     if (settings.get(ACL) == Access.OPEN
@@ -277,9 +277,9 @@ final class ZookeeperSettings {
     }
     if (settings.get(TLS) && settings.get(ENSEMBLE_TRACKER)) {
       throw new BackendException(
-          "election.zookeeper.ensemble-tracker does not work with tls: the configuration of the"
-              + " servers names only their ports without TLS. Set it to false, and list all servers"
-              + " in election.zookeeper.connect.");
+          "election.zookeeper.ensemble-tracker does not work with tls: the ensemble's"
+              + " configuration lists only the plaintext ports. Set it to false, and list all"
+              + " servers in election.zookeeper.connect.");
     }
     settings.find(TLS_KEYSTORE).ifPresent(ZookeeperSettings::requireShort);
     settings.find(TLS_TRUSTSTORE).ifPresent(ZookeeperSettings::requireShort);
@@ -296,7 +296,9 @@ final class ZookeeperSettings {
     }
   }
 
-  /* ZooKeeper's client would read all of it. */
+  /*
+   * Rejects an oversized file, which the ZooKeeper client would read in full.
+   */
   private static void requireShort(String file) {
     try {
       ShortFile.require(Path.of(file), TlsFiles.LARGEST);
@@ -353,7 +355,10 @@ final class ZookeeperSettings {
     };
   }
 
-  /* A certificate name contains commas, but never a word followed by a colon. */
+  /*
+   * Splits only at commas before "scheme:". A certificate's name contains commas too, but never
+   * followed by a word and a colon.
+   */
   private static List<Id> identities(String raw) {
     List<Id> identities = new ArrayList<>();
     for (String identity : raw.split(",\\s*(?=\\w+:)", -1)) {

@@ -122,9 +122,9 @@ final class LostConnectionTest {
       timer.assertEndedWith();
       assertThat(cause)
           .matches(
-              "Request 'write /primacy/test/elections/ledger' failed: no answer within 2000 ms;"
-                  + " 127.0.0.1:1: not connected for \\d+ ms. Check that a majority of the servers"
-                  + " runs and can be reached.");
+              "Request 'write /primacy/test/elections/ledger' failed: no answer within 2000"
+                  + " ms; 127.0.0.1:1: not connected for \\d+ ms. Check that a majority of the"
+                  + " servers are running and reachable.");
       assertThrows(ExecutionException.class, () -> read(nowhere, "ledger"));
     }
   }

@@ -139,7 +139,7 @@ final class NamespaceAccessTest {
   }
 
   private static String anyoneCanChange(String path) {
-    return "Every client of ZooKeeper can change "
+    return "Any ZooKeeper client can change "
         + path
         + " (its ACL contains world:anyone), and so appoint any leader. ";
   }
@@ -195,9 +195,9 @@ final class NamespaceAccessTest {
     try (var node = start("n1", CREATOR)) {
       assertEquals(
           List.of(
-              "Every client of ZooKeeper can change /primacy (its ACL contains world:anyone), and so"
-                  + " take the name of a new namespace. Run 'addauth' with the credentials of the"
-                  + " nodes in zkCli.sh, then 'setAcl /primacy auth::cdrwa'."),
+              "Any ZooKeeper client can change /primacy (its ACL contains world:anyone), and"
+                  + " so take the name of a new namespace. Run 'addauth' with the credentials of"
+                  + " the nodes in zkCli.sh, then 'setAcl /primacy auth::cdrwa'."),
           get(node.warnings("n1")));
     }
   }

@@ -50,9 +50,9 @@ final class ZookeeperSettingsTest {
         """
         election.zookeeper.acl = 'all': write open or creator.
         election.zookeeper.conect is not a setting. Closest: election.zookeeper.connect.
-        election.zookeeper.connect = '': write host:port,host:port without spaces, with /path behind \
-        it for a chroot.
-        election.zookeeper.root = 'primacy': write an absolute path without a slash at its end, for \
+        election.zookeeper.connect = '': write host:port,host:port without spaces, followed by /path \
+        for a chroot.
+        election.zookeeper.root = 'primacy': write an absolute path without a trailing slash, for \
         example /primacy."""
             .strip(),
         failure.getMessage());

@@ -132,7 +132,7 @@ class NodeConfigTest {
         List.of(
             "node.conf: election.node is missing (the name of this node, stable across restarts).",
             "node.conf: election.zookeeper.connect is missing (the ensemble, as host:port,host:port,"
-                + " with /path behind it for a chroot).",
+                + " followed by /path for a chroot).",
             "node.conf:3: election.nod is not a setting. Closest: election.node.",
             "node.conf:5: election.timing.leese is not a setting. Closest: election.timing.lease.",
             "node.conf:6: election.zookeeper.conect is not a setting. Closest:"
