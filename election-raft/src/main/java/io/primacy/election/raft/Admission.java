@@ -7,9 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Stores whether the votes of this voter count. A voter with an empty log may have lost entries
- * that it acknowledged. It is admitted when it has all entries of a leader that others have
- * elected. The file is next to the log, so that it is lost with it.
+ * Records whether this voter's votes count. A voter with an empty log may have lost entries that it
+ * acknowledged, so it is admitted only once it has caught up with a leader that the others elected.
+ * The marker file is stored next to the log, so that losing the log also loses the admission.
  */
 final class Admission {
 

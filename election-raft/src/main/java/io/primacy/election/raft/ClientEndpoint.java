@@ -9,13 +9,13 @@ import java.net.Socket;
 /** The address where a voter accepts clients. */
 record ClientEndpoint(String host, int port) {
 
-  /** The distance from the port that a voter uses for the other voters. */
+  /** The client port's offset from the port that voters use among themselves. */
   static final int PORT_OFFSET = 1;
 
   /**
-   * Reads {@code host:port}, where the host may be {@code [::1]}.
+   * Parses {@code host:port}, where the host may be {@code [::1]}.
    *
-   * @throws IllegalArgumentException when it is something else
+   * @throws IllegalArgumentException if the text has another form
    */
   static ClientEndpoint parse(String text) {
     VoterAddress at = VoterAddress.at("", text);
@@ -33,9 +33,9 @@ record ClientEndpoint(String host, int port) {
   /**
    * Opens a connection.
    *
-   * @throws ConnectException also if the socket has connected to itself. That happens when no
-   *     process listens on the port and the kernel chooses the same port as the local one. The
-   *     voter could then not use its port.
+   * @throws ConnectException if the connection is refused, or the socket has connected to itself.
+   *     That happens when no process listens on the port and the kernel chooses the same port as
+   *     the local one. The voter would then be unable to bind its port.
    */
   Socket connect(int timeoutMillis) throws IOException {
     Socket socket = new Socket();
@@ -43,7 +43,7 @@ record ClientEndpoint(String host, int port) {
       socket.connect(address(), timeoutMillis);
       if (socket.getLocalSocketAddress().equals(socket.getRemoteSocketAddress())) {
         socket.setSoLinger(true, 0); // Otherwise the port stays in use for a minute.
-        throw new ConnectException("Connection refused (it reached itself)");
+        throw new ConnectException("Connection refused (the socket connected to itself)");
       }
       return socket;
     } catch (IOException e) {

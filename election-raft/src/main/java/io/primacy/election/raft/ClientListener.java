@@ -31,18 +31,18 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accepts clients of a voter. Limits their number and their memory; one address can use at most
- * half of both.
+ * Accepts a voter's clients, and limits their number and memory. One address can use at most half
+ * of each limit.
  */
 final class ClientListener implements AutoCloseable {
 
   private static final Logger LOG = System.getLogger(ClientListener.class.getName());
 
   /** Each client uses two threads. */
-  private static final int MOST_CLIENTS = 1000;
+  private static final int MAX_CLIENTS = 1000;
 
   /** For unanswered requests and unsent answers. */
-  private static final long MOST_MEMORY =
+  private static final long MAX_MEMORY =
       Math.min(32 * 1024 * 1024, Runtime.getRuntime().maxMemory() / 8);
 
   private static final int BACKLOG = 100;
@@ -109,7 +109,7 @@ final class ClientListener implements AutoCloseable {
     try {
       listening.close();
     } catch (IOException e) {
-      LOG.log(Level.DEBUG, "Not closed: " + e);
+      LOG.log(Level.DEBUG, "Could not close the socket: " + e);
     }
     conversations.forEach(ClientConnection::close);
   }
@@ -162,7 +162,7 @@ final class ClientListener implements AutoCloseable {
 
   private synchronized Share join(InetAddress address) throws IOException {
     Usage same = usage.computeIfAbsent(address, key -> new Usage());
-    if (total.clients >= MOST_CLIENTS || same.clients >= MOST_CLIENTS / 2) {
+    if (total.clients >= MAX_CLIENTS || same.clients >= MAX_CLIENTS / 2) {
       throw new IOException(
           "there are "
               + total.clients
@@ -175,12 +175,12 @@ final class ClientListener implements AutoCloseable {
     return new Share(address, same);
   }
 
-  /** The memory of one client. Thread-safe. */
+  /** One client's share of the memory budget. Thread-safe. */
   private final class Share implements Wire.Memory {
 
     private final InetAddress address;
     private final Usage same;
-    private long used; // Guarded by the listener, like the others.
+    private long used; // Guarded by the listener, like the other counters.
     private boolean ended;
 
     Share(InetAddress address, Usage same) {
@@ -191,7 +191,7 @@ final class ClientListener implements AutoCloseable {
     @Override
     public boolean take(int bytes) {
       synchronized (ClientListener.this) {
-        if (ended || total.memory + bytes > MOST_MEMORY || same.memory + bytes > MOST_MEMORY / 2) {
+        if (ended || total.memory + bytes > MAX_MEMORY || same.memory + bytes > MAX_MEMORY / 2) {
           return false;
         }
         add(bytes);
@@ -232,19 +232,19 @@ final class ClientListener implements AutoCloseable {
   }
 
   /**
-   * Logs who changes elections. Renewals of sessions are not logged, and only a limited number of
-   * changes in a minute, so that a faulty client cannot fill the log. Thread-safe.
+   * Logs who changes elections. Session renewals are not logged, and the rest is rate-limited so
+   * that a faulty client cannot flood the log. Thread-safe.
    */
   static final class AuditLog {
 
     private static final Logger AUDIT = System.getLogger("primacy.audit"); // Shown by default.
-    private static final int MOST_CHANGES = 100; // In one minute.
+    private static final int MAX_CHANGES = 100; // In one minute.
     private static final long MINUTE = TimeUnit.MINUTES.toNanos(1);
 
     private final String client;
     private final LongSupplier nanoTime;
     private long since; // Guarded by this.
-    private int changes; // Since then. Guarded by this.
+    private int changes; // In the current minute. Guarded by this.
 
     AuditLog(String client, LongSupplier nanoTime) {
       this.client = client;
@@ -263,20 +263,20 @@ final class ClientListener implements AutoCloseable {
       synchronized (this) {
         long now = nanoTime.getAsLong();
         if (now - since >= MINUTE) {
-          int omitted = changes - MOST_CHANGES;
+          int omitted = changes - MAX_CHANGES;
           message += omitted > 0 ? " (" + omitted + " earlier changes were not logged)" : "";
           since = now;
           changes = 0;
         }
         changes++;
-        if (changes > MOST_CHANGES + 1) {
+        if (changes > MAX_CHANGES + 1) {
           return;
         }
-        if (changes > MOST_CHANGES) {
+        if (changes > MAX_CHANGES) {
           message =
               client
                   + " made "
-                  + MOST_CHANGES
+                  + MAX_CHANGES
                   + " changes in a minute. The log omits its changes until the minute is over";
         }
       }
@@ -287,16 +287,13 @@ final class ClientListener implements AutoCloseable {
   /** The voter's side of the connection to a client. */
   static final class ClientConnection {
 
-    /**
-     * A client that is silent for this time is disconnected: a working one regularly asks for the
-     * state.
-     */
+    /** A client that is silent for this long is disconnected; a healthy one pings regularly. */
     private static final int LONGEST_SILENCE_MILLIS = 30_000;
 
-    /** The number of unanswered calls of one client. */
-    private static final int MOST_CALLS = 2 * RemoteStore.MOST_CALLS;
+    /** The maximum number of unanswered calls per client. */
+    private static final int MAX_CALLS = 2 * RemoteStore.MAX_CALLS;
 
-    private static final int MEMORY_OF_A_CALL = 512; // In addition to its frame.
+    private static final int MEMORY_PER_CALL = 512; // In addition to its frame.
 
     private final ClientService voter;
     private final Socket connection;
@@ -309,12 +306,12 @@ final class ClientListener implements AutoCloseable {
     private final Map<String, Registration> watches = new HashMap<>(); // Used by one thread only.
     private final Map<Long, CompletableFuture<?>> calls =
         new LinkedHashMap<>(); // Guarded by itself.
-    private long callsEver; // Used by one thread only.
+    private long nextCallNumber; // Used by one thread only.
 
     /**
      * @param socket the connection
-     * @param connection the same, or with TLS the plain connection below it
-     * @param memory the memory of this client, which ends with the connection
+     * @param connection the underlying plain socket; the same as {@code socket} without TLS
+     * @param memory this client's memory budget, released when the connection closes
      * @param writeRefused receives the reason for each refused write
      */
     ClientConnection(
@@ -404,25 +401,27 @@ final class ClientListener implements AutoCloseable {
           Registration watch = watches.remove(path);
           if (watch != null) {
             watch.close();
-            memory.give(path.length() + MEMORY_OF_A_CALL);
+            memory.give(path.length() + MEMORY_PER_CALL);
           }
         }
-        default -> throw new ProtocolException("it sent " + frame.kind() + ", as only voters do");
+        default ->
+            throw new ProtocolException(
+                "it sent " + frame.kind() + ", which only a voter may send");
       }
     }
 
     private static String path(DataInputStream in) throws IOException {
       String path = in.readUTF();
       if (!Command.isPath(path)) {
-        throw new ProtocolException("it asked for a record with an impossible name");
+        throw new ProtocolException("it asked for a record with an invalid name");
       }
       return path;
     }
 
     private void read(long call, String path, long floor) throws IOException {
-      take(path.length() + MEMORY_OF_A_CALL);
+      take(path.length() + MEMORY_PER_CALL);
       CompletableFuture<ReplicatedRecords.Reading> reading = voter.read(path, floor);
-      keep(reading, path.length() + MEMORY_OF_A_CALL);
+      keep(reading, path.length() + MEMORY_PER_CALL);
       reading.thenAccept(
           found ->
               wire.send(
@@ -444,10 +443,10 @@ final class ClientListener implements AutoCloseable {
         tellOutcome(id, null, BackendException.refused(reason));
         return;
       }
-      take(path.length() + value.length + MEMORY_OF_A_CALL);
+      take(path.length() + value.length + MEMORY_PER_CALL);
       CompletableFuture<WriteResult> write =
           voter.writeForClient(Command.write(id, path, expected, value).by(author));
-      keep(write, path.length() + value.length + MEMORY_OF_A_CALL);
+      keep(write, path.length() + value.length + MEMORY_PER_CALL);
       write.whenComplete(
           (applied, error) -> {
             if (applied != null && applied.changed()) {
@@ -486,7 +485,7 @@ final class ClientListener implements AutoCloseable {
 
     private void watch(String path) throws IOException {
       if (!watches.containsKey(path)) {
-        take(path.length() + MEMORY_OF_A_CALL);
+        take(path.length() + MEMORY_PER_CALL);
         watches.put(path, voter.watch(path, version -> hint(path, version)));
       }
       hint(path, Hint.UNKNOWN);
@@ -516,15 +515,15 @@ final class ClientListener implements AutoCloseable {
     }
 
     /*
-     * A client does not report calls that it has given up. If there are too many calls, the oldest
-     * ones are cancelled.
+     * Tracks a call. Clients do not report calls that they have abandoned, so if there are too
+     * many, the oldest is cancelled.
      */
     private void keep(CompletableFuture<?> call, int taken) {
-      long number = callsEver++;
+      long number = nextCallNumber++;
       CompletableFuture<?> eldest = null;
       synchronized (calls) {
         calls.put(number, call);
-        if (calls.size() > MOST_CALLS) {
+        if (calls.size() > MAX_CALLS) {
           eldest = calls.values().iterator().next();
         }
       }

@@ -12,24 +12,24 @@ interface ClientService {
   /** Reads a record after the replica has reached a version. */
   CompletableFuture<ReplicatedRecords.Reading> read(String path, long floor);
 
-  /** Writes a record. Such writes are refused earlier than those of this process. */
+  /** Writes a record. Under load, client writes are refused sooner than this process's own. */
   CompletableFuture<WriteResult> writeForClient(Command write);
 
-  /** The reason why it does not work, or the voters that it sees, as a part of a sentence. */
+  /** A clause for error messages: why this voter is not serving, or which voters it sees. */
   String state();
 
   /** The highest version in the replica. */
   long counter();
 
   /**
-   * Tells a listener whether reads are answered, at once and after each change. The listener must
-   * not wait.
+   * Tells a listener whether reads are being served, immediately and after each change. The
+   * listener must not block.
    */
   Registration whenOpen(Consumer<Boolean> listener);
 
   /** Whether reads are answered. */
   boolean isOpen();
 
-  /** Registers a hint, which must not wait. */
+  /** Registers a hint, which must not block. */
   Registration watch(String path, Hint hint);
 }

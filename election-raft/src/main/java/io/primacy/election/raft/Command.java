@@ -11,12 +11,12 @@ import java.util.zip.CRC32C;
 import org.jgroups.protocols.raft.LogEntry;
 
 /**
- * The command in an entry of the log: a conditional write, or a barrier, which changes nothing.
+ * The command in a log entry: a conditional write, or a barrier, which changes nothing.
  *
  * <p>Encoded as: {@linkplain Formats format}, kind, request id, expected version, author, path,
  * value, and a CRC32C of all bytes before it. Format 1 has no author.
  *
- * @param author the name in the certificate of the client; empty without a certificate
+ * @param author the name in the client's certificate; empty without a certificate
  */
 @SuppressWarnings("ArrayRecordComponent") // The value is opaque and never modified.
 record Command(Kind kind, RequestId id, String author, String path, long expected, byte[] value) {
@@ -81,12 +81,12 @@ record Command(Kind kind, RequestId id, String author, String path, long expecte
     return out.array();
   }
 
-  /** The format of a command, also if it is not known here; 1 if the bytes are damaged. */
+  /** A command's format, even if this release does not know it; 1 if the bytes are damaged. */
   static int format(byte[] bytes, int offset, int length) {
     return isWhole(bytes, offset, length) ? bytes[offset] : 1;
   }
 
-  /** The same for an entry of the log; 1 if it has no command. */
+  /** The format of a log entry's command; 1 if it has none. */
   static int format(LogEntry entry) {
     return entry.internal() ? 1 : format(entry.command(), entry.offset(), entry.length());
   }
@@ -127,7 +127,7 @@ record Command(Kind kind, RequestId id, String author, String path, long expecte
     return new String(bytes, StandardCharsets.UTF_8);
   }
 
-  /** Whether the checksum is right. */
+  /** Whether the checksum matches. */
   static boolean isWhole(byte[] bytes, int offset, int length) {
     return length > CHECKSUM
         && ByteBuffer.wrap(bytes, offset, length).getInt(offset + length - CHECKSUM)

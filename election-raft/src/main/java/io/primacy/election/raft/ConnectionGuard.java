@@ -26,16 +26,15 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits the cost of a connection before the other side is identified. Each connection is checked
- * on its own thread and within a time limit, so a slow one does not delay others. The number of
- * concurrent checks is limited for each address, and in total for addresses of other machines than
- * members.
+ * Limits what an unauthenticated connection can cost. Each connection is checked on its own thread
+ * and with a timeout, so a slow one does not delay others. Concurrent checks are limited per
+ * address, and there is also a total limit from which members' addresses are exempt.
  */
 final class ConnectionGuard {
 
   private static final Logger LOG = System.getLogger(ConnectionGuard.class.getName());
-  private static final int MOST_CHECKS = 128;
-  private static final int MOST_CHECKS_PER_ADDRESS = 32;
+  private static final int MAX_CHECKS = 128;
+  private static final int MAX_CHECKS_PER_ADDRESS = 32;
   private static final int PAUSE_MILLIS = 100;
 
   private final List<String> hosts;
@@ -60,10 +59,10 @@ final class ConnectionGuard {
 
     /**
      * Runs on the connection's thread, after the TLS handshake. The connection is closed when the
-     * time limit is over.
+     * timeout expires.
      *
      * @param socket the connection
-     * @param connection the same, or with TLS the plain connection below it
+     * @param connection the underlying plain socket; the same as {@code socket} without TLS
      * @return runs next on that thread, without a time limit
      * @throws IOException with the reason if the other side is refused
      */
@@ -73,7 +72,7 @@ final class ConnectionGuard {
   /**
    * @param tls required for each connection if present
    * @param limit for the TLS handshake and the greeting together
-   * @param loop closes a socket when its time is over
+   * @param loop closes a socket when its timeout expires
    */
   ConnectionGuard(
       Collection<VoterAddress> members, Optional<RaftTls> tls, Duration limit, EventLoop loop) {
@@ -94,7 +93,8 @@ final class ConnectionGuard {
     while (true) {
       try {
         check(source.accept(), greeting);
-      } catch (IOException | RuntimeException | Error e) { // This thread is never replaced.
+      } catch (IOException | RuntimeException | Error e) { // Catch everything, because nothing
+        // would restart this thread.
         if (listening.isClosed()) {
           return e instanceof IOException ended ? ended : new IOException(e);
         }
@@ -103,7 +103,10 @@ final class ConnectionGuard {
     }
   }
 
-  /* For example, a process with too many open files fails thousands of times in a second. */
+  /*
+   * Backs off after a failed accept. A process with too many open files, for example, would
+   * otherwise fail thousands of times per second.
+   */
   private void pauseAfter(Throwable failure) {
     try {
       LOG.log(Level.DEBUG, "A connection was not accepted: " + failure);
@@ -111,7 +114,7 @@ final class ConnectionGuard {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException | Error e) {
-      // Logging fails, too.
+      // Logging can fail for the same reason; keep accepting.
     }
   }
 
@@ -161,7 +164,7 @@ final class ConnectionGuard {
       next = greeting.greet(tls.isPresent() ? tls.get().accept(socket) : socket, socket);
     } catch (IOException | RuntimeException e) {
       if (e instanceof EOFException || e.getCause() instanceof EOFException) {
-        close(socket); // Only a check whether the port is open, as voters do.
+        close(socket); // Just a port probe, such as voters make; not worth logging.
       } else {
         refuse(socket, e);
       }
@@ -177,7 +180,7 @@ final class ConnectionGuard {
   private synchronized boolean begin(InetAddress from) {
     int total = checks.values().stream().mapToInt(Integer::intValue).sum();
     int same = checks.getOrDefault(from, 0);
-    if (same >= MOST_CHECKS_PER_ADDRESS || (total >= MOST_CHECKS && !members.contains(from))) {
+    if (same >= MAX_CHECKS_PER_ADDRESS || (total >= MAX_CHECKS && !members.contains(from))) {
       return false;
     }
     checks.put(from, same + 1);
@@ -208,7 +211,7 @@ final class ConnectionGuard {
       try {
         members.addAll(List.of(InetAddress.getAllByName(host)));
       } catch (UnknownHostException e) {
-        LOG.log(Level.DEBUG, "The member host " + host + " has no address now");
+        LOG.log(Level.DEBUG, "The member host " + host + " cannot be resolved at the moment");
       }
     }
     return members;
@@ -226,7 +229,7 @@ final class ConnectionGuard {
     try {
       socket.close();
     } catch (IOException e) {
-      LOG.log(Level.DEBUG, "Not closed: " + e);
+      LOG.log(Level.DEBUG, "Could not close the socket: " + e);
     }
   }
 }

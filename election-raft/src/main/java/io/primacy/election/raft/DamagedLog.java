@@ -14,7 +14,8 @@ final class DamagedLog {
             + directory
             + " is damaged: "
             + how
-            + ". Nothing was changed. While the other voters run, start this one with an empty directory;"
-            + " it then gets everything from them. See docs/stores/raft.md.");
+            + ". Nothing was changed. While the other voters are running, start this one with"
+            + " an empty directory; it then gets everything from them. See"
+            + " docs/stores/raft.md.");
   }
 }

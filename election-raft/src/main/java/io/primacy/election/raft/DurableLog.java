@@ -22,11 +22,11 @@ import org.jgroups.protocols.raft.PersistentState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A voter's log on disk. It replaces the library's {@code FileBasedLog} and has the same format.
- * The library ignores partial writes and failed syncs.
+ * A voter's log on disk. It has the same format as the library's {@code FileBasedLog}, and replaces
+ * it because that class ignores partial writes and failed syncs.
  *
- * <p>Here a method returns when everything is written completely and synced. Only the commit index
- * is not synced, because a leader sends it again. After the first failed write, the log refuses all
+ * <p>Here, a method returns only once everything is written and synced. Only the commit index is
+ * not synced, because a leader sends it again. After the first failed write, the log refuses all
  * others: its state in memory may differ from the disk, so the voter must not take part any more.
  *
  * <p>Uses {@code java.io} instead of file channels: the library interrupts its threads when roles
@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 final class DurableLog implements Log {
 
   /**
-   * The number of zeros after the last entry. Because of them, most entries do not change the size
-   * of the file.
+   * The number of zero bytes preallocated after the last entry, so that most appends do not change
+   * the file's size.
    */
   private static final int AHEAD = 16 * 1024;
 
@@ -45,7 +45,7 @@ final class DurableLog implements Log {
   private final RandomAccessFile metadataFile;
   private volatile Consumer<String> onFailure = why -> {};
 
-  // All below is guarded by this.
+  // All fields below are guarded by this.
   private final List<Long> positions = new ArrayList<>();
   private RandomAccessFile entries;
   private Metadata metadata;
@@ -96,15 +96,14 @@ final class DurableLog implements Log {
     byte[] snapshot = SnapshotFile.read(directory);
     if (snapshot != null) {
       DataInputStream in = new DataInputStream(new ByteArrayInputStream(snapshot));
-      new PersistentState()
-          .readFrom(in); // The members, which are read from the configuration instead.
+      new PersistentState().readFrom(in); // Skip the member list; it comes from the configuration.
       machine.records().readFrom(in);
     } else {
       machine.records().clear();
     }
     long done = machine.records().index();
     if (done > commitIndex() && metadata.hasChecksum()) {
-      // The process ended while it replaced its log by a leader's snapshot.
+      // The process died while it was replacing its log with a leader's snapshot.
       LogEntry last = get(lastAppended());
       reinitializeTo(done, new LogEntry(last == null ? 1 : last.term(), null));
     }
@@ -215,7 +214,8 @@ final class DurableLog implements Log {
 
   private void replaceEntries(byte[] content) throws IOException {
     if (!entries.getFD().valid()) {
-      throw new IOException("The log is closed"); // The next voter may already use the directory.
+      throw new IOException("The log is closed"); // A restarted voter may already be using the
+      // directory.
     }
     DataDirectory.replace(directory, LogFile.ENTRIES, content);
     entries.close();
@@ -341,8 +341,8 @@ final class DurableLog implements Log {
     byte[] bytes = SnapshotFile.encode(content);
     write(
         () -> {
-          // If the snapshot is newer than the commit index, it is a leader's that has not replaced
-          // the log yet.
+          // Sync the commit index first. On restart, a snapshot ahead of the commit index is taken
+          // to be a leader's snapshot that has not yet replaced the log.
           metadataFile.getFD().sync();
           DataDirectory.replace(directory, SnapshotFile.NAME, bytes);
         });
@@ -433,7 +433,7 @@ final class DurableLog implements Log {
     return ended(unwritable(directory + ": " + cause.getMessage()), cause);
   }
 
-  /** Says that the log cannot be written, and what to do. */
+  /** The error message for a log that cannot be written, with the remedy. */
   static String unwritable(String cause) {
     return "its log could not be written ("
         + cause

@@ -11,12 +11,13 @@ import org.jgroups.util.Util;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The formats of the commands in the log and of snapshots. Both have the same number, and a voter
- * reads all formats up to its newest one.
+ * The formats of the commands in the log and of snapshots. Both share one format number, and a
+ * voter reads all formats up to its newest one.
  *
- * <p>A voter announces its newest format in the address with which it joins the others. So the
- * announcement ends with the process, and a voter that returns with another version announces
- * another format. Nothing else is stored: the log itself shows whether a format is in use.
+ * <p>A voter announces its newest format in the address with which it joins the others. The
+ * announcement therefore lasts only as long as the process, and a voter that restarts with a
+ * different release announces that release's format. Nothing else is stored: the log itself shows
+ * whether a format is in use.
  *
  * <p>A new format needs a higher {@link #NEWEST}, and code in {@link Command} and {@link
  * ReplicatedRecords} that writes what is new only from this format on. A new kind of command is a
@@ -27,7 +28,10 @@ final class Formats {
   /** The newest format that this version reads. */
   static final int NEWEST = 2;
 
-  /** The newest format that voters read which announce nothing: those without this class. */
+  /**
+   * The newest format that is readable by voters that announce nothing, that is, by releases that
+   * predate this class.
+   */
   static final int UNANNOUNCED = 2;
 
   private static final byte[] ANNOUNCEMENT = Util.stringToBytes("format");
@@ -36,9 +40,9 @@ final class Formats {
 
   /**
    * The format of the next command: the newest one that all voters have announced. A voter that is
-   * not connected can return with an earlier version, so no format newer than {@link #UNANNOUNCED}
-   * comes into use without it. A format that is in use stays in use, because each voter must read
-   * it anyway.
+   * not connected could come back with an earlier release, so no format newer than {@link
+   * #UNANNOUNCED} is adopted while it is away. A format that is in use stays in use, because each
+   * voter must read it anyway.
    *
    * @param inUse the newest format of all applied commands
    * @param voters the names of all voters
@@ -74,8 +78,9 @@ final class Formats {
   }
 
   /**
-   * Whether a voter may receive the log. One that announces nothing would skip the commands in a
-   * newer format, and confirm them. Others stop.
+   * Whether a voter may receive the log. One that announces nothing would skip commands in a newer
+   * format but still acknowledge them. A voter that does announce a format stops at such a command,
+   * which is safe.
    *
    * @param inUse the newest format of all applied commands
    */
@@ -87,7 +92,7 @@ final class Formats {
     return format >= 1 && format <= newest;
   }
 
-  /** Says that something has an unknown format, and what to do. */
+  /** The error message for an unknown format, with the remedy. */
   static String unknown(String what, int format) {
     return what
         + " has format "

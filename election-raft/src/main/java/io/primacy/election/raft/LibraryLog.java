@@ -7,8 +7,8 @@ import org.jgroups.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the log messages of JGroups to the system logger. Lowers their level, because most
- * warnings only report that a voter is away.
+ * Forwards JGroups log messages to the system logger. Lowers their level, because most warnings
+ * only report that a voter is down.
  */
 final class LibraryLog implements Log {
 

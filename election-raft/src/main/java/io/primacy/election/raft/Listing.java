@@ -14,9 +14,9 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * Lists the paths of all records, one page after the other. A page is read like a record, so the
- * protocol needs no new message: a voter of an earlier release answers that there is no such
- * record. Records are never deleted and keep their order, so a page can begin at a position.
+ * Lists the paths of all records, page by page. A page is read like a record, so the protocol needs
+ * no new message: a voter of an earlier release answers that there is no such record. Records are
+ * never deleted and keep their order, so a page can begin at a position.
  */
 final class Listing {
 
@@ -25,7 +25,7 @@ final class Listing {
 
   private Listing() {}
 
-  /** The path of the page that begins after so many records. */
+  /** The path of the page that starts at this position. */
   static String place(int position) {
     return PLACE + position;
   }
@@ -34,7 +34,7 @@ final class Listing {
     return path.startsWith(PLACE) && PAGE.matcher(path).matches();
   }
 
-  /** As many paths as fit into a record, one on each line; none after the last one. */
+  /** As many paths as fit into a record, one per line. The page after the last path is empty. */
   static StoredRecord page(String place, Collection<String> paths) {
     int position = Integer.parseInt(place.substring(PLACE.length()));
     ByteArrayOutputStream page = new ByteArrayOutputStream();

@@ -24,7 +24,7 @@ final class LogApplier implements StateMachine {
   private volatile long next;
   private volatile boolean complete = true;
 
-  /** Receives changes of the records. Called on the library's thread, so it must not wait. */
+  /** Receives changes of the records. Called on the library's thread, so it must not block. */
   interface Listener {
     void applied(WriteResult applied);
 
@@ -46,12 +46,12 @@ final class LogApplier implements StateMachine {
     next = index;
   }
 
-  /** False after an error interrupted {@link #apply}. The records may then be wrong. */
+  /** False if an error has interrupted {@link #apply}, in which case the records may be wrong. */
   boolean isComplete() {
     return complete;
   }
 
-  /** The records were read from the log again, so they are correct. */
+  /** Called once the records have been rebuilt from the log, which makes them correct again. */
   void markComplete() {
     complete = true;
   }
@@ -64,7 +64,7 @@ final class LogApplier implements StateMachine {
     if (entry.internal() || entry.length() == 0) {
       records.skip(index);
     } else {
-      applyTotally(index, entry.command(), entry.offset(), entry.length());
+      applyOrSkip(index, entry.command(), entry.offset(), entry.length());
     }
   }
 
@@ -73,7 +73,7 @@ final class LogApplier implements StateMachine {
     long index = next;
     if (index > records.index()) {
       complete = false;
-      WriteResult applied = applyTotally(index, data, offset, length);
+      WriteResult applied = applyOrSkip(index, data, offset, length);
       if (applied != null) {
         listener.applied(applied);
       }
@@ -93,7 +93,7 @@ final class LogApplier implements StateMachine {
     records.writeTo(out);
   }
 
-  private @Nullable WriteResult applyTotally(long index, byte[] data, int offset, int length) {
+  private @Nullable WriteResult applyOrSkip(long index, byte[] data, int offset, int length) {
     int format = Command.format(data, offset, length);
     if (!Formats.isKnown(format, records.newest())) {
       throw new IllegalStateException(Formats.unknown("Entry " + index + " of the log", format));

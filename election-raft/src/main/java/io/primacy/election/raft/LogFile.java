@@ -44,11 +44,11 @@ final class LogFile {
 
   /**
    * Makes a log ready to be opened: checks it, and drops an incomplete entry at its end. Such an
-   * entry was never acknowledged, because that happens after it is written.
+   * entry was never acknowledged, because entries are acknowledged only after they are written.
    *
    * @param newest the newest {@linkplain Formats format} that this voter reads
    * @throws BackendException if it is damaged in another way, or a later version has written a part
-   *     of it; nothing was changed then
+   *     of it; nothing is changed in that case
    */
   static void recover(Path directory, int newest) {
     Path entries = directory.resolve(ENTRIES);
@@ -140,7 +140,9 @@ final class LogFile {
     return header && (length == 0 || Command.isWhole(array, at + HEADER, length));
   }
 
-  /* Also if it is not committed here, because this voter may have acknowledged it. */
+  /*
+   * Applies to uncommitted entries too, because this voter may have acknowledged them.
+   */
   private void requireKnownAt(int at) {
     int format = Command.format(entry(bytes.slice(at, totalAt(bytes, at))));
     if (!Formats.isKnown(format, newest)) {
@@ -149,7 +151,10 @@ final class LogFile {
     }
   }
 
-  /* Whether nothing that looks like a later entry follows: then it is the end that was cut off. */
+  /*
+   * Checks that no intact entry follows the unreadable one. Only then is it a torn write at the
+   * end of the log rather than corruption.
+   */
   private void requireEndFrom(int at) {
     for (int next = at + 1; next < bytes.limit() - HEADER; next++) {
       int length = bytes.getInt(next + HEADER - Integer.BYTES);

@@ -29,9 +29,10 @@ record Metadata(long commitIndex, long term, @Nullable Address vote, boolean has
   static final String FILE = "metadata.raft";
 
   /*
-   * The file that shows that metadata.raft has a checksum. Earlier versions of Primacy write
-   * metadata.raft without one, and delete a file of this name when they open a log. So an earlier
-   * version can be used in between. Their own files of this name have another content.
+   * A marker file that shows that metadata.raft has a checksum. Earlier releases write
+   * metadata.raft without one, and delete any file of this name when they open a log, so a
+   * temporary downgrade removes the marker as it should. Their own files of this name have
+   * different content.
    */
   private static final String MARK = "entries.raft.tmp";
 
@@ -41,8 +42,9 @@ record Metadata(long commitIndex, long term, @Nullable Address vote, boolean has
   private static final int SIZE = 512;
 
   /*
-   * The size if the log has a format newer than Formats.UNANNOUNCED. Versions that read no newer
-   * one, and announce nothing, would skip such commands. But they refuse a file of this size.
+   * The file's size once the log contains a format newer than Formats.UNANNOUNCED. Releases that
+   * announce no format would skip such commands, but they refuse to start with a file of this
+   * size.
    */
   private static final int SIZE_WITH_NEW_FORMAT = SIZE + 1;
 

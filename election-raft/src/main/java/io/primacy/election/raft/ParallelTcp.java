@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ParallelTcp extends TCP {
 
-  private static final int MOST_BYTES_WAITING = 4 * 1024 * 1024; // For each voter.
+  private static final int MAX_BYTES_WAITING = 4 * 1024 * 1024; // For each voter.
   private static final int LONGEST_MESSAGE = 1024 * 1024; // Longer ones are sent in fragments.
   private static final long IDLE_SECONDS = 10;
 
@@ -74,7 +74,7 @@ public final class ParallelTcp extends TCP {
    * Checks each connection before the library gets it, and accepts only members. Must be called
    * before the channel connects.
    *
-   * @param shown the same TLS as that of the guard
+   * @param shown the same TLS configuration as the guard's
    */
   void guardWith(ConnectionGuard connections, Optional<RaftTls> shown) {
     keys = shown;
@@ -111,7 +111,7 @@ public final class ParallelTcp extends TCP {
     outboxes.values().forEach(Outbox::stop);
   }
 
-  /** Queues a message and returns at once. The protocols above repeat lost messages. */
+  /** Queues a message and returns at once. The protocols above retransmit lost messages. */
   @Override
   public void send(Address to, byte[] data, int offset, int length) {
     ExecutorService now = senders;
@@ -129,8 +129,8 @@ public final class ParallelTcp extends TCP {
   }
 
   /**
-   * Closes the connections to those that are not members. The library would forget a connection
-   * that is added meanwhile without closing it, and the other voter would then refuse the next one.
+   * Closes the connections to non-members. The library's version would drop a concurrently added
+   * connection without closing it, and the other voter would then refuse the next connection.
    */
   @Override
   public void retainAll(Collection<Address> members) {
@@ -144,8 +144,8 @@ public final class ParallelTcp extends TCP {
   }
 
   /**
-   * Suspects a voter whose connection has ended, unless there is another. The library's protocol
-   * for this, FD_SOCK2, needs another port, which has neither TLS nor limits.
+   * Suspects a voter whose last connection has closed. The library's protocol for this, FD_SOCK2,
+   * needs another port, which has neither TLS nor limits.
    */
   @Override
   public void connectionClosed(Connection connection) {
@@ -155,9 +155,9 @@ public final class ParallelTcp extends TCP {
   }
 
   /*
-   * Reads the whole message before its parts. Otherwise a part could claim to be longer than the
-   * message, and everything that follows on this connection would be misunderstood. The memory is
-   * allocated as the bytes arrive.
+   * Reads the whole message before parsing it. Otherwise a field could claim to be longer than the
+   * message, and the rest of the stream would be misparsed. Memory is allocated only as the bytes
+   * arrive.
    */
   @Override
   public void receive(Address sender, DataInput in, int length) throws Exception {
@@ -214,13 +214,14 @@ public final class ParallelTcp extends TCP {
   }
 
   /*
-   * If both sides connect at the same time, the connection of the larger address stays, as in the
-   * library.
+   * Accepts a voter's connection. If both sides connect at the same time, the connection from the
+   * higher address wins, as in the library.
    */
   private Runnable greet(Socket socket, ConnectionGuard checking) throws IOException {
     if (!(socket instanceof SSLSocket) && !checking.isMember(socket.getInetAddress())) {
       throw new IOException(
-          "it is not from a member's address, and without TLS nothing else tells");
+          "it is not from a member's address, and without TLS there is no other way to"
+              + " identify it");
     }
     TcpServer server = srv;
     try {
@@ -246,9 +247,9 @@ public final class ParallelTcp extends TCP {
   }
 
   /*
-   * A server that stops closes its connections, and then forgets them. One that is added meanwhile
-   * or later would stay open, and the other voter would refuse connections of the next voter at
-   * this address.
+   * Registers a connection, and closes it if the server has stopped meanwhile. A stopping server
+   * closes its connections only once, so a late one would stay open, and the peer would then
+   * refuse connections from the restarted voter at this address.
    */
   private static void use(TcpConnection connection, TcpServer server) {
     server.replaceConnection(connection.peerAddress(), connection);
@@ -278,7 +279,9 @@ public final class ParallelTcp extends TCP {
     @Override
     public ServerSocket createServerSocket(String service) throws IOException {
       return new ServerSocket() {
-        /** Never returns, because the guard's threads pass the connections to the library. */
+        /**
+         * Never returns a socket, because the guard's threads hand the connections to the library.
+         */
         @Override
         public Socket accept() throws IOException {
           throw checking.checkAll(this, super::accept, (socket, below) -> greet(socket, checking));
@@ -310,7 +313,7 @@ public final class ParallelTcp extends TCP {
     }
   }
 
-  /** The messages to one address. A thread sends them only while there are any. */
+  /** The queue of messages to one address. It occupies a thread only while it is not empty. */
   private final class Outbox implements Runnable {
 
     private final Address to;
@@ -325,7 +328,7 @@ public final class ParallelTcp extends TCP {
 
     void add(byte[] message, ExecutorService threads) {
       synchronized (this) {
-        if (bytes > 0 && bytes + message.length > MOST_BYTES_WAITING) {
+        if (bytes > 0 && bytes + message.length > MAX_BYTES_WAITING) {
           return;
         }
         waiting.add(message);
@@ -357,7 +360,7 @@ public final class ParallelTcp extends TCP {
       } catch (Exception e) {
         log.trace("%s: cannot send to %s: %s", local_addr, to, e);
       } finally {
-        if (!sent) { // The waiting messages are as old as the failed one.
+        if (!sent) { // Drop the queued messages; they are as stale as the failed one.
           abandon();
         }
       }
@@ -388,7 +391,7 @@ public final class ParallelTcp extends TCP {
         }
         ParallelTcp.super.send(to, message, 0, message.length);
       } finally {
-        // As in use(), because the library connects itself if the connection has just ended.
+        // As in use(), because the library reconnects on its own if the connection has just closed.
         if (!server.running()) {
           server.closeConnection(to);
         }

@@ -24,17 +24,17 @@ import java.util.function.Predicate;
  */
 final class PendingWrites {
 
-  /** More than this at once are refused. */
-  private static final int MOST = 4096;
+  /** The maximum number of pending writes; more are refused. */
+  private static final int MAX_WRITES = 4096;
 
   /** Reserves room for the writes of this process. */
-  private static final int MOST_OF_CLIENTS = 3 * MOST / 4;
+  private static final int MAX_CLIENT_WRITES = 3 * MAX_WRITES / 4;
 
   /**
-   * The limit for writes of clients on their way to the leader, so that other writes do not wait
-   * long.
+   * Limits the bytes of client writes in flight to the leader, so that they cannot hold up other
+   * writes for long.
    */
-  private static final int MOST_BYTES_OF_CLIENTS = 256 * 1024;
+  private static final int MAX_CLIENT_BYTES = 256 * 1024;
 
   private final Predicate<Command> submit;
   private final EventLoop sending;
@@ -42,12 +42,13 @@ final class PendingWrites {
 
   private final Object lock = new Object();
   private final Map<RequestId, Write> underWay = new LinkedHashMap<>(); // Guarded by lock.
-  private final Set<Write> held = new LinkedHashSet<>(); // Of clients. Guarded by lock.
-  private long bytesOfClients; // On their way. Guarded by lock.
+  private final Set<Write> held = new LinkedHashSet<>(); // Client writes that are held back.
+  // Guarded by lock.
+  private long bytesOfClients; // In flight. Guarded by lock.
   private boolean closed; // Guarded by lock.
 
   private enum State {
-    /** Waits for other writes of clients. */
+    /** Held back until earlier client writes finish. */
     HELD,
     /** Waits for a leader. */
     WAITING,
@@ -69,7 +70,7 @@ final class PendingWrites {
 
   /**
    * @param submit sends a command to the leader, or returns false if it was certainly not sent; may
-   *     wait
+   *     block
    * @param sending runs {@code submit}
    * @param barriers sent on the same loop
    */
@@ -82,14 +83,14 @@ final class PendingWrites {
   /**
    * Sends a write until it is applied.
    *
-   * @param ofClient whether it comes from a client: it is then refused earlier, and waits for other
-   *     writes of clients
+   * @param ofClient whether it comes from a client: if so, it is refused sooner under load, and
+   *     queues behind other client writes
    */
   CompletableFuture<WriteResult> write(Command command, boolean ofClient) {
     RequestId id = command.id();
     Write write = new Write(command);
     synchronized (lock) {
-      if (closed || underWay.size() >= (ofClient ? MOST_OF_CLIENTS : MOST)) {
+      if (closed || underWay.size() >= (ofClient ? MAX_CLIENT_WRITES : MAX_WRITES)) {
         write.answer.completeExceptionally(
             new BackendException(
                 "there are " + underWay.size() + " writes under way. Send fewer."));
@@ -123,8 +124,8 @@ final class PendingWrites {
   }
 
   /**
-   * Repeats the writes that were sent before a barrier and were not applied, although the barrier
-   * was.
+   * Resends the writes that were sent before an applied barrier but have not been applied, which
+   * proves that they were lost.
    */
   void sendLost(long barrier) {
     send(write -> write.state == State.SENT && write.after < barrier);
@@ -151,8 +152,8 @@ final class PendingWrites {
 
   /**
    * Looks up the results of writes that may be part of an installed snapshot. If the snapshot does
-   * not contain the result, the outcome is not known. The write is not repeated, because it would
-   * then be refused although it was applied.
+   * not contain the result, the outcome is not known. The write is not resent, because if it was
+   * applied, the retry would report a false conflict.
    */
   void replaced(ReplicatedRecords records) {
     Map<RequestId, Write> sent = new LinkedHashMap<>();
@@ -204,12 +205,14 @@ final class PendingWrites {
         });
   }
 
-  /* Sends writes of clients within their limit. */
+  /*
+   * Sends held client writes, as far as the in-flight limit allows.
+   */
   private void release() {
     List<Write> next = new ArrayList<>();
     synchronized (lock) {
       Iterator<Write> all = held.iterator();
-      while (all.hasNext() && bytesOfClients < MOST_BYTES_OF_CLIENTS) {
+      while (all.hasNext() && bytesOfClients < MAX_CLIENT_BYTES) {
         Write write = all.next();
         all.remove();
         write.state = State.QUEUED;
@@ -249,7 +252,7 @@ final class PendingWrites {
 
     /**
      * @param run a number drawn by each run of a voter
-     * @param submit sends a command to the leader, which may never receive it; may wait
+     * @param submit sends a command to the leader, which may never receive it; may block
      * @param sending where everything is sent, in order
      */
     Barriers(long run, Consumer<Command> submit, EventLoop sending) {
@@ -283,7 +286,7 @@ final class PendingWrites {
       return sent;
     }
 
-    /** Later barriers go to a new leader, or to the same one in a new term. */
+    /** Notes that later barriers go to a new leader, or to the same one in a new term. */
     void newLeader() {
       firstOfLeader = sent + 1;
     }

@@ -21,20 +21,24 @@ import org.jgroups.util.SizeStreamable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assembles fragments, and reads messages without Java deserialization. The library would create
- * any class that a message names, and any serializable object in it. It would also allocate as much
- * memory as a message claims to need.
+ * Assembles fragments, and reads messages without Java deserialization. The library would
+ * instantiate any class that a message names, and any serializable object in it. It would also
+ * allocate as much memory as a message claims to need.
  *
  * <p>Public because the library instantiates it for a stack file that names FRAG2.
  */
 public final class PlainMessages extends FRAG2 {
 
-  private static final int SMALLEST_FRAGMENT = 128; // The memory for one without content.
+  private static final int SMALLEST_FRAGMENT = 128; // The memory that an empty fragment takes.
 
-  /* Both the fragments and the whole message must fit. */
+  /*
+   * Half the heap, because both the fragments and the assembled message must fit.
+   */
   private static final long LARGEST_MESSAGE = Runtime.getRuntime().maxMemory() / 2;
 
-  /* By the number that the library assigns to a class. */
+  /*
+   * Keyed by the magic number that the library assigns to a class.
+   */
   private static final Map<Short, Reader> OBJECTS =
       Map.of(
           number(LogEntries.class),
@@ -76,7 +80,10 @@ public final class PlainMessages extends FRAG2 {
     return message;
   }
 
-  /* The number of fragments comes from the sender, and the library allocates an array for them. */
+  /*
+   * Checks the size first, because the sender chooses the number of fragments and the library
+   * allocates an array for them.
+   */
   @Override
   protected @Nullable Message unfragment(Message fragment, FragHeader header) {
     long parts = Integer.toUnsignedLong(header.num_frags);
@@ -111,7 +118,9 @@ public final class PlainMessages extends FRAG2 {
     return entries;
   }
 
-  /* The list has a bit for each number that can be in it. */
+  /*
+   * Checks the size first, because the list allocates one bit for each number in its range.
+   */
   private static SeqnoList readSeqnos(ByteArrayDataInputStream in)
       throws IOException, ClassNotFoundException {
     int start = in.position();
@@ -147,7 +156,7 @@ public final class PlainMessages extends FRAG2 {
     return number;
   }
 
-  /** A message whose content is not longer than the message. */
+  /** A message that rejects a payload length beyond the end of its input. */
   private static final class KnownBytes extends BytesMessage {
 
     @Override

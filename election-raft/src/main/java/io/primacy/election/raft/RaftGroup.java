@@ -28,10 +28,13 @@ final class RaftGroup {
   /** The same in all versions, so that they form one cluster. */
   private static final String CLUSTER_SUFFIX = "/2";
 
-  private static final String STUCK = "the disk with its log does not answer";
+  private static final String STUCK = "the disk with its log is not responding";
 
-  /** Of the same task. Takes at least as long as the others wait for a silent voter. */
-  private static final int MOST_OBSERVATIONS = 3;
+  /**
+   * How often tend() may find the runner on the same task before it counts as stuck. This takes at
+   * least as long as the others wait for a silent voter.
+   */
+  private static final int MAX_OBSERVATIONS = 3;
 
   private final Stack stack;
   private final String cluster;
@@ -44,14 +47,14 @@ final class RaftGroup {
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread joining;
 
-  private long lastTask; // Of the library's runner. Used by tend() only.
-  private int observations; // How often it was executing this task. Used by tend() only.
+  private long lastTask; // The last task seen on the library's runner. Used by tend() only.
+  private int observations; // How often that task was seen again. Used by tend() only.
   private volatile boolean stuck;
   private volatile @Nullable Joined joined;
   private volatile boolean failed;
   private volatile String obstacle = "it is joining the others";
 
-  /** The leader of the voters, not of an election. */
+  /** The Raft leader among the voters, as opposed to the leader of an application's election. */
   record Leader(Address address, long term) {}
 
   /** A connected channel, and the latch that ends it. */
@@ -112,7 +115,7 @@ final class RaftGroup {
       }
       return true;
     } catch (Exception e) {
-      LOG.log(Level.DEBUG, "A command did not get to the leader: " + e);
+      LOG.log(Level.DEBUG, "A command did not reach the leader: " + e);
       return false;
     }
   }
@@ -134,11 +137,11 @@ final class RaftGroup {
       stuck = false;
       return;
     }
-    // Counts observations: the whole process may have been suspended.
+    // Count observations instead of measuring time, because the whole process may have been paused.
     long task = now.raft().task();
     observations = task != 0 && task == lastTask ? observations + 1 : 0;
     lastTask = task;
-    stuck = observations >= MOST_OBSERVATIONS;
+    stuck = observations >= MAX_OBSERVATIONS;
     if (now.raft().hasFailed()) {
       joinAgain("it could not apply an entry of the log", null, now.over());
     } else if (stuck && now.election().isNeeded()) {
@@ -169,11 +172,11 @@ final class RaftGroup {
       leaderMayHaveChanged.run();
       now.over().countDown();
     }
-    // Last, because a log on the same disk can fail or block.
+    // Log last, because the log file may be on the same disk and fail or block.
     LOG.log(Level.ERROR, "The voter " + stack.self().id() + " cannot serve: " + obstacle);
   }
 
-  /** Why this voter does not work, or which voters it sees. */
+  /** Why this voter is not serving, or which voters it sees. */
   String found() {
     Joined now = joined;
     View view = now == null ? null : now.channel().getView();
@@ -218,17 +221,20 @@ final class RaftGroup {
             });
   }
 
-  /* Joins the others, and joins again if this voter runs twice. */
+  /*
+   * Joins the other voters, and rejoins whenever it has had to leave, for example after a
+   * duplicate of this voter was detected.
+   */
   private void keepJoined() {
-    boolean said = false;
+    boolean logged = false;
     while (!isClosed() && !failed) {
       Inbox inbox = new Inbox();
       try {
         Joined now = join(inbox);
-        if (said) {
+        if (logged) {
           LOG.log(Level.INFO, "The voter " + stack.self().id() + " has joined the others");
         }
-        said = false;
+        logged = false;
         if (failed) {
           inbox.over.countDown(); // The log has failed while joining.
         }
@@ -237,12 +243,12 @@ final class RaftGroup {
         awaitEnd(now.raft());
       } catch (InterruptedException e) {
         // Closing; the loop ends.
-      } catch (Exception | Error e) { // Even a lack of memory can be temporary.
+      } catch (Exception | Error e) { // Even an OutOfMemoryError can be temporary.
         if (!failed) {
           obstacle = reason(e);
         }
-        if (!said && !isClosed()) {
-          said = true;
+        if (!logged && !isClosed()) {
+          logged = true;
           LOG.log(
               Level.WARNING, "The voter " + stack.self().id() + ": " + obstacle + "; trying again");
         }
@@ -293,7 +299,10 @@ final class RaftGroup {
     }
   }
 
-  /* Two channels must not write to the log at the same time. */
+  /*
+   * Waits for the old channel's task to finish, because two channels must not write to the log at
+   * the same time.
+   */
   private void awaitEnd(SafeRaft left) {
     left.fail();
     while (left.task() != 0 && !isClosed()) {
@@ -367,7 +376,7 @@ final class RaftGroup {
       try {
         append(to, command);
       } catch (IllegalStateException e) {
-        LOG.log(Level.DEBUG, "A command came to who leads no longer");
+        LOG.log(Level.DEBUG, "Dropped a command, because this voter is no longer the leader");
       }
     }
 

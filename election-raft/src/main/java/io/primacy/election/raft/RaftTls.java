@@ -27,8 +27,8 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * TLS between voters and from clients. Both sides show a certificate. Its subject contains the role
- * of its owner.
+ * TLS between voters, and between clients and voters. Both sides present a certificate, whose
+ * subject contains its owner's role.
  */
 final class RaftTls {
 
@@ -38,7 +38,7 @@ final class RaftTls {
 
   private final TlsFiles<SSLContext> files;
 
-  /** The rights of a certificate. Each role includes the previous ones. */
+  /** The permissions that a certificate grants. Each role includes the previous ones. */
   enum Role {
     READER,
     WRITER,
@@ -71,7 +71,10 @@ final class RaftTls {
         .map(RaftTls::new);
   }
 
-  /* Otherwise only the logs of the voters that refuse the certificate would name the reason. */
+  /*
+   * Checks this process's own certificate at startup. Otherwise the reason would appear only in
+   * the logs of the voters that reject it.
+   */
   private static void requireRole(String file, X509Certificate own, Role required) {
     String subject = own.getSubjectX500Principal().getName();
     Optional<Role> role;
@@ -112,18 +115,18 @@ final class RaftTls {
     return files;
   }
 
-  /** Uses TLS over a connection that this process has opened. */
+  /** Layers TLS over an outgoing connection. */
   Socket over(Socket plain) throws IOException {
     String host = plain.getInetAddress().getHostAddress();
     return files.context().getSocketFactory().createSocket(plain, host, plain.getPort(), true);
   }
 
-  /** A socket for a connection that this process opens. */
+  /** A socket for an outgoing connection. */
   Socket newSocket() throws IOException {
     return files.context().getSocketFactory().createSocket();
   }
 
-  /** Does the handshake on a connection that this process has opened. Does nothing without TLS. */
+  /** Performs the handshake on an outgoing connection. Does nothing without TLS. */
   static void connect(Socket socket) throws IOException {
     if (socket instanceof SSLSocket tls) {
       try {
@@ -142,8 +145,8 @@ final class RaftTls {
   }
 
   /**
-   * Why a connection failed that this process has opened. Without the reason, the other side
-   * refuses an expired certificate.
+   * Why an outgoing connection failed. Mentions it if this process's certificate has expired,
+   * because the peer rejects such a certificate without giving the reason.
    */
   String whyRefused(Exception failure) {
     return reason(failure)
@@ -173,7 +176,7 @@ final class RaftTls {
           + " tls-truststore there, too";
     }
     if (message.contains("Empty client certificate chain")) {
-      // A client sends its certificate only if a trusted authority has signed it.
+      // A client sends its certificate only if a CA that the server trusts has signed it.
       return "it showed no certificate that is signed by an authority in tls-truststore";
     }
     if (message.contains("PKIX path building failed")) {
@@ -187,7 +190,7 @@ final class RaftTls {
         : message;
   }
 
-  /** Does the handshake on a connection that this process has accepted. */
+  /** Performs the handshake on an incoming connection. */
   Socket accept(Socket plain) throws IOException {
     SSLSocket socket =
         (SSLSocket)
@@ -252,7 +255,7 @@ final class RaftTls {
    */
   static void requireVoter(Socket socket) throws IOException {
     if (role(socket) != Role.VOTER) {
-      throw new IOException("the certificate " + subject(socket) + " is not one of a voter");
+      throw new IOException("the certificate " + subject(socket) + " is not a voter's certificate");
     }
   }
 

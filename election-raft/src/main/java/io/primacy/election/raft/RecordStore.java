@@ -18,7 +18,7 @@ interface RecordStore {
   /** Writes a record. Fails if the outcome will never be known. */
   CompletableFuture<WriteResult> write(RequestId id, String path, long expected, byte[] value);
 
-  /** Registers a hint, which must not wait. */
+  /** Registers a hint, which must not block. */
   Registration watch(String path, Hint hint);
 
   /** Describes the state of the voters in a sentence. */

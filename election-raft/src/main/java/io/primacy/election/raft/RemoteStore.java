@@ -33,19 +33,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * The records, as a client sees them through any voter that it can reach.
  *
- * <p>Each answer and each hint contains the highest version of the voter. Later reads are answered
- * only by voters that have reached this version, so that a client never sees older records after a
- * change of the voter. A write is sent once, to one voter.
+ * <p>Each answer and each hint contains the voter's highest version. Later reads are answered only
+ * by voters that have reached this version, so that a client never sees older records after
+ * switching to another voter. A write is sent once, to one voter.
  */
 final class RemoteStore implements RecordStore {
 
-  /** More calls at the same time are refused. */
-  static final int MOST_CALLS = 1024;
+  /** The maximum number of concurrent calls; more are refused. */
+  static final int MAX_CALLS = 1024;
 
   private final Watchers watchers = new Watchers();
   private final AtomicLong floor = new AtomicLong();
   private final EventLoop loop;
-  private final VoterConnector dialler;
+  private final VoterConnector connector;
 
   private final Object lock = new Object();
   private final Map<Long, Read> reads = new LinkedHashMap<>(); // Guarded by lock.
@@ -69,7 +69,7 @@ final class RemoteStore implements RecordStore {
 
   private RemoteStore(BackendContext context, Optional<RaftTls> tls) {
     this.loop = context.environment().newLoop("raft-keep-" + context.node());
-    this.dialler =
+    this.connector =
         new VoterConnector(
             RaftSettings.endpoints(context.settings()),
             context.settings().get(VoterSettings.CLUSTER),
@@ -83,7 +83,7 @@ final class RemoteStore implements RecordStore {
 
   static RemoteStore open(BackendContext context, Optional<RaftTls> tls) {
     RemoteStore store = new RemoteStore(context, tls);
-    store.dialler.start();
+    store.connector.start();
     return store;
   }
 
@@ -94,7 +94,7 @@ final class RemoteStore implements RecordStore {
     long call;
     synchronized (lock) {
       call = ++calls;
-      if (reads.size() >= MOST_CALLS) {
+      if (reads.size() >= MAX_CALLS) {
         answer.completeExceptionally(tooMany());
         return answer;
       }
@@ -122,7 +122,7 @@ final class RemoteStore implements RecordStore {
             });
     Write write = new Write(path, frame);
     synchronized (lock) {
-      if (writes.size() >= MOST_CALLS) {
+      if (writes.size() >= MAX_CALLS) {
         write.answer.completeExceptionally(tooMany());
         return write.answer;
       }
@@ -157,7 +157,7 @@ final class RemoteStore implements RecordStore {
 
   @Override
   public String found() {
-    return dialler.found();
+    return connector.found();
   }
 
   @Override
@@ -169,11 +169,11 @@ final class RemoteStore implements RecordStore {
     }
     watchers.clear();
     left.forEach(answer -> answer.cancel(false));
-    dialler.close();
+    connector.close();
     loop.close();
   }
 
-  /** Continues over a new connection, whose voter answers. */
+  /** Resumes on a new connection to a voter that is serving. */
   void connected(Wire to) {
     synchronized (lock) {
       wire = to;
@@ -190,7 +190,7 @@ final class RemoteStore implements RecordStore {
     }
   }
 
-  /** Ends the writes over a lost connection, because their answers are lost too. */
+  /** Fails the writes that were sent on a lost connection, because their answers are lost too. */
   void disconnected(Wire from) {
     List<Write> lost = new ArrayList<>();
     synchronized (lock) {
@@ -230,7 +230,7 @@ final class RemoteStore implements RecordStore {
       case FAILED -> {
         RequestId id = new RequestId(in.readLong(), in.readLong());
         String why = in.readUTF();
-        boolean refused = in.available() > 0 && in.readBoolean(); // Earlier voters do not say it.
+        boolean refused = in.available() > 0 && in.readBoolean(); // Absent in earlier releases.
         BackendException reason =
             refused ? BackendException.refused(why) : new BackendException(why);
         Write write;
@@ -246,7 +246,7 @@ final class RemoteStore implements RecordStore {
         raiseFloor(in.readLong());
         watchers.hint(path, in.readLong());
       }
-      default -> throw new java.io.IOException("A voter does not say " + frame.kind());
+      default -> throw new java.io.IOException("A voter must not send " + frame.kind());
     }
   }
 
@@ -293,7 +293,7 @@ final class RemoteStore implements RecordStore {
   }
 
   private static BackendException tooMany() {
-    return new BackendException("there are " + MOST_CALLS + " calls under way. Make fewer.");
+    return new BackendException("there are " + MAX_CALLS + " calls under way. Make fewer.");
   }
 
   private static Duration keepAlive(Duration lease) {
@@ -302,14 +302,14 @@ final class RemoteStore implements RecordStore {
 
   /**
    * Keeps a client connected to one of the voters. Connects to the next one if a voter is silent,
-   * or has no leader for long.
+   * or has had no leader for too long.
    */
   static final class VoterConnector {
 
     private static final Logger LOG = System.getLogger(VoterConnector.class.getName());
 
     /** A voter that is silent for this number of intervals is replaced by the next one. */
-    private static final int PATIENCE = 3;
+    private static final int MAX_SILENT_INTERVALS = 3;
 
     private final List<ClientEndpoint> endpoints;
     private final String cluster;
@@ -326,14 +326,14 @@ final class RemoteStore implements RecordStore {
     private volatile @Nullable Wire wire;
     private volatile long lastMessageAt;
     private volatile long openSince;
-    private long leaseEnd; // This node has no valid lease after that. Confined to the thread.
+    private long leaseEnd; // When this node's lease ends at the latest. Confined to the thread.
     private volatile boolean greeted; // The voter refuses a client that sends PING before HELLO.
     private final Map<ClientEndpoint, String> notes =
         Collections.synchronizedMap(new LinkedHashMap<>());
 
     /**
      * @param interval how often to ask a voter for its state
-     * @param lease how long a session can be valid without a voter that serves
+     * @param lease how long a session can be valid while no voter is serving
      */
     VoterConnector(
         List<ClientEndpoint> endpoints,
@@ -389,19 +389,19 @@ final class RemoteStore implements RecordStore {
     }
 
     private void keepConnected() {
-      boolean said = false;
+      boolean logged = false;
       for (int next = 0; closed.getCount() > 0; next++) {
         ClientEndpoint endpoint = endpoints.get(next % endpoints.size());
         try {
           converse(endpoint);
         } catch (IOException e) {
           note(endpoint, tls.map(used -> used.whyRefused(e)).orElseGet(() -> RaftTls.reason(e)));
-        } catch (RuntimeException | Error e) { // Even a lack of memory can be temporary.
+        } catch (RuntimeException | Error e) { // Even an OutOfMemoryError can be temporary.
           note(endpoint, e.toString());
         }
         boolean round = (next + 1) % endpoints.size() == 0;
-        if (round && !said && closed.getCount() > 0) {
-          said = true;
+        if (round && !logged && closed.getCount() > 0) {
+          logged = true;
           LOG.log(Level.DEBUG, found());
         }
         if (round) {
@@ -411,7 +411,7 @@ final class RemoteStore implements RecordStore {
     }
 
     private void converse(ClientEndpoint endpoint) throws IOException {
-      int timeout = (int) Math.max(50, TimeUnit.NANOSECONDS.toMillis(patience()));
+      int timeout = (int) Math.max(50, TimeUnit.NANOSECONDS.toMillis(silenceTimeoutNanos()));
       try (Socket connection = endpoint.connect(timeout)) {
         Socket socket = tls.isPresent() ? tls.get().over(connection) : connection;
         Wire to = new Wire(socket, connection, "raft-dial", Wire.Memory.UNLIMITED);
@@ -443,7 +443,10 @@ final class RemoteStore implements RecordStore {
       }
     }
 
-    /* Leaves a voter that does not answer reads; if it did before, only after some time. */
+    /*
+     * Handles a voter's frames. Gives up on a voter that is not serving reads: immediately if it
+     * never did, and otherwise after a grace period.
+     */
     private void listen(ClientEndpoint endpoint, Wire to) throws IOException {
       boolean connected = false;
       while (closed.getCount() > 0) {
@@ -466,7 +469,7 @@ final class RemoteStore implements RecordStore {
             connected = true;
             store.connected(to);
           }
-        } else if (!connected || lastMessageAt - openSince > patience()) {
+        } else if (!connected || lastMessageAt - openSince > silenceTimeoutNanos()) {
           note(endpoint, frame.content().readUTF());
           return;
         }
@@ -476,11 +479,11 @@ final class RemoteStore implements RecordStore {
     /* On the loop. Asks the voter for its state, and closes the connection if it is silent. */
     private void tick() {
       if (closed.getCount() > 0) {
-        loop.schedule(interval, this::tick); // First, as an error ends this.
+        loop.schedule(interval, this::tick); // First, so that an error below cannot stop the ticks.
       }
       Wire now = wire;
       if (now != null) {
-        if (time.nanoTime() - lastMessageAt > patience()) {
+        if (time.nanoTime() - lastMessageAt > silenceTimeoutNanos()) {
           now.close();
         } else if (greeted) {
           now.send(Frame.encode(Frame.Kind.PING, out -> {}));
@@ -492,8 +495,8 @@ final class RemoteStore implements RecordStore {
       notes.put(endpoint, what);
     }
 
-    private long patience() {
-      return interval.toNanos() * PATIENCE;
+    private long silenceTimeoutNanos() {
+      return interval.toNanos() * MAX_SILENT_INTERVALS;
     }
 
     private void pause() {

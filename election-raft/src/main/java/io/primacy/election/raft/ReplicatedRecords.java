@@ -34,7 +34,10 @@ final class ReplicatedRecords {
   /** The limit of {@link DataOutput#writeUTF}, in bytes. */
   private static final int LONGEST_TEXT = 65_535;
 
-  /** The least that a record counts, so that it can grow when there is no room for new records. */
+  /**
+   * The minimum size charged for a record, so that it can still grow when there is no room for new
+   * records.
+   */
   private static final int SMALLEST_SIZE = 1024;
 
   private final int newest;
@@ -57,7 +60,7 @@ final class ReplicatedRecords {
   /**
    * A record, and the highest version at the time of reading.
    *
-   * @param counter a replica that has reached this version shows nothing older
+   * @param counter a replica that has reached this version never returns older data
    */
   record Reading(Optional<StoredRecord> record, long counter) {}
 
@@ -208,7 +211,10 @@ final class ReplicatedRecords {
     }
   }
 
-  /* Damaged text can become too long to be written again, and then no further snapshot succeeds. */
+  /*
+   * Rejects damaged text that would be too long to write back, which would make every later
+   * snapshot fail.
+   */
   private static String readText(DataInput in) throws IOException {
     String text = in.readUTF();
     int length = text.chars().map(c -> c > 0x7ff ? 3 : c > 0x7f || c == 0 ? 2 : 1).sum();
@@ -218,7 +224,10 @@ final class ReplicatedRecords {
     return text;
   }
 
-  /* Allocates in steps, so that a wrong length uses no more memory than the snapshot has bytes. */
+  /*
+   * Allocates in steps, so that a corrupt length cannot claim much more memory than the snapshot's
+   * size.
+   */
   private static byte[] readValue(DataInput in) throws IOException {
     int length = in.readInt();
     if (length < 0) {
@@ -250,10 +259,10 @@ final class ReplicatedRecords {
    */
   static final class RecentWrites {
 
-    /** After this number of clients, the one without writes for the longest time is forgotten. */
-    private static final int MOST_CLIENTS = 256;
+    /** Beyond this many clients, the one that wrote least recently is evicted. */
+    private static final int MAX_CLIENTS = 256;
 
-    private static final int MOST_OF_A_CLIENT = 16;
+    private static final int MAX_PER_CLIENT = 16;
 
     private final LinkedHashMap<Long, LinkedHashMap<Long, Long>> clients = new LinkedHashMap<>();
 
@@ -270,9 +279,9 @@ final class ReplicatedRecords {
         ofClient = new LinkedHashMap<>();
       }
       ofClient.put(id.sequence(), version);
-      forgetFirst(ofClient, MOST_OF_A_CLIENT);
+      forgetFirst(ofClient, MAX_PER_CLIENT);
       clients.put(id.client(), ofClient);
-      forgetFirst(clients, MOST_CLIENTS);
+      forgetFirst(clients, MAX_CLIENTS);
     }
 
     void writeTo(DataOutput out) throws IOException {
@@ -306,29 +315,33 @@ final class ReplicatedRecords {
   }
 
   /**
-   * Who wrote the lines of records that name a person, according to certificates. Bounded, and the
-   * same on every voter.
+   * Records which certificate wrote each record line that names a person (with {@code by=}).
+   * Bounded, and identical on every voter.
    *
-   * <p>Lines that voters write for themselves are not noted: when a leader does what somebody asked
-   * for, it repeats that name.
+   * <p>Lines that voters write themselves are not recorded, because a leader that carries out
+   * someone's request repeats that person's name.
    */
   static final class Authors {
 
-    private static final int MOST = 1000;
-    private static final int MOST_OF_A_RECORD = 100;
-    private static final int LONGEST = 4000; // In characters. What people state has less than 2000.
+    private static final int MAX_LINES = 1000;
+    private static final int MAX_PER_RECORD = 100;
+    private static final int LONGEST = 4000; // In characters. Lines with operator input have fewer
 
-    /** In the path of a record that does not exist, and is read to learn who wrote another one. */
+    // than 2000.
+
+    /** Marks the path of a virtual record, which is read to find out who wrote another record. */
     private static final String PLACE = "/authors.";
 
-    /* The key "by", or one with an escaped character, which may be "by" as well. */
+    /*
+     * Matches the key "by", or any key with an escaped character, which might decode to "by".
+     */
     private static final Pattern NAMES_SOMEBODY = Pattern.compile(" (?:by|[^ =%]*+%[^ =]*+)=");
 
-    private final Set<Written> lines = new LinkedHashSet<>(); // The eldest first.
+    private final Set<Written> lines = new LinkedHashSet<>(); // Oldest first.
 
     private record Written(String path, String author, String line) {}
 
-    /** Where to read who wrote a record. */
+    /** The path of the virtual record that lists a record's authors. */
     static String place(String path) {
       return path.replaceFirst("/", PLACE);
     }
@@ -356,12 +369,12 @@ final class ReplicatedRecords {
       }
       long same = lines.stream().filter(each -> each.path().equals(written.path())).count();
       Iterator<Written> eldest = lines.iterator();
-      if (same > MOST_OF_A_RECORD) {
+      if (same > MAX_PER_RECORD) {
         while (!eldest.next().path().equals(written.path())) {
           // Belongs to another record.
         }
         eldest.remove();
-      } else if (lines.size() > MOST) {
+      } else if (lines.size() > MAX_LINES) {
         eldest.next();
         eldest.remove();
       }
@@ -377,7 +390,8 @@ final class ReplicatedRecords {
         }
       }
       byte[] value = text.toString().getBytes(StandardCharsets.UTF_8);
-      // Part of it could give a line to somebody whose words were repeated.
+      // Return all or nothing: a partial list could attribute a line to someone whose text was only
+      // copied.
       return value.length == 0 || value.length > StoredRecord.MAX_BYTES
           ? Optional.empty()
           : Optional.of(new StoredRecord(version, value));

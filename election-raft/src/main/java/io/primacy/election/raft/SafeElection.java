@@ -17,9 +17,10 @@ import org.jgroups.protocols.raft.election.VoteResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The library's election, corrected. A voter gives one vote at a time, none while it accepts
- * entries, and none while a voter runs twice. The election continues until all voters know the
- * result. A voter that sends a message about an earlier term is told the current one.
+ * The library's election, with fixes. A voter casts one vote at a time, none while it is accepting
+ * entries, and none while two processes have the same voter id. The election continues until all
+ * voters know the result. A voter that sends a message about an earlier term is told the current
+ * one.
  *
  * <p>A voter that is not {@linkplain Admission admitted} marks its votes by a negative term. Such
  * votes count only if a majority of all voters is not admitted, which means that the cluster starts
@@ -27,13 +28,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class SafeElection extends ELECTION2 {
 
-  private static final int LONGEST_ROUND = 16; // Times the first one.
+  private static final int LONGEST_ROUND = 16; // As a multiple of the first round's timeout.
 
   private final SafeRaft safe;
   private final Admission admission;
-  private final Duration patience;
+  private final Duration leaderlessTimeout;
   private final Map<Address, VoteResponse> newcomers = new HashMap<>(); // Guarded by safe's gate.
-  private final Object views = new Object(); // Held while there is a new one.
+  private final Object views = new Object(); // Held while a new view is handled.
 
   private volatile boolean over;
   private long lateTerm; // The last round in which a vote came too late. Guarded by safe's gate.
@@ -42,13 +43,14 @@ final class SafeElection extends ELECTION2 {
   private volatile long leaderAt = System.nanoTime(); // The last time when the voters had a leader.
 
   /**
-   * @param patience how long the voters can be without a leader before the election is repeated
+   * @param leaderlessTimeout how long the voters may be without a leader before the election is
+   *     repeated
    */
-  SafeElection(SafeRaft safe, Admission admission, Duration patience) {
+  SafeElection(SafeRaft safe, Admission admission, Duration leaderlessTimeout) {
     setId(ELECTION_ID);
     this.safe = safe;
     this.admission = admission;
-    this.patience = patience;
+    this.leaderlessTimeout = leaderlessTimeout;
   }
 
   @Override
@@ -58,8 +60,8 @@ final class SafeElection extends ELECTION2 {
   }
 
   /**
-   * Repeats the result of the election, or the election itself if there is no leader for long. Must
-   * be called regularly.
+   * Re-announces the election result, or restarts the election if there has been no leader for too
+   * long. Must be called regularly.
    */
   /*
    * The library sends the result once, and a voter with another view at that moment ignores it. If
@@ -75,13 +77,15 @@ final class SafeElection extends ELECTION2 {
       leaderAt = time;
       voteTimeout(firstVoteTimeout);
       sendLeaderElectedMessage(leader, safe.currentTerm());
-    } else if (time - leaderAt > patience.toNanos() && !safe.hasDuplicates(now)) {
+    } else if (time - leaderAt > leaderlessTimeout.toNanos() && !safe.hasDuplicates(now)) {
       leaderAt = time;
       startVotingThread();
     }
   }
 
-  /** Whether the others cannot elect a leader, or have none, while this voter is stuck. */
+  /**
+   * Whether the others depend on this voter, as their leader or as the coordinator of elections.
+   */
   boolean isNeeded() {
     return safe.isLeader() || (view != null && isViewCoordinator());
   }
@@ -99,8 +103,8 @@ final class SafeElection extends ELECTION2 {
   }
 
   /*
-   * The same applies to messages of the leader, because the library adds the term last. A follower
-   * that accepted such a message would refuse the leader that was elected in that term.
+   * The same race affects a leader's messages, because the library adds the term last. A follower
+   * that accepted such a message would reject the leader that was really elected in that term.
    */
   @Override
   public @Nullable Object down(Message message) {
@@ -108,7 +112,8 @@ final class SafeElection extends ELECTION2 {
     boolean byLeader =
         header instanceof AppendEntriesRequest || header instanceof InstallSnapshotRequest;
     Address to =
-        message.getDest(); // Null for all. A voter without the previous entries refuses it.
+        message.getDest(); // Null for a broadcast, which voters without the previous entries
+    // reject.
     boolean mayBeSent =
         !byLeader || (safe.leadsIn(header.currTerm()) && (to == null || safe.maySendTo(to)));
     return mayBeSent ? super.down(message) : null;
@@ -159,9 +164,9 @@ final class SafeElection extends ELECTION2 {
         if (header instanceof VoteResponse vote) {
           count(message.getSrc(), vote);
         } else if (isOfAnEarlierTerm(header)) {
-          tell(message.getSrc());
+          sendCurrentTerm(message.getSrc());
         } else {
-          learn(header);
+          adoptTerm(header);
           super.handleMessage(message, header);
         }
       }
@@ -174,21 +179,21 @@ final class SafeElection extends ELECTION2 {
   }
 
   /*
-   * The library does not answer. A voter whose term has increased in an election without a result
-   * then ignores all others. If the others see this voter as their leader, there is never a leader
-   * again.
+   * Tells a voter with a stale term the current one; the library would not answer. Without this, a
+   * voter whose term rose in an inconclusive election ignores all others, and if they consider it
+   * their leader, the cluster never has a leader again.
    */
-  private void tell(Address who) {
+  private void sendCurrentTerm(Address who) {
     down_prot.down(new EmptyMessage(who).putHeader(id, safe.known()));
   }
 
   /*
-   * The library ignores a leader outside of its view, and with it the term. No other voter can lead
-   * in that term, so there is no reason to wait.
+   * Adopts an announced leader's term, which the library ignores if that leader is outside its
+   * view. No other voter can lead in that term, so a new election need not wait.
    */
-  private void learn(RaftHeader header) {
+  private void adoptTerm(RaftHeader header) {
     if (header instanceof LeaderElected && safe.currentTerm(header.currTerm()) > 0) {
-      leaderAt = System.nanoTime() - patience.toNanos();
+      leaderAt = System.nanoTime() - leaderlessTimeout.toNanos();
     }
   }
 
@@ -221,8 +226,8 @@ final class SafeElection extends ELECTION2 {
   }
 
   /*
-   * A voter saves its vote before it sends it. If its disk needs longer than a round, no round of
-   * that length would ever elect a leader.
+   * Doubles the vote timeout after a late vote. A voter saves its vote before it sends it, so if
+   * its disk is slower than a round, rounds of that length would never elect a leader.
    */
   private void waitLongerForVotes(long term) {
     if (term > lateTerm && safe.leader() == null) {

@@ -27,7 +27,7 @@ import org.jgroups.raft.util.CommitTable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The library's Raft, corrected where it can lose acknowledged writes.
+ * The library's Raft, fixed where it can lose acknowledged writes.
  *
  * <ul>
  *   <li>A leader commits only entries of its own term by counting copies; earlier entries are
@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  *       The library confirms the end of its own log without a comparison, and drops acknowledged
  *       entries when it receives a snapshot.
  *   <li>A voter does not accept an entry from one leader while it votes for another.
- *   <li>A voter that was away gets its missing entries also under load.
- *   <li>Entries that are on their way to a slow voter are not repeated all the time.
+ *   <li>A voter that was away catches up even under load.
+ *   <li>Entries in flight to a slow voter are not constantly resent.
  *   <li>A leader never gives two commands the same index in one term.
  *   <li>A voter whose disk has failed no longer takes part, and neither does one that could not
  *       apply an entry.
@@ -48,7 +48,7 @@ final class SafeRaft extends RAFT {
 
   private static final long CATCH_UP_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** The longest time until entries are repeated to a follower that confirms nothing. */
+  /** The maximum backoff before entries are resent to a follower that acknowledges nothing. */
   private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final LogApplier machine;
@@ -65,7 +65,7 @@ final class SafeRaft extends RAFT {
   private long tasks; // Used by the library's runner only.
   private volatile long task; // The number of the runner's current task; 0 if it has none.
 
-  /** A follower that has confirmed nothing since entries were repeated to it. */
+  /** A follower that has acknowledged nothing since entries were last resent to it. */
   private static final class Stall {
     private final long match;
     private final long next;
@@ -106,7 +106,7 @@ final class SafeRaft extends RAFT {
     return gate;
   }
 
-  /** Stops taking part. This is final. */
+  /** Stops taking part, permanently. */
   void fail() {
     failed = true;
   }
@@ -135,7 +135,7 @@ final class SafeRaft extends RAFT {
     }
   }
 
-  /** The current term and its leader, if known. Both are read together, so they belong together. */
+  /** The current term and its leader, if known, read atomically. */
   LeaderElected known() {
     synchronized (raft_state) {
       LeaderElected known = new LeaderElected(leader());
@@ -160,8 +160,9 @@ final class SafeRaft extends RAFT {
   }
 
   /*
-   * Each view is delivered by the thread that received it. If that thread is delayed, for example
-   * by a connection to a peer that hangs, its view arrives after the next one.
+   * Whether a view is stale. Each view is delivered by the thread that received it, so if that
+   * thread is delayed, for example by a connection to a hung peer, its view arrives after the next
+   * one.
    */
   static boolean isOld(View next, @Nullable View now) {
     return now != null && next.getViewId().compareToIDs(now.getViewId()) < 0;
@@ -180,7 +181,7 @@ final class SafeRaft extends RAFT {
   @Override
   public CompletableFuture<byte[]> getAsync(
       byte[] buffer, int offset, int length, Options options) {
-    throw new UnsupportedOperationException("Reads beside the log are not safe");
+    throw new UnsupportedOperationException("Reads that bypass the log are not safe");
   }
 
   @Override
@@ -223,8 +224,8 @@ final class SafeRaft extends RAFT {
   }
 
   /*
-   * The library ignores errors of the state machine, for example a lack of memory. The records of
-   * this voter would then differ from those of the others for ever.
+   * The library ignores errors from the state machine, such as an OutOfMemoryError. This voter's
+   * records would then diverge from the others' permanently.
    */
   @Override
   protected void applyCommit(long index, boolean serializeResponse) throws Exception {
@@ -269,8 +270,9 @@ final class SafeRaft extends RAFT {
 
   /*
    * The library sends commands to the followers before it appends them here. If that fails, for
-   * example for lack of memory, it would give the next commands the same indexes in the same term.
-   * The followers could not distinguish them, and voters would apply different commands.
+   * example with an OutOfMemoryError, it would give the next commands the same indexes in the same
+   * term. The followers could not distinguish them, and voters would apply different commands. So
+   * a failure starts a new term.
    */
   private void appendCommands(List<Request> commands) {
     boolean leads = isLeader();
@@ -302,8 +304,7 @@ final class SafeRaft extends RAFT {
   }
 
   /*
-   * The library repeats entries only when no message has arrived for some time, so under load it
-   * never does.
+   * The library resends entries only after a quiet period, so under load it never would.
    */
   private void resendIfDue() {
     long now = System.nanoTime();
@@ -314,9 +315,9 @@ final class SafeRaft extends RAFT {
   }
 
   /*
-   * The library always sends all entries that a follower has not confirmed, although they may be on
-   * their way. Over a slow connection, this adds more data than is transferred, until the memory is
-   * full.
+   * Backs off between resends. The library always sends all entries that a follower has not
+   * acknowledged, even if they are still in flight. On a slow connection, that queues data faster
+   * than it is transferred, until memory runs out.
    */
   @Override
   protected void sendAppendEntriesMessage(Address follower, CommitTable.Entry state) {
@@ -332,7 +333,7 @@ final class SafeRaft extends RAFT {
           isSnapshot ? LONGEST_PAUSE_NANOS : TimeUnit.MILLISECONDS.toNanos(resend_interval);
       stalls.put(follower, new Stall(state, now, pause));
       if (stall != null && !isSnapshot) {
-        return; // It has confirmed entries, and the next ones are on their way.
+        return; // It is making progress, and the next entries are in flight.
       }
     } else if (now - stall.since < stall.pause) {
       return;
@@ -348,8 +349,9 @@ final class SafeRaft extends RAFT {
   }
 
   /*
-   * Also if the next entry is the one that represents a snapshot which this voter has installed. It
-   * has no command, so a follower that appended it would lack the real one.
+   * A snapshot is also needed if the next entry is the placeholder for a snapshot that this voter
+   * installed. The placeholder has no command, so a follower that appended it would miss the real
+   * one.
    */
   private boolean needsSnapshot(CommitTable.Entry state) {
     if (state.nextIndex() > last_appended && state.matchIndex() >= last_appended) {
@@ -368,8 +370,8 @@ final class SafeRaft extends RAFT {
   }
 
   /*
-   * Sends the missing entries that a follower has named. The library would send one of them, and
-   * later.
+   * Immediately sends the entries that a follower has reported missing. The library would send
+   * only one of them, after a delay.
    */
   private void catchUp(Address follower) {
     CommitTable.Entry state = commit_table == null ? null : commit_table.get(follower);
@@ -379,7 +381,8 @@ final class SafeRaft extends RAFT {
       state.sendSingleMessage(false);
       Stall stall = stalls.get(follower);
       if (stall != null
-          && stall.next != state.nextIndex()) { // It needs other entries than those sent.
+          && stall.next != state.nextIndex()) { // It needs different entries from the ones that
+        // were sent.
         stalls.remove(follower);
       }
       sendAppendEntriesMessage(follower, state);
@@ -408,7 +411,7 @@ final class SafeRaft extends RAFT {
     }
   }
 
-  /** Confirms the log up to an index; otherwise the leader repeats these entries. */
+  /** Acknowledges the log up to an index; otherwise the leader would resend these entries. */
   void acknowledge(Address leader, long index) {
     AppendResult all = new AppendResult(AppendResult.Result.OK, index).commitIndex(commit_index);
     RaftHeader answer = new AppendEntriesResponse(currentTerm(), all);

@@ -41,7 +41,7 @@ import org.jgroups.stack.ProtocolStack;
 import org.jgroups.util.Responses;
 
 /**
- * The JGroups protocols between the voters. All times are in proportion to the failure timeout.
+ * The JGroups protocols between the voters. All timeouts are proportional to the failure timeout.
  *
  * @param self this voter
  * @param silence the failure timeout: how long a voter can be silent before the others exclude it
@@ -121,12 +121,12 @@ record Stack(VoterAddress self, List<VoterAddress> members, Duration silence, Se
   }
 
   /**
-   * A protocol stack in a file of the operator. Its TCP, FRAG2, NO_DUPES, ELECTION2 and RAFT are
-   * replaced by ours. The file is refused if it lacks a protocol that safety depends on.
+   * A protocol stack from an operator's XML file. Its TCP, FRAG2, NO_DUPES, ELECTION2 and RAFT are
+   * replaced by ours. The file is rejected if it lacks a protocol that safety depends on.
    */
   static final class StackFile {
 
-    private static final int MOST_BYTES = 1 << 20;
+    private static final int MAX_BYTES = 1 << 20;
     private static final String NO_DUPES = "raft.NO_DUPES";
     private static final String GMS = "pbcast.GMS";
     private static final String ELECTION = "raft.ELECTION2";
@@ -148,7 +148,7 @@ record Stack(VoterAddress self, List<VoterAddress> members, Duration silence, Se
     static StackFile read(String file) {
       StackFile read;
       try {
-        InputStream whole = new ByteArrayInputStream(ShortFile.read(Path.of(file), MOST_BYTES));
+        InputStream whole = new ByteArrayInputStream(ShortFile.read(Path.of(file), MAX_BYTES));
         read = new StackFile(file, XmlConfigurator.getInstance(whole).getProtocolStack());
       } catch (IOException | RuntimeException e) {
         throw new BackendException(
@@ -199,9 +199,10 @@ record Stack(VoterAddress self, List<VoterAddress> members, Duration silence, Se
           problems.add(needed + " is missing");
         }
       }
-      requireOrder(problems, NO_DUPES, GMS, "it would let a voter in twice");
-      requireOrder(problems, GMS, ELECTION, "it would not learn who is there");
-      requireOrder(problems, ELECTION, RAFT_NAME, "it would vote without");
+      requireOrder(problems, NO_DUPES, GMS, "otherwise it would let a voter join twice");
+      requireOrder(
+          problems, GMS, ELECTION, "otherwise the election would not learn the membership");
+      requireOrder(problems, ELECTION, RAFT_NAME, "otherwise the election would run without it");
       if (parts.stream().noneMatch(part -> last(part).startsWith("FD_ALL"))) {
         problems.add("FD_ALL3 is missing: a voter that does not respond would block the others");
       }
@@ -210,7 +211,7 @@ record Stack(VoterAddress self, List<VoterAddress> members, Duration silence, Se
       }
       for (ProtocolConfiguration part : parts) {
         if (is(part, "raft.ELECTION") || is(part, "raft.CLIENT") || is(part, "raft.REDIRECT")) {
-          problems.add(part.getProtocolName() + " has no place here");
+          problems.add(part.getProtocolName() + " is not allowed");
         }
         if (last(part).startsWith("FD_SOCK")) {
           problems.add(
@@ -218,7 +219,7 @@ record Stack(VoterAddress self, List<VoterAddress> members, Duration silence, Se
                   + " listens without TLS; leave it out, since TCP notices closed connections itself");
         }
         if (last(part).startsWith("FRAG") && !is(part, "FRAG2")) {
-          problems.add(part.getProtocolName() + " has no place here, use FRAG2");
+          problems.add(part.getProtocolName() + " is not allowed; use FRAG2");
         }
         if (is(part, "TCP")
             && part.getProperties().keySet().stream().anyMatch(name -> name.startsWith("tls"))) {
@@ -266,9 +267,9 @@ record Stack(VoterAddress self, List<VoterAddress> members, Duration silence, Se
   }
 
   /**
-   * Looks for the other voters. The library resolves their host names once, when a voter starts. It
-   * would never find those that had no address then, for example because the name server or the
-   * other machines started later.
+   * Discovers the other voters. The library resolves their host names only once, at startup, so it
+   * would never find a voter whose name did not resolve then, for example because DNS or that
+   * machine started later.
    */
   static final class MemberDiscovery extends TCPPING {
 
@@ -283,8 +284,8 @@ record Stack(VoterAddress self, List<VoterAddress> members, Duration silence, Se
     }
 
     /*
-     * Called regularly. It can wait for the name server, because the library calls it on a thread of
-     * its own. The next call uses what was found.
+     * Called regularly. It may block on DNS, because the library calls it on a separate thread.
+     * The next call uses the addresses that were found.
      */
     @Override
     public void findMembers(List<Address> wanted, boolean initial, Responses responses) {
@@ -306,7 +307,7 @@ record Stack(VoterAddress self, List<VoterAddress> members, Duration silence, Se
         try {
           found.add(new IpAddress(InetAddress.getByName(voter.host()), voter.port()));
         } catch (UnknownHostException e) {
-          log.debug("The voter %s has no address now: %s", voter, e);
+          log.debug("The voter %s cannot be resolved at the moment: %s", voter, e);
         }
       }
       return found;

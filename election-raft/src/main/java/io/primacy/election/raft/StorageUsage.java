@@ -6,8 +6,8 @@ import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.util.Optional;
 
 /**
- * How a command learns how full the store is: it reads a record that the voter makes up. A voter of
- * an earlier release answers that there is no such record.
+ * Lets a command find out how full the store is, by reading a virtual record that the voter
+ * generates. A voter of an earlier release answers that there is no such record.
  */
 final class StorageUsage {
 

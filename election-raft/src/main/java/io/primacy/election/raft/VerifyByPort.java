@@ -18,17 +18,17 @@ import org.jgroups.stack.IpAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Also checks the ports of a suspected voter. The library asks the voter whether it is alive and
- * waits for the answer, even if the connection has just ended. When a process ends, the kernel
- * closes its ports and refuses connections to them; then it is not necessary to wait. Any other
- * result proves nothing, and the library continues to wait.
+ * Speeds up failure detection by also probing a suspected voter's ports. The library asks the voter
+ * whether it is alive and waits for the answer, even if the connection has just ended. When a
+ * process dies, the kernel closes its ports and refuses connections to them; in that case there is
+ * no need to wait. Any other result proves nothing, and the library continues to wait.
  *
  * <p>Both ports must refuse the connection, so that a firewall that closes one of them does not
  * exclude a working voter. The exclusion of a working voter only costs an election and a merge: the
  * view decides which voter can lead next, not which entries are committed.
  *
  * <p>Each suspected voter gets the whole timeout, by the monotonic clock. The library waits for all
- * of them together, and by the time of day: after the clock was set back, it would wait longer.
+ * of them together, and by the wall clock, so it would wait longer if the clock were set back.
  */
 final class VerifyByPort extends VERIFY_SUSPECT2 {
 

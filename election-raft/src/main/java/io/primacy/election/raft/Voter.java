@@ -59,7 +59,8 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
   private final Barriers barriers;
   private final PendingWrites writes;
   private final PendingReads reads;
-  private final AtomicLong growing = new AtomicLong(); // What writes under way add to the records.
+  private final AtomicLong growing = new AtomicLong(); // The bytes that pending writes will add to
+  // the records.
   private final ConnectionGuard guard;
   private final ClientListener clients;
 
@@ -67,7 +68,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
   private final List<Consumer<Boolean>> openListeners = new ArrayList<>(); // Guarded by lock.
   private Optional<RaftGroup.Leader> leader = Optional.empty(); // Guarded by lock.
   private boolean closed; // Guarded by lock.
-  private @Nullable Long warned; // About the storage limit. Guarded by lock.
+  private @Nullable Long warned; // When the storage warning was last logged. Guarded by lock.
 
   private Voter(
       BackendContext context,
@@ -106,7 +107,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
             admission,
             guard,
             tls,
-            () -> this.loop.execute(this::look));
+            () -> this.loop.execute(this::checkLeader));
     this.barriers = new Barriers(context.environment().nonce(), group::submit, sending);
     this.writes = new PendingWrites(group::submit, sending, barriers);
     log.whenFailed(group::fail);
@@ -216,9 +217,9 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
   }
 
   /*
-   * Why a record exceeds the storage limit; empty if it does not. Without a limit, one client could
-   * fill the memory of all voters. Existing records may exceed the limit by half, so that elections
-   * continue.
+   * The error message if a write would exceed the storage limit; otherwise empty. Without a limit,
+   * one client could fill the memory of all voters. Existing records may exceed the limit by half,
+   * so that elections continue.
    */
   private String full(long growth, long limit) {
     long size = records.size() + growing.get() + growth;
@@ -273,7 +274,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
     return group.found();
   }
 
-  /** The part of the storage limit that the records use. */
+  /** The fraction of the storage limit that the records use. */
   double storageUsed() {
     return (double) records.size() / storageLimit;
   }
@@ -326,9 +327,10 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
 
   /* On the loop. A later barrier shows which writes were lost. */
   private void tend() {
-    loop.schedule(silence.dividedBy(2), this::tend); // First, as an error ends this.
+    loop.schedule(silence.dividedBy(2), this::tend); // First, so that an error below cannot stop
+    // the timer.
     sending.execute(group::tend);
-    if (group.isStuck() && setOpen(false)) { // It would answer with old records.
+    if (group.isStuck() && setOpen(false)) { // It would otherwise serve stale records.
       LOG.log(Level.WARNING, "No reads are answered at the moment: " + group.found());
     }
     writes.sendWaiting();
@@ -338,10 +340,10 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
   }
 
   /*
-   * On the loop. The first barrier is the first entry of a new leader, which also commits all
-   * earlier ones.
+   * Handles a possible leader change, on the loop. The first barrier is a new leader's first
+   * entry, which also commits all earlier ones.
    */
-  private void look() {
+  private void checkLeader() {
     boolean begin;
     synchronized (lock) {
       Optional<RaftGroup.Leader> now = group.leader();
@@ -375,8 +377,8 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
   }
 
   /*
-   * The replica now has all entries of a leader that others have elected. It must store this before
-   * it answers.
+   * Admits this voter, because the replica now has all entries of a leader that the others
+   * elected. The admission must be on disk before the replica serves reads.
    */
   private boolean isAdmitted() {
     try {

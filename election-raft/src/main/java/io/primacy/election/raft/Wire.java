@@ -17,22 +17,22 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 
 /**
- * A connection between a client and a voter. Receives frames, and sends them from a limited queue.
+ * A connection between a client and a voter. Receives frames, and sends them from a bounded queue.
  */
 final class Wire {
 
   /** A connection with more frames in its queue is closed. */
-  private static final int MOST_FRAMES = 4096;
+  private static final int MAX_FRAMES = 4096;
 
   private final Socket connection;
   private final Memory memory;
   private final DataInputStream in;
   private final OutputStream sink;
-  private final BlockingQueue<byte[]> out = new ArrayBlockingQueue<>(MOST_FRAMES);
+  private final BlockingQueue<byte[]> out = new ArrayBlockingQueue<>(MAX_FRAMES);
   private final Thread writer;
   private int received; // The length of the last frame. Used by the receiving thread only.
 
-  /** The memory of a connection. */
+  /** A connection's memory budget. */
   interface Memory {
 
     /** Without a limit, for clients. */
@@ -50,7 +50,7 @@ final class Wire {
           public void end() {}
         };
 
-    /** Why a connection without memory is closed. */
+    /** The error for a connection that has exhausted its memory budget. */
     static ProtocolException exhausted() {
       return new ProtocolException("clients at this address, or all together, use too much memory");
     }
@@ -67,9 +67,9 @@ final class Wire {
 
   /**
    * @param socket the connection
-   * @param connection the same, or with TLS the plain connection below it. Closing a TLS socket
-   *     waits until the other side has read all data, without a limit; closing this one does not
-   *     wait.
+   * @param connection the underlying plain socket, or the same as {@code socket} without TLS.
+   *     Closing a TLS socket waits until the other side has read all data, without a limit; closing
+   *     this one does not wait.
    */
   Wire(Socket socket, Socket connection, String name, Memory memory) throws IOException {
     this.connection = connection;
@@ -84,12 +84,15 @@ final class Wire {
     writer.start();
   }
 
-  /** Waits for a frame. The previous one must not be needed any more. */
+  /**
+   * Waits for a frame. This releases the previous frame's memory, so it must no longer be in use.
+   */
   Frame receive() throws IOException {
     memory.give(received);
     received = 0;
     int length = Frame.receiveLength(in);
-    if (!memory.take(length)) { // Before it is allocated: the rest of a frame may never arrive.
+    if (!memory.take(length)) { // Reserve before allocating, because the rest of the frame may
+      // never arrive.
       throw Memory.exhausted();
     }
     received = length;
@@ -141,7 +144,9 @@ final class Wire {
     private static final int TLS_ALERT = 0x15;
     private static final int TLS_HANDSHAKE = 0x16;
     private static final int TLS_VERSION = 3; // The major version, the same in all versions.
-    private static final int JGROUPS = 0x62656c61; // "bela", with which each voter begins.
+    private static final int JGROUPS = 0x62656c61; // "bela", the first bytes of a JGroups
+
+    // connection.
 
     /** Enough for the largest value with its path and the other fields. */
     private static final int LONGEST = 128 * 1024;
@@ -253,7 +258,9 @@ final class Wire {
           Kind.of(bytes[0]), new DataInputStream(new ByteArrayInputStream(bytes, 1, length - 1)));
     }
 
-    /* The first bytes of other protocols, read as a length. */
+    /*
+     * Explains an invalid frame length, which may really be the first bytes of another protocol.
+     */
     private static String describe(int length) {
       int type = length >>> 24;
       if ((type == TLS_ALERT || type == TLS_HANDSHAKE) && ((length >>> 16) & 0xff) == TLS_VERSION) {

@@ -78,11 +78,11 @@ final class StackFileTest {
         bad,
         "raft.NO_DUPES is missing",
         "raft.ELECTION2 is missing",
-        "raft.ELECTION has no place here",
+        "raft.ELECTION is not allowed",
         "MERGE3 is missing",
         "FD_ALL3 is missing",
         "sets log_use_fsync",
-        "raft.REDIRECT has no place here");
+        "raft.REDIRECT is not allowed");
   }
 
   @Test

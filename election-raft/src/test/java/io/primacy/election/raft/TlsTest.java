@@ -534,7 +534,7 @@ final class TlsTest {
     try (Socket connection = new ClientEndpoint("127.0.0.1", port).connect(2000)) {
       Socket socket = tls.over(connection);
       socket.getOutputStream().write(1);
-      awaitLog(log, "OU=primacy-writer,O=Bank is not one of a voter");
+      awaitLog(log, "OU=primacy-writer,O=Bank is not a voter's certificate");
     }
   }
 
