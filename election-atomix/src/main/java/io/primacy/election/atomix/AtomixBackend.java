@@ -84,7 +84,7 @@ final class AtomixBackend implements EmbeddedBackend {
     Optional<VoterAddress> self = VoterSettings.self(context, "atomix", AtomixSettings.DATA_DIR);
     Optional<AtomixTls> tls = AtomixTls.of(context.settings());
     EventLoop loop = context.environment().newLoop("atomix-" + context.node());
-    Deque<Runnable> opened = new ArrayDeque<>(); // What to close, the last one first.
+    Deque<Runnable> opened = new ArrayDeque<>(); // What to close on failure, in reverse order.
     opened.push(loop::close);
     try {
       Network network;
@@ -173,7 +173,7 @@ final class AtomixBackend implements EmbeddedBackend {
     return CompletableFuture.completedFuture(warnings);
   }
 
-  /** Without the used storage: Atomix has no storage limit. */
+  /** Reports no storage usage, because Atomix has no storage limit. */
   @Override
   public StoreStatus status() {
     return new StoreStatus(OptionalDouble.empty(), tls.map(used -> used.files().expiry()));
@@ -249,7 +249,9 @@ final class AtomixBackend implements EmbeddedBackend {
         loop);
   }
 
-  /* Replaces the host name, because voters do not look up the names of clients. */
+  /*
+   * Resolves the host name to an IP address, because voters do not look up clients' host names.
+   */
   private static VoterAddress withoutName(VoterAddress client) {
     try {
       return new VoterAddress(
@@ -258,7 +260,7 @@ final class AtomixBackend implements EmbeddedBackend {
       throw new BackendException(
           "The host in election.atomix.address = "
               + client.where()
-              + " has no address. Correct it, or remove the setting.",
+              + " cannot be resolved. Correct it, or remove the setting.",
           e);
     }
   }

@@ -61,14 +61,14 @@ public final class AtomixProvider implements ElectionProvider {
   }
 
   /**
-   * Checks the access to the Java runtime that the library needs. The library's serializer reads
-   * private fields of some classes while one of its own classes is initialised. If that fails, this
-   * class cannot be used until the process ends, and the error does not explain it. So this check
-   * runs before any class of the library.
+   * Checks that the JDK packages that Atomix needs are open to it. Its serializer reads fields of
+   * JDK classes in a static initializer. If that fails, the class stays unusable until the process
+   * exits, and the error does not say why. So this check runs before any Atomix class is
+   * initialized.
    */
   static final class JavaAccess {
 
-    /** Depending on its version, Guava uses its own class for an entry or one of Java. */
+    /** Depending on its version, Guava returns its own entry class or the JDK's. */
     private static final List<Class<?>> READ =
         List.of(AtomicBoolean.class, Maps.immutableEntry("key", "value").getClass());
 

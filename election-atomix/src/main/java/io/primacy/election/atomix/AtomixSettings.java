@@ -71,9 +71,7 @@ final class AtomixSettings {
           TlsFiles.TRUSTSTORE_PASSWORD,
           VoterSettings.INSECURE);
 
-  /**
-   * A record of the greatest size that the SPI permits, with its name and the library's overhead.
-   */
+  /** The largest record that the SPI permits, plus its name and the library's overhead. */
   static final int LARGEST_ENTRY = 80 * 1024;
 
   private static final int SMALLEST_SEGMENT = 128 * 1024;
@@ -82,8 +80,8 @@ final class AtomixSettings {
   private AtomixSettings() {}
 
   /**
-   * The voters that other machines reach without TLS: this process if it is a voter or a command
-   * beside one, otherwise all members.
+   * The voters that other machines can reach without TLS. Considers only this node if it is a voter
+   * (or a command that uses a voter's configuration), and otherwise all members.
    */
   static List<VoterAddress> exposed(Settings settings, String node) {
     if (settings.find(TlsFiles.KEYSTORE).isPresent()) {
@@ -132,7 +130,7 @@ final class AtomixSettings {
     try {
       return InetAddress.getByName(peer.host()).isLoopbackAddress();
     } catch (UnknownHostException e) {
-      return false; // The name server may answer later.
+      return false; // Assume that it is remote: the name may resolve later.
     }
   }
 }

@@ -17,7 +17,7 @@ final class AtomixThreads {
     return thread;
   }
 
-  /** For a pool of daemon threads, which are numbered. Netty logs the failures of their tasks. */
+  /** A factory for numbered daemon threads. Netty logs the failures of their tasks. */
   static ThreadFactory pool(String name) {
     return new DefaultThreadFactory(name, true);
   }

@@ -16,7 +16,10 @@ import java.util.regex.Pattern;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 
-/** TLS for the connections. Both sides show a certificate, which proves membership, not a name. */
+/**
+ * TLS for the connections. Both sides present a certificate, which proves cluster membership; host
+ * names are not verified.
+ */
 record AtomixTls(TlsFiles<Contexts> files) {
 
   private static final Pattern REFUSED_CERTIFICATE =
@@ -34,23 +37,23 @@ record AtomixTls(TlsFiles<Contexts> files) {
   }
 
   /**
-   * Why TLS prevents a connection that this process has opened, as a clause about the other side.
-   * Empty if something else does.
+   * The TLS problem that made an outgoing connection fail, as a clause about the peer. Empty if the
+   * cause is not TLS.
    */
   Optional<String> whyRefused(Throwable failure) {
     return reason(failure).map(reason -> reason + ownExpiry());
   }
 
   /**
-   * The same if the other side has closed the connection without a reason, or before this process
-   * has read it.
+   * Like {@link #whyRefused}, for a peer that closed the connection without giving a reason, or
+   * before this process could read it.
    */
   Optional<String> whyClosed() {
     String expiry = ownExpiry();
     return expiry.isEmpty() ? Optional.empty() : Optional.of("it closes connections" + expiry);
   }
 
-  /** Why TLS prevents a connection that the other side has opened. */
+  /** The TLS problem that made an incoming connection fail. */
   static Optional<String> reason(Throwable failure) {
     Optional<String> expired = TlsFiles.expired(failure);
     if (expired.isPresent()) {
@@ -62,7 +65,7 @@ record AtomixTls(TlsFiles<Contexts> files) {
       return Optional.of("its certificate is not signed by an authority in tls-truststore");
     }
     if (message.contains("Empty client certificate chain")) {
-      // A client sends its certificate only if a trusted authority has signed it.
+      // A client sends its certificate only if a CA that the server trusts has signed it.
       return Optional.of(
           "it showed no certificate that is signed by an authority in tls-truststore");
     }
@@ -97,12 +100,12 @@ record AtomixTls(TlsFiles<Contexts> files) {
             .build());
   }
 
-  /** For a connection that the other side has opened. */
+  /** For an incoming connection. */
   SslHandler accepting(ByteBufAllocator buffers) {
     return files.context().accepting().newHandler(buffers);
   }
 
-  /** For a connection that this side opens. */
+  /** For an outgoing connection. */
   SslHandler connecting(ByteBufAllocator buffers) {
     return files.context().connecting().newHandler(buffers);
   }

@@ -183,7 +183,7 @@ final class AtomixVoter implements AutoCloseable {
             });
     try {
       if (!stopped.await(raft.getElectionTimeout().toMillis(), TimeUnit.MILLISECONDS)) {
-        LOG.log(Level.DEBUG, "The voter did not step down in time; it is closed as it is");
+        LOG.log(Level.DEBUG, "The voter did not step down in time; closing it anyway");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -211,8 +211,8 @@ final class AtomixVoter implements AutoCloseable {
   }
 
   /*
-   * The library's own file has no checksum, so it is replaced by the content of ours. The vote in
-   * it is not necessary, because this voter votes only in later terms.
+   * The library's metadata file has no checksum, so its term is overwritten with the one from our
+   * file. Its vote is not needed, because this voter votes only in later terms.
    */
   private static long storedTerm(RaftStorage storage, TermFile file) {
     Optional<Long> term = file.term();
@@ -226,14 +226,16 @@ final class AtomixVoter implements AutoCloseable {
     }
   }
 
-  /** Otherwise the library scans the class path, which is slow. */
+  /**
+   * A registry with only the map type. The default registry scans the class path, which is slow.
+   */
   private static final class OnlyTheMap implements PrimitiveTypeRegistry {
 
-    @SuppressWarnings("rawtypes") // The library's.
+    @SuppressWarnings("rawtypes") // The library's API uses raw types.
     private static final PrimitiveType MAP = new KnownTypes.MapType();
 
     @Override
-    @SuppressWarnings("rawtypes") // The library's.
+    @SuppressWarnings("rawtypes") // The library's API uses raw types.
     public Collection<PrimitiveType> getPrimitiveTypes() {
       return List.of(MAP);
     }

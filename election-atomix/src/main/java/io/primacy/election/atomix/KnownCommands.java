@@ -11,11 +11,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The commands that this version can apply. The library skips all others. The records of a voter
- * would then differ from those of voters with a later version, which know the command.
+ * The commands that this version can apply. The library would silently skip any other, and this
+ * voter's records would then diverge from those of newer voters that know the command.
  *
- * <p>So a later version must give a new name to each command that this one would apply in another
- * way. A known command that cannot be read has no effect in any version.
+ * <p>So a later version must give a new name to each command that this one would apply differently.
+ * A known command that cannot be read has no effect in any version.
  */
 final class KnownCommands {
 

@@ -17,7 +17,7 @@ import java.lang.invoke.VarHandle;
  *
  * <p>The library's own serializer also accepts the name of a class, which it loads and may
  * initialise before it refuses it. It also allocates an array of any length that a message
- * announces, so that seven bytes can end the process.
+ * announces, so a seven-byte message can crash the process.
  */
 final class KnownTypes implements Serializer {
 
@@ -66,7 +66,9 @@ final class KnownTypes implements Serializer {
       super(null);
     }
 
-    /* After a ClassNotFoundException, the library would ask another loader. */
+    /*
+     * Does not throw ClassNotFoundException, because the library would then try another loader.
+     */
     @Override
     protected Class<?> loadClass(String name, boolean resolve) {
       throw new KryoException("A message contains the name of a class, not a registered type");
@@ -82,20 +84,26 @@ final class KnownTypes implements Serializer {
       super(bytes);
     }
 
-    /* Lengths of arrays and collections, numbers of types and of earlier objects. */
+    /*
+     * Used for array and collection lengths, type ids and back references, so it is bounded.
+     */
     @Override
     public int readVarInt(boolean positive) {
       int number = super.readVarInt(positive);
       return positive ? possible(number) : number;
     }
 
-    /* Any other number. */
+    /*
+     * Used for ordinary numbers, so it is not bounded.
+     */
     @Override
     public int readInt(boolean positive) {
       return super.readVarInt(positive);
     }
 
-    /* Lengths of immutable collections. */
+    /*
+     * Used for the lengths of immutable collections, so it is bounded.
+     */
     @Override
     public int readInt() {
       return possible(super.readInt());
@@ -127,7 +135,7 @@ final class KnownTypes implements Serializer {
     }
   }
 
-  /** The voters' map, which reads commands and snapshots in the same way. */
+  /** The voters' map type, which deserializes commands and snapshots with the same safeguards. */
   static final class MapType extends AtomicMapType<Object, Object> {
 
     @Override

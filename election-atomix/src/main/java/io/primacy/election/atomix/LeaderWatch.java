@@ -30,12 +30,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects that the process of the leading voter has ended. The library would wait until the leader
- * has been silent for the failure timeout. Here each follower sends the leader a request that is
- * never answered. When the connection ends and the leader's port refuses a new one, the follower
- * starts an election. The followers start one after the other, so that they do not split the votes.
+ * Detects that the leading voter's process has died. The library would wait until the leader has
+ * been silent for the failure timeout. Here each follower sends the leader a request that is never
+ * answered. When the connection ends and the leader's port refuses a new one, the follower starts
+ * an election. The followers start one after the other, so that they do not split the votes.
  *
- * <p>A wrong detection does no harm, see {@link EarlyElection}. An interrupted connection starts no
+ * <p>A false positive is harmless; see {@link EarlyElection}. An interrupted connection starts no
  * election, because the port still accepts connections. A voter starts at most one election in this
  * way within a failure timeout.
  */
@@ -43,10 +43,10 @@ final class LeaderWatch {
 
   private static final Logger LOG = System.getLogger(LeaderWatch.class.getName());
   private static final String SUBJECT = "primacy-alive";
-  private static final byte[] ARE_YOU_THERE = {};
-  private static final byte[] UNTIL_THE_END = {1};
+  private static final byte[] PING = {};
+  private static final byte[] LONG_POLL = {1};
   private static final Duration PAUSE = Duration.ofMillis(100);
-  private static final int HELD = 10; // Failure timeouts, until the question is asked again.
+  private static final int HELD = 10; // How many failure timeouts the long poll lasts.
 
   private final Network network;
   private final EventLoop loop;
@@ -102,7 +102,7 @@ final class LeaderWatch {
     threads = factory;
   }
 
-  /** Whether the leader has the open request, so that its end would be detected. */
+  /** Whether the long poll to the leader is open, so that the leader's death would be detected. */
   boolean isHeld() {
     return held;
   }
@@ -116,7 +116,10 @@ final class LeaderWatch {
     return begun.get();
   }
 
-  /* The request with content stays open until its connection ends. */
+  /*
+   * Answers a ping immediately. A request with content is a long poll, which stays open until its
+   * connection closes.
+   */
   private static CompletableFuture<byte[]> answer(byte[] question) {
     return question.length == 0
         ? CompletableFuture.completedFuture(question)
@@ -139,13 +142,13 @@ final class LeaderWatch {
     }
     ask(
         now,
-        ARE_YOU_THERE,
+        PING,
         raft.getElectionTimeout(),
         error -> {
           if (error == null) {
             stay(now);
           } else {
-            dial(now); // It may have ended before it answered.
+            dial(now); // It may have died before it answered.
           }
         });
   }
@@ -154,14 +157,14 @@ final class LeaderWatch {
     held = true;
     ask(
         now,
-        UNTIL_THE_END,
+        LONG_POLL,
         raft.getElectionTimeout().multipliedBy(HELD),
         error -> {
           held = false;
           if (error instanceof TimeoutException) {
             stay(now);
           } else if (error == null) {
-            loop.schedule(PAUSE, () -> greet(now)); // This request must not be answered.
+            loop.schedule(PAUSE, () -> greet(now)); // A long poll should never be answered.
           } else {
             dial(now);
           }
@@ -187,12 +190,14 @@ final class LeaderWatch {
     return error instanceof CompletionException wrapped ? wrapped.getCause() : error;
   }
 
-  /** Continues when a request has ended. */
+  /** The callback for a finished request. */
   private interface Then {
     void ended(@Nullable Throwable error);
   }
 
-  /* Uses its own thread, for at most the failure timeout. */
+  /*
+   * Probes the leader's port on a separate thread, for at most the failure timeout.
+   */
   private void dial(Watched now) {
     if (now != watched || closed) {
       return;
@@ -244,7 +249,9 @@ final class LeaderWatch {
             });
   }
 
-  /* On the voter's thread. Another leader can have been elected in the meantime. */
+  /*
+   * Runs on the voter's thread. Another leader may have been elected in the meantime.
+   */
   private void vote(MemberId gone, long term) {
     RaftMember leader = raft.getLeader();
     boolean stillFollows =
@@ -262,15 +269,15 @@ final class LeaderWatch {
   }
 
   /**
-   * Decides when a voter may start an election because the leader's process has ended. All voters
+   * Decides when a voter may start an election because the leader's process has died. All voters
    * detect this at the same moment. Two voters that start together vote for themselves, and none is
-   * elected. Therefore each voter waits for those before it in the order of their names, and does
-   * not start an election after it was asked for its vote. A voter starts at most one within a
-   * failure timeout. Thread-safe.
+   * elected. Therefore each voter waits for the voters that precede it in name order, and does not
+   * start an election after it was asked for its vote. A voter starts at most one within a failure
+   * timeout. Thread-safe.
    */
   static final class ElectionStagger {
 
-    private static final int STEPS = 4; // In a failure timeout.
+    private static final int STEPS = 4; // Per failure timeout.
 
     private final MemberId self;
     private final List<MemberId> voters;
@@ -285,13 +292,15 @@ final class LeaderWatch {
       this.notBefore = now;
     }
 
-    /** How long this voter waits for the others when one of them has ended. */
+    /** How long this voter waits for the others after one of them has died. */
     Duration after(MemberId gone, Duration failureTimeout) {
       List<MemberId> order = voters.stream().filter(id -> !id.equals(gone)).toList();
       return failureTimeout.dividedBy(STEPS).multipliedBy(order.indexOf(self));
     }
 
-    /** Lets another voter win, which has asked for this voter's vote. */
+    /**
+     * Holds back this voter's own election, so that a voter that has asked for its vote can win.
+     */
     synchronized void leave(long now, Duration failureTimeout) {
       notBefore = now + failureTimeout.toNanos();
     }
@@ -307,9 +316,10 @@ final class LeaderWatch {
   }
 
   /**
-   * Does early what a follower does after the failure timeout. Raft permits an election at any
-   * time; an unnecessary one only costs time. The follower first asks whether it would be elected,
-   * in the current term. If not, it does not raise the term, so the other voters are not affected.
+   * Starts an election now, as a follower would after the failure timeout. Raft permits an election
+   * at any time; an unnecessary one only costs time. The follower first runs a pre-vote in the
+   * current term to find out whether it would be elected. If not, it does not raise the term, so
+   * the other voters are not affected.
    *
    * <p>The library does the same when a member is removed, but there it does not stop the failure
    * timer, which then starts an election against the next leader. The necessary fields are private;
@@ -329,7 +339,7 @@ final class LeaderWatch {
             inside.findVirtual(
                 FollowerRole.class, "sendPollRequests", MethodType.methodType(void.class));
       } catch (ReflectiveOperationException e) {
-        throw new LinkageError("Atomix 3.1.12 is needed: its followers poll", e);
+        throw new LinkageError("Atomix 3.1.12 is required: FollowerRole has changed", e);
       }
     }
 

@@ -42,7 +42,7 @@ final class LogCheck {
   /**
    * @param name the library's name for this log
    * @throws BackendException if it is damaged, or a later version has written a part of it; nothing
-   *     is changed then
+   *     is changed in that case
    */
   static void requireWhole(Path log, String name) {
     if (Files.exists(log)) {
@@ -120,7 +120,9 @@ final class LogCheck {
     return true;
   }
 
-  /* Reads the file again, because there may be no memory for all of them. */
+  /*
+   * Reads the file again, because all segments together may not fit in memory.
+   */
   private long entries(Segment segment) throws IOException {
     ByteBuffer bytes = ByteBuffer.wrap(DataDirectory.read(segment.file()));
     bytes.position(JournalSegmentDescriptor.BYTES);
@@ -141,7 +143,9 @@ final class LogCheck {
     return count;
   }
 
-  /* Also if it is not committed, because this voter may have acknowledged it. */
+  /*
+   * Applies to uncommitted entries too, because this voter may have acknowledged them.
+   */
   private void requireKnown(long index, ByteBuffer bytes) {
     RaftLogEntry entry = RaftNamespaces.RAFT_STORAGE.deserialize(bytes);
     KnownCommands.problem(entry)

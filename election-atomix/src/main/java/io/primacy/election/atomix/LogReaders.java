@@ -38,18 +38,18 @@ final class LogReaders {
   }
 
   /** The log's files. */
-  @SuppressWarnings("unchecked") // The library has no logs of anything else.
+  @SuppressWarnings("unchecked") // The library's logs contain only RaftLogEntry objects.
   static SegmentedJournal<RaftLogEntry> journal(RaftLog log) {
     return (SegmentedJournal<RaftLogEntry>) JOURNAL.get(log);
   }
 
-  /** A private field of the library. */
+  /** Gives access to a private field of the library. */
   static VarHandle field(Class<?> of, String name, Class<?> type) {
     try {
       return MethodHandles.privateLookupIn(of, MethodHandles.lookup())
           .findVarHandle(of, name, type);
     } catch (ReflectiveOperationException e) {
-      throw new LinkageError("Atomix 3.1.12 is needed: its logs have " + name, e);
+      throw new LinkageError("Atomix 3.1.12 is required: missing field " + name, e);
     }
   }
 }

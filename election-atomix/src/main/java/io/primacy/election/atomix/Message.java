@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A request or its reply, in the format of the library's messaging, which earlier versions of this
  * backend use.
  *
- * @param subject what a request is about; null for a reply
+ * @param subject a request's topic; null for a reply
  * @param status 0 if a reply has content, otherwise why it has none
  */
 @SuppressWarnings("ArrayRecordComponent") // Messages are not compared.
@@ -113,7 +113,9 @@ record Message(long id, @Nullable String subject, int status, byte[] content) {
   /** Writes the greeting, then an address, which the format requires, then messages. */
   static final class Encoder extends MessageToByteEncoder<Object> {
 
-    /* An earlier version looks up the name of this address; this one needs no name server. */
+    /*
+     * Earlier releases do a reverse lookup of this address, and loopback needs no DNS for that.
+     */
     private static final byte[] ADDRESS = {127, 0, 0, 1};
 
     private final int cluster;

@@ -59,15 +59,16 @@ final class NettyTransport {
 
   private static final Logger LOG = System.getLogger(NettyTransport.class.getName());
 
-  private static final int TO_EACH = 2; // So a long message delays only some subjects.
-  private static final int MOST_FROM_ONE_ADDRESS = 2000;
-  private static final int MOST_UNREAD =
-      16 * 1024 * 1024; // Bytes that the other side has not read.
+  private static final int CONNECTIONS_PER_PEER =
+      2; // Connections per peer, so that a long message delays only
+  // some subjects.
+  private static final int MAX_FROM_ONE_ADDRESS = 2000;
+  private static final int MAX_UNREAD = 16 * 1024 * 1024; // Bytes that the other side has not read.
   private static final int CONNECTING_MILLIS = 1000;
-  private static final Duration GREETING = Duration.ofSeconds(5); // With the TLS handshake.
+  private static final Duration GREETING = Duration.ofSeconds(5); // Includes the TLS handshake.
   private static final Duration LOOKUP =
       Duration.ofSeconds(1); // After that, the last known address is used.
-  private static final int MOST_LOOKUPS = 16;
+  private static final int MAX_LOOKUPS = 16;
 
   private final int cluster;
   private final Address self;
@@ -81,16 +82,16 @@ final class NettyTransport {
   private final Map<Route, CompletableFuture<Connection>> routes = new ConcurrentHashMap<>();
   private final Map<String, InetAddress> found = new ConcurrentHashMap<>();
   private final Map<InetAddress, Integer> accepted = new ConcurrentHashMap<>();
-  private final Map<Address, String> problems = new ConcurrentHashMap<>(); // With TLS.
+  private final Map<Address, String> problems = new ConcurrentHashMap<>(); // TLS problems, by peer.
   private final RefusalLog refusals = new RefusalLog();
   private final AtomicLong requests = new AtomicLong();
 
-  /** Takes the messages about a subject. */
+  /** Receives the messages for one subject. */
   @FunctionalInterface
   interface Receiver {
 
     /**
-     * Must not wait, because its thread also serves other connections.
+     * Must not block, because its thread also serves other connections.
      *
      * @return the answer, or null if the other side expects none
      */
@@ -104,7 +105,7 @@ final class NettyTransport {
    * @param cluster its name; connections of other clusters are refused
    * @param self messages to this address do not use the network
    * @param tls empty for plain connections
-   * @param loop ends requests whose time is over
+   * @param loop times out requests
    */
   NettyTransport(String cluster, Address self, Optional<AtomixTls> tls, EventLoop loop) {
     this.cluster = cluster.hashCode();
@@ -116,7 +117,7 @@ final class NettyTransport {
     this.lookups =
         new ThreadPoolExecutor(
             0,
-            MOST_LOOKUPS,
+            MAX_LOOKUPS,
             10,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
@@ -196,8 +197,9 @@ final class NettyTransport {
   }
 
   /**
-   * Why TLS prevents connections to an address, as a clause about it. Empty if it does not, or if
-   * there was no attempt yet. A person has to replace a certificate then.
+   * The TLS problem that prevents connections to an address, as a clause about that peer. Empty if
+   * there is none, or if nothing was tried yet. Such a problem lasts until an operator replaces a
+   * certificate.
    */
   Optional<String> problem(Address to) {
     return Optional.ofNullable(problems.get(to));
@@ -240,18 +242,18 @@ final class NettyTransport {
   private @Nullable CompletableFuture<byte[]> receive(String subject, byte[] content) {
     Receiver receiver = receivers.get(subject);
     return receiver == null
-        ? CompletableFuture.failedFuture(new NobodyThere(subject))
+        ? CompletableFuture.failedFuture(new NoHandlerException(subject))
         : receiver.receive(content);
   }
 
   private CompletableFuture<Connection> connection(Address to, String subject) {
-    Route route = new Route(to, Math.floorMod(subject.hashCode(), TO_EACH));
+    Route route = new Route(to, Math.floorMod(subject.hashCode(), CONNECTIONS_PER_PEER));
     CompletableFuture<Connection> known = routes.get(route);
     if (known != null) {
       return known;
     }
     if (serving.isShuttingDown()) {
-      return CompletableFuture.failedFuture(new ConnectException("this process is leaving"));
+      return CompletableFuture.failedFuture(new ConnectException("this process is shutting down"));
     }
     // Keeps messages in order until they can be sent.
     CompletableFuture<Connection> made = new OrderedFuture<>();
@@ -348,8 +350,8 @@ final class NettyTransport {
     channel
         .closeFuture()
         .addListener(closed -> accepted.computeIfPresent(from, (same, n) -> n == 1 ? null : n - 1));
-    if (accepted.merge(from, 1, Integer::sum) > MOST_FROM_ONE_ADDRESS) {
-      refuse(channel, "it has " + MOST_FROM_ONE_ADDRESS + " connections already");
+    if (accepted.merge(from, 1, Integer::sum) > MAX_FROM_ONE_ADDRESS) {
+      refuse(channel, "it has " + MAX_FROM_ONE_ADDRESS + " connections already");
       return;
     }
     begin(channel, null, null);
@@ -389,20 +391,20 @@ final class NettyTransport {
   }
 
   private static WriteBufferWaterMark unread() {
-    return new WriteBufferWaterMark(MOST_UNREAD / 2, MOST_UNREAD);
+    return new WriteBufferWaterMark(MAX_UNREAD / 2, MAX_UNREAD);
   }
 
-  /** A subject without a receiver. */
-  private static final class NobodyThere extends IOException {
+  /** Thrown for a subject that has no receiver. */
+  private static final class NoHandlerException extends IOException {
 
     private static final long serialVersionUID = 1;
 
-    NobodyThere(String subject) {
-      super("no one takes messages about " + subject);
+    NoHandlerException(String subject) {
+      super("there is no handler for the subject " + subject);
     }
   }
 
-  /** One connection. Only sending can happen on other threads than its own. */
+  /** One connection. Only sending is allowed from threads other than its event loop. */
   private final class Connection extends SimpleChannelInboundHandler<Object> {
 
     private final SocketChannel channel;
@@ -413,8 +415,9 @@ final class NettyTransport {
     private String peer = "";
 
     /**
-     * @param to null if the other side opened it
-     * @param made completed with this connection when it can be used; null as well
+     * @param to null for an incoming connection
+     * @param made completed with this connection when it can be used; null for an incoming
+     *     connection
      */
     Connection(
         SocketChannel channel, @Nullable Address to, @Nullable CompletableFuture<Connection> made) {
@@ -489,7 +492,7 @@ final class NettyTransport {
     public void channelInactive(ChannelHandlerContext context) {
       ConnectException ended = new ConnectException("the connection with " + peer + " ended");
       if (made != null && !made.isDone()) {
-        if (to != null && problem(to).isEmpty()) { // A reason that it has given is better.
+        if (to != null && problem(to).isEmpty()) { // Prefer a reason that the peer has given.
           tls.flatMap(AtomixTls::whyClosed).ifPresent(why -> note(Optional.of(why)));
         }
         made.completeExceptionally(ended);
@@ -518,7 +521,7 @@ final class NettyTransport {
     private void answered(Message reply) {
       CompletableFuture<byte[]> answer = unanswered.get(reply.id());
       if (answer == null) {
-        return; // The time limit is over.
+        return; // The request has timed out.
       }
       if (reply.status() == Message.OK) {
         answer.complete(reply.content());
@@ -526,7 +529,9 @@ final class NettyTransport {
         answer.completeExceptionally(
             new IOException(
                 peer
-                    + (reply.status() == Message.NOT_HANDLED ? " does not take" : " failed at")
+                    + (reply.status() == Message.NOT_HANDLED
+                        ? " has no handler for"
+                        : " failed to handle")
                     + " this request"));
       }
     }
@@ -536,7 +541,7 @@ final class NettyTransport {
       try {
         answer = receive(subject, request.content());
       } catch (RuntimeException e) {
-        LOG.log(Level.DEBUG, "Not readable", e);
+        LOG.log(Level.DEBUG, "Cannot parse a request", e);
         refuse(channel, "it sent a request that cannot be read");
         return;
       }
@@ -545,13 +550,13 @@ final class NettyTransport {
       }
       answer.whenComplete(
           (value, error) -> {
-            if (error != null && !(error instanceof NobodyThere)) {
+            if (error != null && !(error instanceof NoHandlerException)) {
               LOG.log(Level.DEBUG, "A request about " + subject + " failed", error);
             }
             int status = error == null ? Message.OK : Message.FAILED;
             send(
                 request.reply(
-                    error instanceof NobodyThere ? Message.NOT_HANDLED : status,
+                    error instanceof NoHandlerException ? Message.NOT_HANDLED : status,
                     value == null ? new byte[0] : value));
           });
     }

@@ -40,19 +40,20 @@ final class Network implements AutoCloseable {
 
   private final NettyTransport connections;
   private final StaticMembership membership;
-  private final Duration patience;
+  private final Duration defaultTimeout;
 
-  private Network(NettyTransport connections, StaticMembership membership, Duration patience) {
+  private Network(
+      NettyTransport connections, StaticMembership membership, Duration defaultTimeout) {
     this.connections = connections;
     this.membership = membership;
-    this.patience = patience;
+    this.defaultTimeout = defaultTimeout;
   }
 
   /**
    * Starts to listen. Does not wait for other voters.
    *
    * @param tls empty for plain connections
-   * @param patience the time limit for an answer
+   * @param defaultTimeout the time limit for an answer
    * @throws BackendException if it cannot listen there
    */
   static Network open(
@@ -60,7 +61,7 @@ final class Network implements AutoCloseable {
       StaticMembership membership,
       String bind,
       Optional<AtomixTls> tls,
-      Duration patience,
+      Duration defaultTimeout,
       EventLoop loop) {
     NettyTransport connections =
         new NettyTransport(cluster, membership.getLocalMember().address(), tls, loop);
@@ -70,7 +71,7 @@ final class Network implements AutoCloseable {
       connections.close();
       throw cannotListen(bind, membership.getLocalMember().address().port(), e);
     }
-    return new Network(connections, membership, patience);
+    return new Network(connections, membership, defaultTimeout);
   }
 
   StaticMembership membership() {
@@ -83,16 +84,19 @@ final class Network implements AutoCloseable {
   }
 
   Messenger messenger() {
-    return messenger(patience);
+    return messenger(defaultTimeout);
   }
 
-  /** Sends a request of our own to another voter. */
+  /** Sends one of Primacy's own requests to another voter. */
   CompletableFuture<byte[]> ask(MemberId whom, String subject, byte[] question) {
     return messenger()
         .send(subject, question, Function.identity(), Function.identity(), whom, null);
   }
 
-  /** To which other voters TLS prevents connections, and why; empty if to none. */
+  /**
+   * The other voters that are unreachable because of TLS, with the reasons; empty if there are
+   * none.
+   */
   String problems() {
     return others()
         .flatMap(voter -> problem(voter).map(why -> voter.id() + ": " + why).stream())
@@ -100,7 +104,7 @@ final class Network implements AutoCloseable {
         .collect(Collectors.joining("; "));
   }
 
-  /** Whether TLS prevents the connections to all other voters, until a person has acted. */
+  /** Whether TLS prevents connections to all other voters, which lasts until an operator acts. */
   boolean isRefused() {
     return others().findAny().isPresent() && others().allMatch(voter -> problem(voter).isPresent());
   }
@@ -331,7 +335,8 @@ final class Network implements AutoCloseable {
       }
       try {
         VoterAddress client = VoterAddress.at("client", id.id().substring(at + 1));
-        // A voter does not look up host names that a client chooses. A client without hints polls.
+        // Voters never resolve host names that a client supplies. Such a client gets no hints and
+        // polls instead.
         return NetUtil.createInetAddressFromIpAddressString(client.host()) == null
             ? null
             : Member.member(id, address(client));

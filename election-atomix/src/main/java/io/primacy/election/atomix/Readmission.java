@@ -31,16 +31,17 @@ import java.util.zip.CRC32C;
  * Lets a voter with an empty directory take part again. Such a voter is new, or has lost the
  * entries that it acknowledged and its votes; it cannot know which. Therefore it asks every other
  * voter for its term and its last entry. It votes when it has all these entries, and only in later
- * terms. A voter that has its directory does not ask.
+ * terms. A voter that still has its data directory does not ask.
  *
- * <p>Its process uses the store only from then on, although the other voters could answer earlier:
- * operators stop the next voter as soon as they see that this one works.
+ * <p>Its process does not use the store until then, although the other voters could serve it
+ * earlier, because operators stop the next voter as soon as this one appears to work.
  */
 final class Readmission {
 
   private static final Logger LOG = System.getLogger(Readmission.class.getName());
   private static final String SUBJECT = "primacy-how-far";
-  private static final Duration LOOK_EVERY = Duration.ofMillis(25); // While it catches up.
+  private static final Duration CATCH_UP_POLL = Duration.ofMillis(25); // Polling interval during
+  // catch-up.
 
   private final Network network;
   private final TermFile file;
@@ -49,10 +50,10 @@ final class Readmission {
 
   private final CompletableFuture<Void> usable = new CompletableFuture<>();
 
-  // All three only on the loop.
+  // The next three fields are confined to the loop.
   private final Map<MemberId, Reached> answers = new HashMap<>();
   private final ReconnectPause pause = new ReconnectPause(Duration.ofMillis(100));
-  private int earlyQuestions; // How many more are permitted during this pause.
+  private int earlyQuestions; // How many more early queries are allowed during this pause.
 
   private volatile boolean asking;
   private volatile boolean closed;
@@ -106,7 +107,7 @@ final class Readmission {
       asking = true;
       loop.execute(() -> askRegularly(admit));
     } else {
-      oblige(Reached.parse(until).and(new Reached(raft.getTerm(), 0)));
+      requireCatchUp(Reached.parse(until).and(new Reached(raft.getTerm(), 0)));
       admit.run();
     }
   }
@@ -133,12 +134,12 @@ final class Readmission {
       return false;
     }
     if (index > 0 && raft.getLogWriter().getLastIndex() >= index) {
-      arrived();
+      markCaughtUp();
     }
     return index == 0;
   }
 
-  private synchronized void arrived() {
+  private synchronized void markCaughtUp() {
     try {
       file.write(new Reached(remembered, 0).toString());
       index = 0;
@@ -182,7 +183,10 @@ final class Readmission {
     askOrAdmit(admit);
   }
 
-  /* A voter that asks has just started, so this one need not wait for the end of its pause. */
+  /*
+   * Asks again immediately: a query from another voter means that it has just started, so there is
+   * no need to wait out the backoff.
+   */
   private void askEarly(Runnable admit) {
     if (!closed && asking && earlyQuestions > 0) {
       earlyQuestions--;
@@ -211,23 +215,25 @@ final class Readmission {
 
   private void admitIfAllAnswered(Runnable admit) {
     if (!closed && asking && missing().isEmpty()) {
-      oblige(answers.values().stream().reduce(new Reached(0, 0), Reached::and));
+      requireCatchUp(answers.values().stream().reduce(new Reached(0, 0), Reached::and));
       asking = false;
       admit.run();
     }
   }
 
-  /* On the voter's thread, because only there is an entry of the log also on the disk. */
+  /*
+   * Checks on the voter's thread, because only there is a log entry known to be on disk too.
+   */
   private void awaitEntries(RaftContext raft) {
     if (index == 0) {
       usable.complete(null);
     } else if (!closed) {
       CompletableFuture.supplyAsync(() -> mayVote(raft), raft.getThreadContext())
-          .whenComplete((may, error) -> loop.schedule(LOOK_EVERY, () -> awaitEntries(raft)));
+          .whenComplete((may, error) -> loop.schedule(CATCH_UP_POLL, () -> awaitEntries(raft)));
     }
   }
 
-  private synchronized void oblige(Reached reached) {
+  private synchronized void requireCatchUp(Reached reached) {
     voteGuard.exclude(reached.term());
     index = reached.index();
     try {
@@ -274,8 +280,9 @@ final class Readmission {
     }
 
     /**
-     * The term and the index. The text is empty if the directory is new, so that they are not known
-     * yet. There is no text if an earlier version of Primacy has used this directory last.
+     * The term and the index, as text. An empty string means that the directory is new and they are
+     * not known yet. An empty Optional means that an earlier release was the last to use this
+     * directory.
      *
      * @throws BackendException if the file is damaged
      */
@@ -312,9 +319,9 @@ final class Readmission {
     }
 
     /*
-     * Earlier versions read the first two numbers, and delete the file when they have finished.
-     * Written in place because an election waits for it: the file is smaller than what a disk
-     * writes as a whole.
+     * Earlier releases read the first two numbers, and delete the file once they have caught up.
+     * The file is overwritten in place, because an election waits for this write; that is safe
+     * because it is smaller than a disk sector.
      */
     void write(String content) throws IOException {
       String text = String.format(Locale.ROOT, "%-" + SIZE + "s", content + checksum(content));

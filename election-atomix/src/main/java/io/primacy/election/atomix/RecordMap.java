@@ -29,9 +29,8 @@ import org.jspecify.annotations.Nullable;
  * The records, as entries of the library's {@code AtomicMap}. The version of an entry is the Raft
  * index of the command that wrote it.
  *
- * <p>Answers can arrive in another order than they were given. An answer that is older than the
- * last one about the same record is not used. The index in the log tells the age, so this also
- * works for deleted records.
+ * <p>Answers can arrive out of order, so one that is older than the last answer for the same record
+ * is discarded. Answers are ordered by their log index, so this also works for deleted records.
  */
 final class RecordMap implements VoterClient.Listener {
 
@@ -43,7 +42,7 @@ final class RecordMap implements VoterClient.Listener {
   private final Duration poll;
   private final Watchers watchers = new Watchers();
 
-  // All below is used on the loop only.
+  // All fields below are confined to the loop.
   private final Map<String, Long> newest = new HashMap<>(); // The index of the last answer.
   private final Map<String, Long> polled = new HashMap<>(); // The versions found by polling.
   private Iterator<String> next = List.<String>of().iterator(); // To be polled.
@@ -130,7 +129,8 @@ final class RecordMap implements VoterClient.Listener {
     while (next.hasNext() && paths.size() < POLLED_AT_ONCE) {
       paths.add(next.next());
     }
-    // Also without watched records: the answer shows which events the voters can forget.
+    // Query even if nothing is watched, because the answer's index lets the voters discard old
+    // events.
     client
         .query(
             MapOperations.query("getAllPresent", new HashSet<>(paths)),

@@ -91,8 +91,8 @@ final class SafeMessages extends RaftServerCommunicator {
   }
 
   /*
-   * Each voter reads this configuration with the library's own serializer, at once and at each
-   * start.
+   * Accepts only the expected configuration, because every voter parses it with the library's
+   * unsafe serializer, immediately and at each start.
    */
   @Override
   public void registerOpenSessionHandler(
@@ -100,13 +100,15 @@ final class SafeMessages extends RaftServerCommunicator {
     super.registerOpenSessionHandler(
         request -> {
           if (!Arrays.equals(request.serviceConfig(), MapOperations.config())) {
-            throw new IllegalArgumentException("The map has no configuration");
+            throw new IllegalArgumentException("The map does not accept a configuration");
           }
           return handler.apply(request);
         });
   }
 
-  /* If it were in the log, all voters would have to leave. */
+  /*
+   * Rejects unknown commands, because one in the log would force all voters to leave.
+   */
   @Override
   public void registerCommandHandler(
       Function<CommandRequest, CompletableFuture<CommandResponse>> handler) {
@@ -120,7 +122,9 @@ final class SafeMessages extends RaftServerCommunicator {
         });
   }
 
-  /* The first voter that asks whether it would be elected should win. */
+  /*
+   * Lets the first voter that wins this voter's pre-vote go ahead, by delaying our own election.
+   */
   @Override
   public void registerPollHandler(Function<PollRequest, CompletableFuture<PollResponse>> handler) {
     super.registerPollHandler(
@@ -201,9 +205,10 @@ final class SafeMessages extends RaftServerCommunicator {
   }
 
   /*
-   * If a slow disk delays the answer to a message with entries, the leader continues with empty
-   * messages. The answer to those names the last entry that this voter has, and the leader counts it
-   * as stored. Committed entries need not be counted again.
+   * Keeps a heartbeat response from acknowledging unsynced entries. If a slow disk delays the
+   * response to an append, the leader keeps sending heartbeats. The responses to those name this
+   * voter's last entry, which the leader would count as stored. So they name at most the commit
+   * index until the sync finishes.
    */
   private static AppendResponse onlySynced(SafeRaftContext context, AppendResponse response) {
     if (!response.succeeded() || context.sync().getNow(false)) {
@@ -280,7 +285,10 @@ final class SafeMessages extends RaftServerCommunicator {
         .build();
   }
 
-  /* An error, not a mismatch: after a mismatch the leader repeats the request at once. */
+  /*
+   * Responds with an error rather than a mismatch, because after a mismatch the leader retries
+   * immediately.
+   */
   private static AppendResponse notAppended() {
     return AppendResponse.builder()
         .withStatus(RaftResponse.Status.ERROR)

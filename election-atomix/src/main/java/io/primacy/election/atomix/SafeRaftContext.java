@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The library treats a partially stored entry as stored. When a write fails, a leader continues
  * to lead but answers no command, and a follower reports nothing. Here the voter leaves the others,
  * which elect another leader, and logs the reason. It removes the partial entry, so that it can be
- * restarted when the disk has space again. It also leaves at a command or snapshot of a later
- * version, which the library would skip. It stores neither.
+ * restarted when the disk has space again. It also leaves when it receives a command or snapshot
+ * from a newer release, which the library would skip. It stores neither.
  *
  * <p>The term is stored {@linkplain Readmission#remember with a checksum} before it is used.
  */
@@ -55,7 +55,7 @@ final class SafeRaftContext extends RaftContext {
       CURRENT = LogReaders.field(SegmentedJournalWriter.class, "currentWriter", segment);
       CHANNEL = LogReaders.field(segment, "channel", FileChannel.class);
     } catch (ClassNotFoundException e) {
-      throw new LinkageError("Atomix 3.1.12 is needed: its logs have segments", e);
+      throw new LinkageError("Atomix 3.1.12 is required: the segment writer class is missing", e);
     }
   }
 
@@ -87,7 +87,9 @@ final class SafeRaftContext extends RaftContext {
     return failure;
   }
 
-  /* Instead of the library's own store, which accepts every snapshot. */
+  /*
+   * Replaces the library's own store, which accepts any snapshot.
+   */
   @Override
   public SnapshotStore getSnapshotStore() {
     return snapshots;
@@ -120,8 +122,8 @@ final class SafeRaftContext extends RaftContext {
   }
 
   /*
-   * The library sets the leader before it writes, and a leader must step down when the disk is
-   * full.
+   * Tolerates a failed write: the library updates the leader before it writes, and a leader must
+   * be able to step down even when the disk is full.
    */
   @Override
   public void setLeader(@Nullable MemberId leader) {
@@ -214,7 +216,10 @@ final class SafeRaftContext extends RaftContext {
     return new StorageException(failure);
   }
 
-  /** Stores only snapshots that this voter can read, and keeps the last one until then. */
+  /**
+   * Stores only snapshots that this voter can read, and keeps the previous one until the new one is
+   * verified.
+   */
   private final class ReadableSnapshots extends SnapshotStore {
 
     private boolean isOpen;
@@ -245,7 +250,7 @@ final class SafeRaftContext extends RaftContext {
   private final class Writer extends RaftLogWriter {
 
     private final SegmentedJournalWriter<RaftLogEntry> journal;
-    private @Nullable CompletableFuture<Boolean> synced; // Of all entries.
+    private @Nullable CompletableFuture<Boolean> synced; // The sync that covers all entries.
 
     Writer(SegmentedJournalWriter<RaftLogEntry> journal) {
       super(journal, getLog());
@@ -276,12 +281,14 @@ final class SafeRaftContext extends RaftContext {
           });
     }
 
-    /* Otherwise the next start would report the partial entry as damage. */
+    /*
+     * Removes a partially written entry, which the next start would otherwise report as damage.
+     */
     private void remove(long index, long missing) throws IOException {
       IOException reason =
           new IOException("of entry " + index + " " + missing + " bytes were not stored");
       try {
-        channel().write(ByteBuffer.allocate(1)); // Fails for the same reason.
+        channel().write(ByteBuffer.allocate(1)); // Provokes the real error, to report it.
       } catch (IOException e) {
         reason = e;
       }
@@ -309,7 +316,9 @@ final class SafeRaftContext extends RaftContext {
           });
     }
 
-    /* The library itself syncs a file before it starts the next one. */
+    /*
+     * Syncs only the current file, because the library syncs each file before it starts the next.
+     */
     private CompletableFuture<Boolean> sync() {
       CompletableFuture<Boolean> now = synced;
       if (now == null) {

@@ -19,7 +19,7 @@ final class SnapshotCheck {
   private SnapshotCheck() {}
 
   /**
-   * @throws BackendException if the snapshot cannot be read; nothing was changed then
+   * @throws BackendException if the snapshot cannot be read; nothing is changed in that case
    */
   static void requireReadable(RaftStorage storage) {
     try (SnapshotStore store = storage.openSnapshotStore()) {
@@ -97,7 +97,10 @@ final class SnapshotCheck {
     readObject(map, serializer); // Iterators.
   }
 
-  /* The library allocates an array of any length that a damaged snapshot contains. */
+  /*
+   * Checks the length first, because the library would allocate an array of whatever length a
+   * damaged snapshot specifies.
+   */
   private static void readObject(SnapshotReader map, Serializer serializer) {
     int length = map.readInt();
     if (length < 0 || length > map.remaining()) {

@@ -4,8 +4,8 @@ import io.atomix.cluster.MemberId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes sure that this voter votes for one candidate in a term. The library forgets its vote as
- * soon as it learns of a leader, and can then vote again in the same term. Thread-safe.
+ * Makes sure that this voter votes for at most one candidate per term. The library forgets its vote
+ * as soon as it learns of a leader, and can then vote again in the same term. Thread-safe.
  */
 final class VoteGuard {
 
@@ -14,21 +14,21 @@ final class VoteGuard {
   private @Nullable MemberId candidate; // Guarded by this.
 
   /**
-   * @param floor the last term without votes, because an earlier run or a lost log may have voted
-   *     in it
+   * @param floor this voter never votes in this term or earlier ones, because an earlier run, whose
+   *     log may be lost, may already have voted in them
    */
   VoteGuard(long floor) {
     this.floor = floor;
   }
 
-  /** Excludes more terms. */
+  /** Forbids voting in all terms up to this one. */
   synchronized void exclude(long upTo) {
     floor = Math.max(floor, upTo);
   }
 
   /**
-   * Reserves the vote in a term for a candidate. Returns false if another one has, or may have, got
-   * it.
+   * Reserves the vote in a term for a candidate. Returns false if another one already has it, or
+   * may have it.
    */
   synchronized boolean take(long wanted, MemberId who) {
     if (wanted <= floor || wanted < term) {

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends queries and commands to one voter at a time, within a Raft session.
  *
- * <p>The library's own client repeats a failed command after one second or more, and all later
+ * <p>The library's own client retries a failed command after one second or more, and all later
  * commands wait for it. This client sends a command once. After any failure it ends the session and
  * opens a new one at another voter.
  *
@@ -43,9 +43,10 @@ import org.jspecify.annotations.Nullable;
 final class VoterClient {
 
   private static final String MAP = "records";
-  private static final Duration PAUSE = Duration.ofMillis(25); // Between two attempts at least.
-  private static final int MOST_WAITING = 10_000;
-  private static final int KEEP_ALIVES = 4; // Within the session timeout.
+  private static final Duration PAUSE = Duration.ofMillis(25); // The minimum time between two
+  // attempts.
+  private static final int MAX_WAITING = 10_000;
+  private static final int KEEP_ALIVES = 4; // Per session timeout.
 
   private final RaftClientProtocol protocol;
   private final List<MemberId> voters;
@@ -55,16 +56,19 @@ final class VoterClient {
   private final EventLoop loop;
   private final ReconnectPause reconnect = new ReconnectPause(PAUSE);
   private final Supplier<Optional<BackendException>> refusal;
-  private final Deque<Waiting> waiting = new ArrayDeque<>(); // For a session.
+  private final Deque<Waiting> waiting = new ArrayDeque<>(); // Calls waiting for a session.
 
   private @Nullable Listener listener;
   private @Nullable Session session;
   private boolean closed;
   private long applied; // The highest index in the log that an answer or event has named.
   private int current; // The index of the voter that gets the next request.
-  private long leaseEnd = System.nanoTime(); // This node has no valid lease after that.
+  private long leaseEnd = System.nanoTime(); // When this node's lease ends at the latest.
 
-  /* Only for a voter: the last other one that it has asked, and when it asks the next one. */
+  /*
+   * Used only if this process is a voter: the last other voter that it asked, and the earliest
+   * time to ask the next one.
+   */
   private int other;
   private long othersFrom = System.nanoTime();
 
@@ -81,7 +85,7 @@ final class VoterClient {
     void anythingChanged();
   }
 
-  /** Decides whether an answer to a query can be used; otherwise the query is repeated. */
+  /** Decides whether an answer to a query can be used; otherwise the query is retried. */
   interface Check {
 
     /**
@@ -93,10 +97,10 @@ final class VoterClient {
   }
 
   /**
-   * A client that begins with the voter of this process, if it is one.
+   * Creates a client that tries this process's own voter first, if there is one.
    *
    * @param lease how long a session of this node can be valid after its last write
-   * @param refusal why no voter can be asked before a person has acted; empty if one may answer
+   * @param refusal why no voter can be asked until an operator acts; empty if one may answer
    */
   VoterClient(
       RaftClientProtocol protocol,
@@ -125,7 +129,7 @@ final class VoterClient {
     loop.schedule(sessionTimeout.dividedBy(KEEP_ALIVES), this::keepAliveRegularly);
   }
 
-  /** Repeats a query until an answer is accepted or the caller cancels it. */
+  /** Retries a query until an answer is accepted or the caller cancels it. */
   <T> CompletableFuture<T> query(
       PrimitiveOperation operation, Check check, Function<byte @Nullable [], T> result) {
     Query<T> query = new Query<>(operation, check, result, new CompletableFuture<>());
@@ -194,7 +198,8 @@ final class VoterClient {
             }
             return;
           }
-          // Without urgency, the pauses before the next session also apply to all queries.
+          // Unless queries are urgent, replace the session so that the reconnect backoff throttles
+          // them too.
           if (error == null ? isSessionLost(response.error()) : !isUrgent()) {
             replace(in);
           }
@@ -241,7 +246,7 @@ final class VoterClient {
   }
 
   private void awaitSession(CompletableFuture<?> answer, Runnable then) {
-    if (closed || waiting.size() >= MOST_WAITING) {
+    if (closed || waiting.size() >= MAX_WAITING) {
       answer.completeExceptionally(
           new BackendException("Too many calls wait for the voters; this one was not sent"));
       return;
@@ -250,7 +255,9 @@ final class VoterClient {
     refuseIfNobodyCanAnswer();
   }
 
-  /* No such call was sent, so it certainly has no effect. */
+  /*
+   * Waiting calls have not been sent, so it is safe to report them as refused.
+   */
   private void refuseIfNobodyCanAnswer() {
     Optional<BackendException> why = refusal.get();
     if (why.isPresent()) {
@@ -296,8 +303,8 @@ final class VoterClient {
       leave(voter);
       return pause;
     }
-    // A voter must notice soon when there is a leader. It can ask itself without a connection, and
-    // does that until the pause is over.
+    // A voter must notice quickly when there is a leader. Asking itself needs no connection, so it
+    // keeps doing that until the backoff for the other voters is over.
     if (!voter.equals(self)) {
       other = voters.indexOf(voter);
       othersFrom = now + pause.toNanos();
