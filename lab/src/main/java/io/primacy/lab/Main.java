@@ -9,7 +9,7 @@ import io.primacy.lab.torture.TortureCommand;
 import io.primacy.lab.torture.UpgradeTestCommand;
 import picocli.CommandLine;
 
-/** The command {@code primacy} with the commands that only the source tree has. */
+/** The {@code primacy} command, plus the subcommands that exist only in the source tree. */
 public final class Main {
 
   private Main() {}
@@ -29,7 +29,7 @@ public final class Main {
     primacy.addSubcommand(new LedgerNode());
     primacy.addSubcommand(new Operator.CommandLoop());
     primacy.addSubcommand(new AdaptiveLease.CalmWeek());
-    // Again, because the commands added above have the handlers of the library.
+    // Set again, because the subcommands added above still have picocli's default handlers.
     return io.primacy.election.node.Main.reportFailures(primacy, args);
   }
 }

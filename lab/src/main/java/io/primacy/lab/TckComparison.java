@@ -80,7 +80,9 @@ final class TckComparison {
     return text.toString();
   }
 
-  /* A busy machine stretches almost every rule, so these rules are only counted. */
+  /*
+   * A busy machine stretches almost every rule, so stretched rules are counted rather than listed.
+   */
   private static List<String> leniency(KitReport report) {
     List<String> lines = new ArrayList<>();
     Collection<KitReport.Rule> rules = report.rules().values();

@@ -29,14 +29,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Nodes with {@code timing.lease = auto}. Their lease becomes short only after a week, so this
- * replaces what they remember of the last one.
+ * Supports nodes with {@code timing.lease = auto}. Their lease shrinks only after a week of
+ * observation, so this class fakes their stored history of the last week.
  */
 public final class AdaptiveLease {
 
   private AdaptiveLease() {}
 
-  /** Lets the lease of a node adapt from its next start on; the configured one is the longest. */
+  /**
+   * Makes a node's lease adaptive from its next start. The configured lease becomes the upper
+   * limit.
+   */
   public static void configure(Path config, Duration shortest) {
     String timing =
         "timing { lease = auto, shortest-lease = %dms, longest-lease = $1 }"
@@ -49,15 +52,16 @@ public final class AdaptiveLease {
     }
   }
 
-  /** Lets a node that does not run remember a week without interruptions. */
+  /** Gives a stopped node a stored history of one week without interruptions. */
   public static void pretendCalmWeek(Operator operator, ClusterProcess node, Duration limit)
       throws InterruptedException {
     operator.run(node, limit, CalmWeek.NAME);
   }
 
   /**
-   * The same for all nodes of a cluster, none of which runs. One after the other is not enough: the
-   * first one would inherit the interruptions of the second one when that ends.
+   * Does the same for all nodes of a cluster, which must all be stopped. Treating them one at a
+   * time would not work, because the first would inherit the second's interruptions when the second
+   * stops.
    */
   public static void pretendCalmWeek(Operator operator, List<ClusterProcess> all, Duration limit)
       throws InterruptedException {
@@ -77,10 +81,14 @@ public final class AdaptiveLease {
     private static final String WORD = "session ";
     private static final String NOTE = " interruptions=";
 
-    /* The longest interruption of this week and the observed time, and the same of the last one. */
+    /*
+     * The longest interruption and the observed time for this week, then the same for last week.
+     */
     private static final String CALM = "0:604800000:0:0:0";
 
-    /* The voters of a store can need an election after the node has ended. */
+    /*
+     * A store's voters may need to elect a new leader after the node has stopped.
+     */
     private static final Duration LIMIT = Duration.ofSeconds(25);
     private static final Duration PAUSE = Duration.ofMillis(100);
 
@@ -93,7 +101,7 @@ public final class AdaptiveLease {
     @Override
     public Integer call() throws InterruptedException {
       NodeConfig node = NodeConfig.read(requireNonNull(config));
-      // If the nodes are voters and none runs, the store has a majority only with this one.
+      // If the nodes are voters and all are stopped, this process must vote to form a majority.
       ElectionsConfig user = all.isEmpty() ? node.asVisitor() : node.elections();
       long end = System.nanoTime() + LIMIT.toNanos();
       try (ElectionBackend store =

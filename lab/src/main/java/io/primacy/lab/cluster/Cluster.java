@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Cluster implements AutoCloseable {
 
-  /** The environment variable with the number of the run of a process, counted by its name. */
+  /** The environment variable that tells a process its run number, counted per process name. */
   static final String RUN = "PRIMACY_LAB_RUN";
 
   /**
@@ -91,8 +91,8 @@ public final class Cluster implements AutoCloseable {
   }
 
   /*
-   * Stores sync every write to disk. On a busy disk this can take longer than a lease. Files in
-   * memory survive a killed process just as well.
+   * Prefers a RAM disk. Stores sync every write, which can take longer than a lease on a busy
+   * disk, and files in memory survive a killed process just as well.
    */
   private static Path newDirectory() throws IOException {
     Path usual = Path.of(System.getProperty("java.io.tmpdir"));

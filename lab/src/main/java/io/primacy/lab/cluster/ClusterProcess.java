@@ -21,7 +21,10 @@ public final class ClusterProcess {
   /** Whether {@link #fillDisk} works here: it needs a resource limit of Linux. */
   public static final boolean CAN_FILL_DISKS = "Linux".equals(System.getProperty("os.name"));
 
-  /* Also resumes the process when this program is killed and standard input ends therefore. */
+  /*
+   * A shell script that also resumes the process if this program is killed, which closes its
+   * stdin.
+   */
   private static final String SUSPEND_UNTIL_END_OF_INPUT =
       "eval \"$0\" || exit 1; echo suspended; read -r never; eval \"$1\"";
 
@@ -31,7 +34,7 @@ public final class ClusterProcess {
   private final Launcher launcher;
   private int runs;
   private @Nullable LaunchedProcess process;
-  private @Nullable Process suspension; // The shell that resumes the process at its end.
+  private @Nullable Process suspension; // The shell that resumes the process when it exits.
   private @Nullable SilentPorts silentPorts;
   private @Nullable ThreadLimit threadLimit;
 
@@ -134,7 +137,7 @@ public final class ClusterProcess {
     record(Timeline.Action.NODE_KILLED, "kill -9 " + pid);
   }
 
-  /** Suspends the process until an action ends. */
+  /** Keeps the process suspended while an action runs. */
   public void whileFrozen(Wait action) throws InterruptedException {
     freeze();
     try {
@@ -224,13 +227,13 @@ public final class ClusterProcess {
     record(Timeline.Action.DISCONNECTED, "the answers of the store are dropped");
   }
 
-  /** Closes all connections to the store, and ends all faults of new ones. */
+  /** Closes all connections to the store, and clears all faults for new connections. */
   public void closeConnections(List<TcpProxy> connections) {
     connections.forEach(TcpProxy::heal);
     record(Timeline.Action.RECONNECTED, "all connections to the store were closed");
   }
 
-  /** Lets every write to a file fail, as on a full disk, until the process is started again. */
+  /** Makes every file write fail, as on a full disk, until the process is restarted. */
   public void fillDisk() {
     LaunchedProcess running = running();
     record(Timeline.Action.DISK_FULL, "prlimit --pid " + running.pid() + " --fsize=0:");
@@ -276,7 +279,7 @@ public final class ClusterProcess {
     return process != null && process.isAlive();
   }
 
-  /** Fails if the process does not run. */
+  /** Fails if the process is not running. */
   public void requireRunning() {
     running();
   }

@@ -25,7 +25,9 @@ public interface ClusterStore {
    */
   void start(Cluster cluster, Timing timing, Duration limit) throws InterruptedException;
 
-  /** What this machine lacks to start the store, and what to do; usually empty. */
+  /**
+   * What this machine is missing in order to start the store, and how to fix that; usually empty.
+   */
   default Optional<String> missing() {
     return Optional.empty();
   }
@@ -47,10 +49,10 @@ public interface ClusterStore {
   }
 
   /**
-   * Waits until the store can lose a process again. A leader does not show this: at the first
-   * start, two voters can elect one while the third has not yet copied their log.
+   * Waits until the store can tolerate losing a process again. Having a leader does not prove that:
+   * at the first start, two voters can elect one while the third has not yet copied their log.
    *
-   * @throws ClusterException if a process has ended, or is not ready within the limit
+   * @throws ClusterException if a process has exited, or is not ready within the limit
    */
   default void awaitReady(Duration limit) throws InterruptedException {
     long deadline = System.nanoTime() + limit.toNanos();
@@ -73,7 +75,7 @@ public interface ClusterStore {
     return Duration.ZERO;
   }
 
-  /** Whether no node can lead while this process does not run. */
+  /** Whether the store is unavailable while this process is down. */
   default boolean isRequired(ClusterProcess process) {
     return false;
   }

@@ -132,7 +132,9 @@ public final class EmbeddedStore implements ClusterStore {
     return provider.electionTime(timing);
   }
 
-  /* The witness serves no one until a node runs, because one voter is no majority. */
+  /*
+   * The witness cannot serve until a node is running, because one voter is not a majority.
+   */
   @Override
   public void start(Cluster cluster, Timing timing, Duration limit) throws InterruptedException {
     directory = cluster.directory();

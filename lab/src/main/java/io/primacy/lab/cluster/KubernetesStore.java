@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** One API server of Kubernetes with its etcd. */
+/** One Kubernetes API server with its etcd. */
 public final class KubernetesStore extends SingleServerStore {
 
   private @Nullable KubernetesServer program;

@@ -63,15 +63,15 @@ class LaunchedProcess {
     return process.pid();
   }
 
-  /** Lets every write to a file fail. */
+  /** Makes every file write fail. */
   void fillDisk() {
     fillDisk(List.of(), pid());
   }
 
   /**
-   * Lets every write of one process to a file fail.
+   * Makes every file write of one process fail.
    *
-   * @param asOwner the start of a command that runs the rest as the user of the process
+   * @param asOwner a command prefix that switches to the process's user
    */
   static void fillDisk(List<String> asOwner, long pid) {
     List<String> command = new ArrayList<>(asOwner);
@@ -79,7 +79,7 @@ class LaunchedProcess {
     ThreadLimit.run(command, pid);
   }
 
-  /** Writes what the threads of the process do, or why a JDK cannot tell it. */
+  /** Writes a thread dump of the process, or the reason why jstack could not take one. */
   void writeThreads(Path file) throws InterruptedException {
     try {
       Process dump =
@@ -113,7 +113,10 @@ class LaunchedProcess {
     new PrintWriter(process.outputWriter(), true).println(line);
   }
 
-  /* Signals go through the handle: Process.destroy closes the pipes and loses the last lines. */
+  /*
+   * Signals go through the handle, because Process.destroy closes the pipes and loses the last
+   * lines.
+   */
 
   /** Sends SIGTERM. */
   void terminate() {

@@ -99,7 +99,7 @@ public final class LedgerNode implements Callable<Integer> {
   }
 
   /**
-   * Writes the configuration file of a node, which counts from its next start on.
+   * Writes the configuration file of a node, which takes effect at its next start.
    *
    * @param election see above
    */
@@ -157,7 +157,9 @@ public final class LedgerNode implements Callable<Integer> {
         .toList();
   }
 
-  /* Each run of a node is a member of its own in the history. */
+  /*
+   * Each run of a node is a separate member in the history.
+   */
   private static String run() {
     String run = System.getenv(Cluster.RUN);
     return run == null ? Long.toString(System.nanoTime()) : run;

@@ -28,7 +28,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Runs operator commands in one separate process, which saves the start of a JVM per command. */
+/** Runs operator commands in one separate process, which avoids starting a JVM for each command. */
 public final class Operator {
 
   /** The name of the process. */

@@ -3,7 +3,7 @@ package io.primacy.lab.cluster;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** Lets time pass, for a fault that must last or a condition that nothing announces. */
+/** Sleeps, either to make a fault last or to poll for a condition that raises no event. */
 public final class Pause {
 
   private Pause() {}

@@ -35,7 +35,7 @@ abstract class SingleServerStore implements ClusterStore {
   /**
    * What starts the server.
    *
-   * @param asOwner the start of a command that runs the rest as the user of the server
+   * @param asOwner a command prefix that switches to the server's user
    */
   record Installation(List<String> command, List<String> asOwner) {}
 
@@ -132,8 +132,9 @@ abstract class SingleServerStore implements ClusterStore {
   private static final class ServerProcess extends LaunchedProcess {
 
     /*
-     * The shell becomes the server. Before, it starts a process that ends the server when standard
-     * input ends, because this program has ended. It must not be a child of the server.
+     * The shell execs the server. First, it starts a watcher that stops the server when stdin
+     * closes, which means that this program has exited. The watcher must not be a child of the
+     * server.
      */
     private static final String END_WITH_PARENT =
         """
@@ -156,8 +157,8 @@ abstract class SingleServerStore implements ClusterStore {
     }
 
     /*
-     * The parent first, so that it cannot start another process. During a recovery it can have no
-     * child, for which pkill fails.
+     * Stops the parent first, so that it cannot fork again. During crash recovery it may have no
+     * children, which makes pkill fail.
      */
     @Override
     String suspendCommand() {
@@ -169,7 +170,10 @@ abstract class SingleServerStore implements ClusterStore {
       return "pkill -CONT -P " + pid() + "; " + super.resumeCommand();
     }
 
-    /* A process that remained would keep the memory of the server, which could not start again. */
+    /*
+     * Kills the children too: a survivor would hold the server's shared memory and block a
+     * restart.
+     */
     @Override
     void kill() {
       if (isAlive()) {

@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Prevents a running process from creating threads, as when the limit of its user is reached.
+ * Prevents a running process from creating threads, as if its user's process limit were reached.
  *
- * <p>The limit of a user does not apply to root. The process of root is moved into a control group
- * with a limit instead.
+ * <p>That limit does not apply to root, so a root process is moved into a cgroup with a limit
+ * instead.
  */
 final class ThreadLimit implements AutoCloseable {
 

@@ -110,7 +110,9 @@ final class Demo {
     }
   }
 
-  /* Of the node that is not stopped first. The output contains both addresses. */
+  /*
+   * Opens the page of the node that is not stopped first. The output contains both addresses.
+   */
   private void openStatusPage() {
     DemoCluster running = runningCluster();
     String node = running.other(running.leader()).name();
@@ -162,7 +164,8 @@ final class Demo {
 
   private List<Check> checkLedger() {
     try {
-      // First the reports: the leader continues to append.
+      // Snapshot the reported events before reading the ledger, because the leader is still
+      // appending.
       List<Timeline.Event> reported = timeline.events();
       return Check.ofLedger(Ledger.read(cluster.ledger()), reported);
     } catch (IOException e) {

@@ -19,11 +19,15 @@ final class DemoCluster {
   static final Timing TIMING = Timing.ofLease(Duration.ofSeconds(3));
 
   /**
-   * For the start or the end of a process. A busy machine can need long, and no time is promised.
+   * The timeout for starting or stopping a process. It is generous, because a busy machine can be
+   * slow and the demo promises nothing about this time.
    */
   static final Duration PROCESS_LIMIT = Duration.ofMinutes(1);
 
-  /* Longer than the limits of the checks, so that a slow failover fails with its figure. */
+  /*
+   * Longer than the checks' limits, so that a slow failover fails with its measured time instead
+   * of a timeout.
+   */
   static final Duration FAILOVER_LIMIT = TIMING.worstCaseFailover(0).plus(TIMING.lease());
 
   private final ClusterStore store;
@@ -108,7 +112,7 @@ final class DemoCluster {
         timeline.size(), "the leader continues to append", PROCESS_LIMIT, entry -> true, appends);
   }
 
-  /** Waits until a node has appended often enough since the begin of the scenario. */
+  /** Waits until a node has appended often enough since the start of the scenario. */
   void awaitLeader(String condition, Predicate<String> node) throws InterruptedException {
     timeline.awaitAppends(
         scenarioBegin,

@@ -160,7 +160,7 @@ abstract class DemoOutput {
               event.node(),
               "shows its status page at http://" + details.path("address").asText() + "/",
               Style.PLAIN);
-      // A node that stops in order closes its session itself, and that is not worth a line.
+      // A node that stops cleanly closes its own session, which is not worth a line.
       case "session-closed" ->
           details.path("outcome").asText().equals("closed")
               ? line(

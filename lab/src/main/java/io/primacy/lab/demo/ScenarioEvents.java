@@ -35,7 +35,10 @@ record ScenarioEvents(List<Event> before, List<Event> during, Duration storeElec
   /** Leadership is stable when this number of consecutive appends come from one leader. */
   static final int STABLE_APPENDS = 10;
 
-  /* Gaps are measured between appends, so they include up to two intervals and the reading. */
+  /*
+   * Gaps are measured between appends, so they include up to two append intervals plus the polling
+   * delay.
+   */
   static final Duration MEASUREMENT_ERROR = LedgerNode.INTERVAL.multipliedBy(4);
 
   /** A change of the leader, from its last append to the first append of the next leader. */

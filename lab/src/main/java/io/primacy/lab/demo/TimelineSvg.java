@@ -48,7 +48,7 @@ final class TimelineSvg {
   /** The accepted appends with one token. */
   record Term(long token, Span span, int appends) {}
 
-  /** A row of labels, filled from left to right. It has no room for one that would overlap. */
+  /** A row of labels, filled from left to right. A label that would overlap is left out. */
   private static final class LabelRow {
 
     private double free;
@@ -151,7 +151,9 @@ final class TimelineSvg {
     return x + width + width(meaning) + 22;
   }
 
-  /* The names of the scenarios, because many are too short for a name above their band. */
+  /*
+   * A key with the scenarios' names, because many bands are too narrow for a name above them.
+   */
   private void key(int top, int rows) {
     for (int i = 0; i < result.scenarios().size(); i++) {
       Scenario scenario = result.scenarios().get(i).scenario();

@@ -21,8 +21,9 @@ import java.util.stream.Collectors;
  *
  * @param seed selects the sequence of faults
  * @param lease faults last for fractions and multiples of it
- * @param longestLease of a lease that adapts: faults of every second window, and the periods
- *     without faults, last for fractions and multiples of it; equal to the lease if it is fixed
+ * @param longestLease the upper limit of an adaptive lease: faults of every second window, and the
+ *     periods without faults, last for fractions and multiples of it; equal to the lease if it is
+ *     fixed
  * @param servers the number of processes of the store besides the nodes
  * @param network which faults of the network can be injected
  */
@@ -61,9 +62,9 @@ record FaultSchedule(
     FREEZE("freeze"),
     /** SIGTERM, then a new start. */
     TERMINATE("terminate"),
-    /** No network, then late requests. With proxies or in containers. */
+    /** Cuts the network, then delivers the held requests late. With proxies or in containers. */
     DISCONNECT("disconnect"),
-    /** No answers of the store, then all connections are closed. With proxies. */
+    /** Drops the store's responses, then closes all connections. With proxies. */
     NO_ANSWERS("no answers"),
     /** All connections to the store are closed, twice. With proxies. */
     CLOSE_CONNECTIONS("close connections"),
@@ -142,8 +143,8 @@ record FaultSchedule(
   }
 
   /**
-   * Whether the nodes forget all interruptions before a window. Faults teach them a longer lease,
-   * so most faults would meet the longest one otherwise.
+   * Whether the nodes forget all interruptions before this window. Faults make an adaptive lease
+   * grow, so most faults would otherwise hit the longest lease.
    */
   boolean followsCalmWeek(int number) {
     return isAdaptive() && number % WINDOWS_PER_CALM_WEEK == 1;

@@ -21,7 +21,7 @@ record Leaders(Timeline timeline) {
   /**
    * The lease that a leader reported last.
    *
-   * @param fixed of nodes of earlier builds, which do not report it
+   * @param fixed the lease to assume for nodes of earlier builds, which do not report it
    */
   Duration lease(String node, Duration fixed) {
     return Timeline.only(timeline.events(), Timeline.NodeEvent.class)

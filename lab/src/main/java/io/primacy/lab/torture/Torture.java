@@ -343,7 +343,9 @@ final class Torture {
     timeline.awaitAppends(timeline.size(), condition, limit, entry -> true, STABLE_APPENDS);
   }
 
-  /* Finds a candidate that cannot win: each node must lead while it is the only one. */
+  /*
+   * Detects a candidate that can no longer win: each node must lead while it is the only one.
+   */
   private void requireThatEachNodeCanLead() throws InterruptedException {
     for (ClusterProcess node : nodes) {
       List<ClusterProcess> others = nodes.stream().filter(other -> other != node).toList();
@@ -383,10 +385,11 @@ final class Torture {
   }
 
   /**
-   * A run in which the faults meet only the longest lease shows nothing about an adaptive one. Not
-   * each calm week is enough: the start of a node on a busy machine is an interruption, too.
+   * A run in which all faults hit the longest lease proves nothing about an adaptive one. Only half
+   * are required to hit a shorter lease, because starting a node on a busy machine counts as an
+   * interruption too and can undo a calm week.
    *
-   * @param leases of the leader when each window began
+   * @param leases the leader's lease at the start of each window
    */
   static Check ofShortLeases(FaultSchedule schedule, List<Duration> leases) {
     List<Duration> met =

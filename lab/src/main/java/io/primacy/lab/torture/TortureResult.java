@@ -36,7 +36,7 @@ record TortureResult(
   /**
    * The effect of one kind of fault.
    *
-   * @param longestGap the longest time without an accepted append, from the begin of the fault
+   * @param longestGap the longest time without an accepted append, from the start of the fault
    *     until a node leads after its repair; empty if it never occurred alone
    */
   record Effect(int times, Optional<Duration> longestGap) {

@@ -65,7 +65,7 @@ public final class UpgradeTestCommand implements Callable<Integer> {
 
   private static final int STABLE_APPENDS = 10;
 
-  /** Of this build's nodes, if their lease adapts. */
+  /** The shortest lease of this build's nodes, if their lease is adaptive. */
   private static final Duration SHORTEST_LEASE = Duration.ofSeconds(1);
 
   @Option(
@@ -138,8 +138,9 @@ public final class UpgradeTestCommand implements Callable<Integer> {
     private final HistoryFile history;
     private final List<ClusterProcess> nodes = new ArrayList<>();
     private final List<String> unexpected = new ArrayList<>();
-    private final List<String> lost = new ArrayList<>(); // Orders of the operator.
-    private final List<String> late = new ArrayList<>(); // Successors of killed leaders.
+    private final List<String> lost = new ArrayList<>(); // Operator directives that were lost.
+    private final List<String> late = new ArrayList<>(); // Failovers after a kill that took too
+    // long.
     private Duration longestGap = Duration.ZERO;
     private int seenEvents; // Until the end of the last replacement.
     private Duration seenUntil = Duration.ZERO;
@@ -278,7 +279,9 @@ public final class UpgradeTestCommand implements Callable<Integer> {
       return orders;
     }
 
-    /* The leader comes after the other node, as operators do it, and voters without a node last. */
+    /*
+     * Replaces the standby first and then the leader, as operators do, and the witness last.
+     */
     private void replaceAll(Optional<Path> build, String title) throws InterruptedException {
       String leader = leaders.present();
       List<ClusterProcess> voters =
@@ -329,7 +332,9 @@ public final class UpgradeTestCommand implements Callable<Integer> {
       startPeriod();
     }
 
-    /* An adaptive lease becomes short only after a week, so the node remembers a calm one. */
+    /*
+     * An adaptive lease shrinks only after a week, so give the node a history of one calm week.
+     */
     private void configure(ClusterProcess node, Optional<Path> build) throws InterruptedException {
       LedgerNode.configure(cluster, store, node.name(), TIMING, "");
       if (build.isEmpty()) {

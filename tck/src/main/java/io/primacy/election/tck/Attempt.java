@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
  * One attempt to pass a rule. Decides whether its failure proves that the store is wrong.
  *
  * @param problems everything that was wrong; empty if the rule passed
- * @param thrown how the rule ended, or null if it ended normally
- * @param isUnsafe whether the history contains a violation, which is never the fault of a machine
+ * @param thrown what the rule threw, or null if it ended normally
+ * @param isUnsafe whether the history contains a violation, which a slow machine can never explain
  * @param answersFast whether the store answers at once, while the rule still waits for an event
  * @param load the highest load during the attempt
  */
@@ -29,9 +29,9 @@ record Attempt(
   }
 
   /**
-   * Whether a correct store can fail like this, because the machine was too slow: a call was late,
-   * or a node lost its lease, and then elections do not go as a rule expects. A wrong result of the
-   * store is never the fault of the machine.
+   * Whether a slow machine could make a correct store fail like this: a call was late, or a node
+   * lost its lease and the election did not go as the rule expects. A slow machine never excuses a
+   * wrong result from the store.
    */
   boolean provesNothing(boolean isElectionRule) {
     if (passed() || isUnsafe || !load.isTooHigh()) {

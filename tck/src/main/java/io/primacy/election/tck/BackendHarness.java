@@ -53,7 +53,7 @@ public interface BackendHarness {
     return Duration.ofSeconds(10);
   }
 
-  /** The time during which an event that is not allowed must not happen. */
+  /** How long to watch for an event that must not happen. */
   default Duration quietly() {
     return Duration.ofMillis(300);
   }
@@ -114,8 +114,8 @@ public interface BackendHarness {
   }
 
   /**
-   * Lets all writes of the servers to their disks fail. The end of the outage starts all servers
-   * again, also those that still run: they may end later because of a failed write.
+   * Makes all of the servers' disk writes fail. Ending the outage restarts all servers, even those
+   * that are still running, because they may still crash later from a failed write.
    */
   default Outage fillDisks() throws Exception {
     throw new UnsupportedOperationException(Fault.FILL_DISKS.name());
@@ -127,8 +127,8 @@ public interface BackendHarness {
   }
 
   /**
-   * Loses all data between the store and a node in both directions until the outage ends, without
-   * closing connections. Also applies to backends that are opened later for this node.
+   * Drops all traffic between the store and a node in both directions until the outage ends,
+   * without closing connections. Also applies to backends that are opened later for this node.
    */
   default Outage cutOff(String node) throws Exception {
     throw new UnsupportedOperationException(Fault.CUT_OFF_CLIENT.name());
@@ -144,8 +144,8 @@ public interface BackendHarness {
   }
 
   /**
-   * Counts from now on how often a node sends some bytes, at most 256, to the store. Includes all
-   * connections, also while the node is cut off.
+   * Counts how often a node sends the given bytes (at most 256) to the store from now on. Includes
+   * all connections, even while the node is cut off.
    */
   default LongSupplier countRequests(String node, byte[] content) {
     throw new UnsupportedOperationException(Fault.COUNT_REQUESTS.name());
@@ -174,7 +174,7 @@ public interface BackendHarness {
     throw new UnsupportedOperationException(Fault.POWER_OFF_ONE_SERVER.name());
   }
 
-  /** Lets every server take a snapshot and delete its log up to there. */
+  /** Makes every server take a snapshot and truncate its log up to it. */
   default void compactLog() throws Exception {
     throw new UnsupportedOperationException(Fault.COMPACT_LOG.name());
   }
@@ -188,7 +188,7 @@ public interface BackendHarness {
   }
 
   /**
-   * The number of repetitions in tests for leaks. They find one leaked thread or file in ten
+   * The number of repetitions in leak tests, which detect a leak of one thread or file per ten
    * repetitions. {@code -Dtck.cycles} changes the default of 100.
    */
   default int cycles() {

@@ -21,7 +21,7 @@ final class CallLog {
   private final TimeSource time;
   private final long start;
   private final Deque<Entry> entries = new ArrayDeque<>(); // Guarded by this, like the next four.
-  private long sent; // Calls of nodes, which are too many to store.
+  private long sent; // Nodes' calls are only counted; there are too many to store.
   private long answered;
   private long totalNanos;
   private long slowestNanos;
@@ -115,7 +115,7 @@ final class CallLog {
     return String.valueOf(result);
   }
 
-  /** The beginning of a value, for people. */
+  /** The beginning of a value, in readable form. */
   static String quote(byte[] value) {
     String text = new String(value, 0, Math.min(value.length, MAX_TEXT), StandardCharsets.UTF_8);
     return "'" + text + (value.length > MAX_TEXT ? "'... (" + value.length + " bytes)" : "'");

@@ -170,7 +170,9 @@ class CallRules {
     }
   }
 
-  /** Writes without a pause, so that a server stops immediately after it has confirmed a write. */
+  /**
+   * Writes continuously, so that a server is stopped immediately after it has confirmed a write.
+   */
   private static final class LastWrite {
 
     private static final RecordKey KEY = new RecordKey("tck", "call-counter");
@@ -186,7 +188,9 @@ class CallRules {
       this.client = client;
     }
 
-    /* Until a write is not confirmed. */
+    /*
+     * Keeps writing until a write is not confirmed.
+     */
     void writeNext() {
       client
           .backend()
@@ -214,8 +218,8 @@ class CallRules {
   }
 
   /*
-   * A server that was suspended has missed some changes. Clients that connect to it again know
-   * them, and read as soon as it continues.
+   * A suspended server has missed some changes. Clients that know those changes reconnect to it
+   * and read as soon as it resumes.
    */
   private static void requireNoOldReads(TckCluster cluster, long version) throws Exception {
     Client a = cluster.client("a");
@@ -252,7 +256,9 @@ class CallRules {
             });
   }
 
-  /* So many that the suspended server needs some time to catch up. */
+  /*
+   * Writes enough that the suspended server needs some time to catch up.
+   */
   private static void writeMany(TckCluster cluster, Client client) {
     cluster.calls().add("a writes " + CHANGES + " other records");
     byte[] value = new byte[StoredRecord.MAX_BYTES / 16];
@@ -290,9 +296,10 @@ class CallRules {
   }
 
   /*
-   * Had the outage ended when this pause began, calls would have failed for all of it. So the
-   * verdict depends neither on when the outage did end nor on a stretched limit. The factor allows
-   * for a client whose threads had to wait for a processor.
+   * Checks the client's longest reconnect backoff. If the outage had ended just as that pause
+   * began, calls would have failed for its whole length, so the verdict depends neither on when
+   * the outage really ended nor on a stretched limit. The factor of 2 allows for a client whose
+   * threads had to wait for a processor.
    */
   private static void requireShortPauses(Duration pause, Duration limit) {
     if (pause.compareTo(limit.multipliedBy(2)) > 0) {

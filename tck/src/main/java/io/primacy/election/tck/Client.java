@@ -23,7 +23,7 @@ import java.util.function.BooleanSupplier;
 /** A backend as the store rules use it: waits for results, checks them, and logs all calls. */
 final class Client {
 
-  /** What a write contains that expects a conflict. */
+  /** The value of a write that is expected to conflict. */
   static final String PROBE = "must not be stored";
 
   private static final String MIXED_UP =
@@ -49,7 +49,8 @@ final class Client {
     }
 
     /**
-     * Waits for a hint after the first ones that makes a watcher read if it knows an older version.
+     * Skips the first hints, then waits for one that would make a watcher with an older version
+     * read.
      */
     void await(RuleContext rule, int first, long version, String change) {
       rule.until(
@@ -60,7 +61,7 @@ final class Client {
                   .anyMatch(hinted -> hinted == Hint.UNKNOWN || hinted >= version));
     }
 
-    /** Waits for a hint after the first ones that makes every watcher read. */
+    /** Skips the first hints, then waits for one that would make any watcher read. */
     void awaitDeletion(RuleContext rule, int first) {
       await(rule, first, Long.MAX_VALUE, "the deletion, without a version");
     }
@@ -83,7 +84,7 @@ final class Client {
     return backend;
   }
 
-  /** Closes the backend, maybe again. */
+  /** Closes the backend, which may already be closed. */
   void close() {
     String again = isOpen ? "" : " again";
     isOpen = false;
@@ -235,7 +236,8 @@ final class Client {
   }
 
   /**
-   * Same as {@link #current}, for a record that may have disappeared. Then it creates a new one.
+   * Like {@link #current}, for a record that may have disappeared. In that case, the probe creates
+   * a new record and the result is empty.
    */
   Optional<StoredRecord> currentIfPresent(RecordKey key) {
     return knownOutcome(key, 0, PROBE) instanceof WriteOutcome.Committed
@@ -285,7 +287,7 @@ final class Client {
   }
 
   /**
-   * Waits until a write has taken effect that another client sent during a fault.
+   * Waits for the effect of a write that another client sent during a fault.
    *
    * <p>The fault can hit that client while it is connecting, or waiting for the response to a
    * request of its own. It then never sends the write, so waiting longer would not help.

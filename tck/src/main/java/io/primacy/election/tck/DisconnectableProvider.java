@@ -23,8 +23,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Disconnects a node from any store without help of the harness. While it is disconnected, its
- * calls do not reach the backend, and it receives no results and no hints.
+ * Disconnects a node from any store without the harness's help. While it is disconnected, its calls
+ * do not reach the backend, and it receives no results and no hints.
  */
 final class DisconnectableProvider implements ElectionProvider {
 

@@ -50,7 +50,7 @@ public abstract class ElectionTck {
   /** Starts the store or connects to it. The kit calls this method once and closes the result. */
   protected abstract BackendHarness harness() throws Exception;
 
-  /** Begins to measure the load of this machine. The tests of the kit override this. */
+  /** Starts measuring this machine's load. The kit's own tests override this. */
   LoadMeter startMeter(Environment environment) {
     // Virtual time waits for the machine, so its load has no effect.
     return environment instanceof VirtualTime

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
-/** FAULT-*: faults of the network and of the store cost neither data nor correct results. */
+/** FAULT-*: network and store faults cause neither data loss nor wrong results. */
 class FaultRules {
 
   private static final RecordKey KEY = new RecordKey("tck", "fault");
@@ -202,7 +202,7 @@ class FaultRules {
 
     long second = a.commitWhenPossible(KEY, first, committed);
     Outage refusing = cluster.refuseConnections("a");
-    cluster.settle(); // The library knows now that it has no connection, and may keep requests.
+    cluster.settle(); // By now the library knows that it is disconnected, and may queue requests.
     requireNotSentLater(cluster, a, second, timedOut, timedOutRequests, refusing);
   }
 
@@ -255,7 +255,9 @@ class FaultRules {
 
   private record Delayed(RecordKey key, CompletionStage<WriteOutcome> write) {}
 
-  /* Delivers writes after a part of the call timeout. */
+  /*
+   * Delivers writes after the given percentage of the call timeout.
+   */
   private static void requireRightOutcomes(TckCluster cluster, Client c, Client b, int percent)
       throws Exception {
     String value = "delivered after " + percent + " % of the call timeout";
@@ -318,7 +320,7 @@ class FaultRules {
     a.awaitStore(KEY);
     Optional<StoredRecord> found = a.currentIfPresent(KEY);
     long stored = found.map(StoredRecord::version).orElse(0L);
-    // The last write, whose outcome was unknown, can have taken effect.
+    // The last write, whose outcome was unknown, may have taken effect.
     String expected = Integer.toString(stored > version ? number + 1 : number);
     if (stored < version || !expected.equals(Client.text(found))) {
       throw new AssertionError(

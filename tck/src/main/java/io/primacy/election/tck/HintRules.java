@@ -65,7 +65,9 @@ class HintRules {
         });
   }
 
-  /* The first watch of a client that connects meanwhile, and a later one. */
+  /*
+   * Checks the first watch of a client that is still connecting, and then a later watch.
+   */
   private static void requireHintsFromTheStart(TckCluster cluster, Client writer, int number) {
     Client watcher = cluster.disconnectedClient("b", cluster.namespace(), cluster.lease());
     for (String watch : List.of("first", "second")) {

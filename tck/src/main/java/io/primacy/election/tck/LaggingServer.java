@@ -33,8 +33,8 @@ final class LaggingServer {
   private final Outage suspension;
 
   /**
-   * Suspends a server, and keeps some nodes away from it. It is the leader if possible, because a
-   * former leader is the server most likely to believe that it is up to date.
+   * Suspends a server, and keeps some nodes away from it. It picks the leader if possible, because
+   * a former leader is the server most likely to believe that it is up to date.
    */
   LaggingServer(TckCluster cluster, List<String> letters) throws Exception {
     this.cluster = cluster;
@@ -60,7 +60,9 @@ final class LaggingServer {
     return cluster.begin(which + " refuses " + letter, server.refuse(cluster.nameOf(letter)));
   }
 
-  /** Writes so much that no later write fits into the buffers on the way to the server. */
+  /**
+   * Writes enough to fill the socket buffers to the suspended server, so that no later write fits.
+   */
   void fillBuffers(Client writer) {
     Random random = new Random(1); // So that the store cannot compress the values.
     byte[] noise = new byte[StoredRecord.MAX_BYTES / 4 * 3]; // The largest value, in Base64.
@@ -84,7 +86,7 @@ final class LaggingServer {
     endAll(whileItMissesChanges);
   }
 
-  /** Lets the server that lags continue. */
+  /** Resumes the lagging server. */
   void resume() throws Exception {
     suspension.end();
   }
@@ -99,7 +101,7 @@ final class LaggingServer {
     return lagging.connectionAttempts(cluster.nameOf(letter));
   }
 
-  /** Lets the other servers continue, so that the one that lags can catch up. */
+  /** Resumes the other servers, so that the lagging one can catch up. */
   void end() throws Exception {
     endAll(whileItIsAlone);
   }

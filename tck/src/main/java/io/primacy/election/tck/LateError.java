@@ -3,7 +3,7 @@ package io.primacy.election.tck;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import java.time.Duration;
 
-/** A call failed or took too long, or nothing happened in time. The machine can be the cause. */
+/** A call failed or took too long, or nothing happened in time. A slow machine may be the cause. */
 sealed class LateError extends AssertionError {
 
   private static final long serialVersionUID = 1;
@@ -25,7 +25,7 @@ sealed class LateError extends AssertionError {
     return new LateError(waited, message);
   }
 
-  /** A wrong outcome of a write. Only an unknown one can be caused by the machine. */
+  /** An unexpected write outcome. Only Unknown can be caused by a slow machine. */
   static AssertionError ofOutcome(WriteOutcome found, String message) {
     return found instanceof WriteOutcome.Unknown ? ofCall(message) : new AssertionError(message);
   }

@@ -18,7 +18,7 @@ final class LeakCheck {
   /** Repetitions before the first count, because some resources are created once and reused. */
   private static final int WARM_UP = 10;
 
-  /** Changes of this size can have other causes. */
+  /** Differences this small can have causes other than a leak. */
   private static final int TOLERANCE = 8;
 
   /** Threads that the JDK creates when they are first needed and never stops. */
@@ -42,7 +42,7 @@ final class LeakCheck {
         () -> openFiles() < files + TOLERANCE);
   }
 
-  /** Waits until fewer than some new threads are left. */
+  /** Waits until fewer than {@code limit} new threads remain. */
   static void requireNoMoreThreads(
       TckCluster cluster, Set<Thread> before, int limit, int repetitions) {
     String names =
@@ -58,7 +58,9 @@ final class LeakCheck {
         () -> newThreads(before).size() < limit);
   }
 
-  /* Without stack traces, because they take long. */
+  /*
+   * Avoids Thread.getAllStackTraces(), because collecting stack traces is slow.
+   */
   static Set<Thread> threads() {
     ThreadGroup root = Thread.currentThread().getThreadGroup();
     while (root.getParent() != null) {

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * What the kit granted a rule beyond the lease and the limits of the harness, and beyond one
  * attempt. A rule that passed with it proves less, so the report states it.
  *
- * @param leaseFactor the longest lease, divided by that of the harness
+ * @param leaseFactor the longest lease, divided by the harness's lease
  * @param limitFactor the same for {@link BackendHarness#eventually} and {@link
  *     BackendHarness#quietly}
  * @param repetitions the reason for each attempt after the first

@@ -2,13 +2,16 @@ package io.primacy.election.tck;
 
 import java.time.Duration;
 
-/** Knows how busy this machine was during a run of the kit. */
+/** Reports how busy this machine was during a run of the kit. */
 interface LoadMeter extends AutoCloseable {
 
-  /** The highest load during a part of the last time, for example during one lease. */
+  /**
+   * The highest average load over any window of length {@code part}, for example one lease, within
+   * the most recent period of length {@code last}.
+   */
   MachineLoad highest(Duration last, Duration part);
 
-  /** The load during the last time. */
+  /** The average load over the most recent period of this length. */
   default MachineLoad of(Duration last) {
     return highest(last, last);
   }

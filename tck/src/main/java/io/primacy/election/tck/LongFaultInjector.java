@@ -49,7 +49,7 @@ final class LongFaultInjector implements LongFaults {
         }
       }
       if (harness.faults().contains(Fault.CUT_OFF_FOR_LONG)) {
-        // Not longer on a busy machine: the pauses of a client would end at other times.
+        // Not stretched on a busy machine, because that would shift the client's backoff schedule.
         Duration callTimeout = harness.lease().dividedBy(4);
         cutOff = cluster.client(CUT_OFF_NODE, cluster.namespace(), callTimeout);
         outage = cluster.refuseConnections(CUT_OFF_NODE);
@@ -63,7 +63,9 @@ final class LongFaultInjector implements LongFaults {
     leniency = cluster.leniency();
   }
 
-  /* Like a node. Some libraries connect only for a call. */
+  /*
+   * Keeps reading, as a node would, because some libraries connect only when there is a call.
+   */
   private void keepReading(Client client) {
     loop.schedule(
         client.callTimeout(),

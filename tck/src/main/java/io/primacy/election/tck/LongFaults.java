@@ -12,9 +12,9 @@ interface LongFaults {
 
   /**
    * Longer than the default session timeout of common client libraries, which is 60 seconds. Also
-   * longer than the pauses between attempts to connect that double from one second (their sum is 63
-   * s) or grow by the factor 1.6 of gRPC (about 70 s): the next pause is then so long that CALL-9
-   * finds it.
+   * longer than a reconnect backoff takes to become large, whether it doubles from one second (63 s
+   * in total) or grows by gRPC's factor of 1.6 (about 70 s). The next pause is then long enough for
+   * CALL-9 to detect.
    */
   Duration LENGTH = Duration.ofSeconds(80);
 

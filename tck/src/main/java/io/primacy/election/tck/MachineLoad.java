@@ -16,13 +16,17 @@ record MachineLoad(double slowdown, double average, int processors) {
 
   static final MachineLoad NONE = new MachineLoad(1, 0, 1);
 
-  /* The kit itself slows threads down about 2 times. */
+  /*
+   * The slowdown from which the machine counts as busy. The kit itself causes about 2.
+   */
   private static final double BUSY = 4;
 
-  /* A rule must end before its timeout. */
+  /*
+   * The largest stretch factor, so that a rule still ends before its timeout.
+   */
   private static final double LONGEST = 5;
 
-  /** The load with the present load average. */
+  /** The given slowdown, combined with the current load average. */
   static MachineLoad now(double slowdown) {
     return new MachineLoad(
         slowdown,
@@ -34,12 +38,12 @@ record MachineLoad(double slowdown, double average, int processors) {
     return average / processors;
   }
 
-  /** Whether a correct store can answer too late. */
+  /** Whether the load could make a correct store answer too late. */
   boolean isTooHigh() {
     return (slowdown > 0 ? slowdown : ofProcessor()) >= BUSY;
   }
 
-  /** A longer time, in whole milliseconds, if the machine is or was busy a moment ago. */
+  /** Stretches a time, in whole milliseconds, if the machine is busy or was a moment ago. */
   Duration extend(Duration time) {
     double factor = 2 * Math.max(slowdown, ofProcessor()) / BUSY;
     return Duration.ofMillis((long) (time.toMillis() * Math.min(LONGEST, Math.max(1, factor))));

@@ -84,8 +84,9 @@ public final class NewBackend {
   }
 
   /*
-   * The repository that contains this jar, if it was published there. The project needs it, too. In
-   * contrast, the cache of Maven contains no file maven-metadata.xml.
+   * The Maven repository that contains this jar, if it was published to one; the new project needs
+   * that repository too. Maven's local cache does not count, and is recognized by having no
+   * maven-metadata.xml.
    */
   static Optional<Path> repositoryOf(Path jar) {
     Path versions = jar.resolve("../..").normalize(); // io/primacy/primacy-tck

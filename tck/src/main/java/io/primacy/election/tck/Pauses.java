@@ -3,8 +3,8 @@ package io.primacy.election.tck;
 import java.time.Duration;
 
 /**
- * The pauses between the attempts of a client to connect. They are sums of planned intervals, not
- * readings of a clock, so a machine that is slow or stands still does not make them longer.
+ * The pauses between a client's connection attempts. They are sums of scheduled intervals rather
+ * than clock readings, so a slow or paused machine does not make them longer.
  *
  * @param attempts how often the client has tried to connect
  * @param isCounting whether an attempt was seen, which shows that the harness counts them

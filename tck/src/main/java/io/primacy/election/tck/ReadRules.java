@@ -107,7 +107,9 @@ class ReadRules {
             });
   }
 
-  /* Some libraries join a read with one that is open, which can have begun before the write. */
+  /*
+   * Some libraries merge a read with one that is in flight, which may have begun before the write.
+   */
   private static void requireNewReads(TckCluster cluster, Client client, long version) {
     long written = version;
     for (int i = 0; i < WRITES; i++) {
@@ -136,27 +138,28 @@ class ReadRules {
     b.current(CREATED);
     c.catchUp(KEY, replaced);
     c.catchUp(CREATED, created);
-    Questions questions = new Questions(cluster, List.of(a, b, c), known);
+    StalenessProbes probes = new StalenessProbes(cluster, List.of(a, b, c), known);
 
     server.redirectNodes();
-    // Some servers answer only until they notice that they are alone, so reads wait for this one.
-    questions.readUntil(cluster.quietly(), () -> false);
+    // Some servers answer only until they notice that they are isolated, so queue reads before this
+    // one resumes.
+    probes.readUntil(cluster.quietly(), () -> false);
     server.resume();
 
-    if (!questions.readUntil(cluster.eventually(), server::isReachedByAll)) {
+    if (!probes.readUntil(cluster.eventually(), server::isReachedByAll)) {
       cluster.cannotTell(
           "A client did not connect to the server that lags, although all others refused it");
     }
-    questions.readUntil(cluster.lease(), () -> false);
-    questions.awaitAnswers();
-    questions.write(); // Not earlier: a write that waits for a majority can hold up reads.
-    questions.awaitAnswers();
+    probes.readUntil(cluster.lease(), () -> false);
+    probes.awaitAnswers();
+    probes.write(); // Not earlier: a write that waits for a majority can hold up reads.
+    probes.awaitAnswers();
     server.end();
     a.commitWhenPossible(KEY, replaced, "after the lag");
   }
 
-  /** Calls that may fail, but must not show an older version than the clients know. */
-  private static final class Questions {
+  /** Calls that may fail, but must not return an older version than the clients already know. */
+  private static final class StalenessProbes {
 
     private static final String LAG =
         ". The client could reach only a server that had missed this change, while the other servers were suspended";
@@ -167,14 +170,16 @@ class ReadRules {
     private final List<CompletableFuture<?>> open = new ArrayList<>();
     private final List<String> wrong = new CopyOnWriteArrayList<>();
 
-    Questions(TckCluster cluster, List<Client> clients, Map<RecordKey, Long> known) {
+    StalenessProbes(TckCluster cluster, List<Client> clients, Map<RecordKey, Long> known) {
       this.cluster = cluster;
       this.clients = clients;
       this.known = new TreeMap<>(Comparator.comparing(RecordKey::toString));
       this.known.putAll(known);
     }
 
-    /** Keeps reading at most for some time, and returns whether the condition holds. */
+    /**
+     * Keeps reading until the condition holds or the limit expires, and returns whether it holds.
+     */
     boolean readUntil(Duration limit, BooleanSupplier condition) {
       return cluster.holdsWithin(
           limit,

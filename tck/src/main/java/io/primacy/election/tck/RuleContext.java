@@ -80,7 +80,7 @@ abstract class RuleContext {
     return calls;
   }
 
-  /** That of the harness; longer on a busy machine, where calls take longer. */
+  /** The harness's lease, stretched on a busy machine, where calls take longer. */
   Duration lease() {
     return lease;
   }
@@ -96,7 +96,7 @@ abstract class RuleContext {
     return stretch(harness.eventually(), Leniency::ofLimit);
   }
 
-  /** How long an event that is not allowed must not happen; longer on a busy machine. */
+  /** How long to watch for an event that must not happen; longer on a busy machine. */
   Duration quietly() {
     return stretch(harness.quietly(), Leniency::ofLimit);
   }
@@ -180,14 +180,17 @@ abstract class RuleContext {
     accept(limit, taken, () -> what);
   }
 
-  /* While the rule waited, or while a lease could expire. */
+  /*
+   * The highest load during the rule, averaged over the time that it waited or else over one
+   * lease.
+   */
   MachineLoad highestLoad(@Nullable Throwable failure) {
     Duration part =
         failure instanceof LateError late && !late.waited().isZero() ? late.waited() : lease;
     return meter.highest(Duration.ofNanos(nanoTime() - start), part);
   }
 
-  /** Waits for a condition at most for some time, and returns whether it holds. */
+  /** Waits up to the limit for a condition, and returns whether it holds. */
   boolean holdsWithin(Duration limit, BooleanSupplier condition) {
     if (harness.environment() instanceof VirtualTime time) {
       return time.runUntil(condition, limit);

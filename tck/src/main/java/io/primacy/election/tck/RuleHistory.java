@@ -36,7 +36,9 @@ final class RuleHistory {
   private final List<Event> events = new ArrayList<>(); // Guarded by this.
   private final Map<String, Samples> samples = new HashMap<>(); // Guarded by this.
 
-  /** Equal consecutive answers. {@code last} is the index of the last event, -1 after the first. */
+  /**
+   * A run of equal samples. {@code last} is the index of its last event, or -1 if it has only one.
+   */
   private record Samples(Kind kind, int last) {}
 
   /** A run of a node, and the leaderships that it has been granted. */
@@ -47,7 +49,7 @@ final class RuleHistory {
     this.loop = loop;
   }
 
-  /** Starts to ask the leaderships of a node. */
+  /** Starts sampling a node's leaderships. */
   void watch(String member, Supplier<Stream<Leadership>> leaderships) {
     watched.add(new Member(member, leaderships));
     if (!started) {
@@ -69,7 +71,7 @@ final class RuleHistory {
         });
   }
 
-  /** Asks every leadership once, now. */
+  /** Samples every leadership once, now. */
   void sample() {
     for (Member member : watched) {
       member.leaderships().get().forEach(leadership -> sample(member.name(), leadership));
@@ -118,7 +120,7 @@ final class RuleHistory {
     return HistoryChecker.check(events());
   }
 
-  /** The last events for people, one line each; empty if there is none. */
+  /** The last events in readable form, one per line; empty if there are none. */
   String lastEvents() {
     List<Event> all = events();
     int omitted = Math.max(0, all.size() - MAX_SHOWN);

@@ -50,7 +50,8 @@ public abstract class ServersHarness implements BackendHarness {
   private final Thread killing = new Thread(this::killAll, "kill-servers");
 
   /**
-   * @param servers how many servers form the store; from three on, the kit also stops single ones
+   * @param servers how many servers form the store; with three or more, the kit also stops
+   *     individual servers
    */
   @SuppressWarnings("this-escape") // A new Server reads only the provider, which is set before.
   protected ServersHarness(ElectionProvider provider, int servers) {
@@ -62,8 +63,8 @@ public abstract class ServersHarness implements BackendHarness {
   protected abstract List<String> command(Server server) throws Exception;
 
   /**
-   * Name and version of the servers, for the report. By default, the program of {@link #command}
-   * prints them with the option {@code --version}; the first line counts.
+   * The servers' name and version, for the report. By default, this is the first line that the
+   * program in {@link #command} prints when run with {@code --version}.
    */
   protected String version() throws Exception {
     return run(command(servers.get(0)).get(0), "--version").lines().findFirst().orElseThrow();
@@ -103,7 +104,7 @@ public abstract class ServersHarness implements BackendHarness {
     return members(Server::address);
   }
 
-  /** Describes all servers, separated by commas, as many servers of a cluster need it. */
+  /** Describes all servers, separated by commas, as the configuration of many clusters requires. */
   protected final String members(Function<Server, String> description) {
     return servers.stream().map(description).collect(joining(","));
   }
@@ -206,9 +207,9 @@ public abstract class ServersHarness implements BackendHarness {
   }
 
   /*
-   * The operating system rejects all writes to files, as if the disk were full. Some servers end
-   * long after a write has failed, so all of them are started again. Then they know only what is on
-   * their disks.
+   * Makes the operating system reject all file writes, as if the disk were full. Some servers
+   * crash long after a write has failed, so ending the outage restarts all of them. They then know
+   * only what is on their disks.
    */
   @Override
   public Outage fillDisks() throws Exception {
@@ -333,7 +334,9 @@ public abstract class ServersHarness implements BackendHarness {
     servers.forEach(Server::kill);
   }
 
-  /* Also those that ended because of a fault. */
+  /*
+   * Starts every server that is not running, including those that died from a fault.
+   */
   private void startAll() throws Exception {
     for (Server server : servers) {
       if (!server.isRunning()) {
@@ -434,7 +437,8 @@ public abstract class ServersHarness implements BackendHarness {
     }
 
     private void start() throws Exception {
-      // With the signal XFSZ, fillDisks would end the server instead of letting its writes fail.
+      // Ignore SIGXFSZ; otherwise fillDisks would kill the server instead of making its writes
+      // fail.
       List<String> command =
           new ArrayList<>(List.of("sh", "-c", "trap '' XFSZ; exec \"$@\"", "start"));
       command.addAll(command(this));
@@ -445,7 +449,9 @@ public abstract class ServersHarness implements BackendHarness {
               .start();
     }
 
-    /* Like a crash. Some servers consist of several processes. */
+    /*
+     * Kills the server as a crash would, with its children: some servers have several processes.
+     */
     private void kill() {
       Process killed = process;
       if (killed != null) {
@@ -461,7 +467,9 @@ public abstract class ServersHarness implements BackendHarness {
       }
     }
 
-    /* Some processes may end meanwhile, because they cannot write. */
+    /*
+     * Some processes may exit meanwhile, because they cannot write.
+     */
     private void rejectWrites() throws IOException {
       for (ProcessHandle one : withChildren(running())) {
         try {
@@ -496,7 +504,10 @@ public abstract class ServersHarness implements BackendHarness {
     }
   }
 
-  /* Even root may change the limits of other users only with a capability that containers lack. */
+  /*
+   * A command prefix that switches to the process's user. Even root needs a capability to change
+   * another user's limits, and containers lack it.
+   */
   private static List<String> asUserOf(long pid) throws IOException {
     List<String> command = new ArrayList<>();
     for (String line : Files.readAllLines(Path.of("/proc", Long.toString(pid), "status"))) {

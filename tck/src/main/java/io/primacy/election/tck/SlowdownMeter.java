@@ -9,23 +9,31 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Measures how slowly threads run on this machine: works for a moment again and again, and compares
- * how long this took with how long it had a processor.
+ * Measures how slowly threads run on this machine: periodically does a short piece of work, and
+ * compares its elapsed time with its CPU time.
  */
 final class SlowdownMeter implements LoadMeter {
 
   private static final long PAUSE = Duration.ofMillis(200).toNanos();
 
-  /* Longer than a time slice of the operating system, so that waiting threads come in between. */
+  /*
+   * Longer than a scheduler time slice, so that other runnable threads get to preempt the work.
+   */
   private static final long WORK = Duration.ofMillis(5).toNanos();
 
-  /* If the work takes longer, the whole process stood still. */
+  /*
+   * If the work takes longer than this, the whole process was paused.
+   */
   private static final long LONGEST_WORK = 50 * WORK;
 
-  /* More than in the longest rule. */
+  /*
+   * Enough to cover the longest rule.
+   */
   private static final int MAX_SAMPLES = 2_000;
 
-  /* Of a process that stood still. */
+  /*
+   * The slowdown that is reported for a paused process.
+   */
   private static final long GREATEST = 100;
 
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
@@ -39,7 +47,7 @@ final class SlowdownMeter implements LoadMeter {
    * @param end when the work ended
    * @param late how much longer than planned the pause was
    * @param taken how long the work took
-   * @param worked how long it had a processor
+   * @param worked its CPU time
    */
   record Sample(long end, long late, long taken, long worked) {
 
@@ -96,8 +104,8 @@ final class SlowdownMeter implements LoadMeter {
   }
 
   /**
-   * How many times slower a thread ran than on a free processor, on average during a part of the
-   * last time.
+   * How many times slower a thread ran than on a free processor, averaged over the worst window of
+   * length {@code part} within the period {@code last}.
    *
    * @return 0 if nothing has been measured
    */

@@ -45,7 +45,10 @@ final class Specification {
     return RULES;
   }
 
-  /* A reason below the title of a section applies to all its rules without one. */
+  /*
+   * A reason given under a section's title applies to each of its rules that has no reason of its
+   * own.
+   */
   static Map<String, RuleText> rules(List<String> lines) {
     Map<String, RuleText> rules = new LinkedHashMap<>();
     String reasonOfSection = "";

@@ -34,10 +34,12 @@ final class TckCluster extends RuleContext {
 
   private static final RecordKey MISSING = new RecordKey("tck", "missing");
 
-  /* Part of the time for which a rule waited. A store that answers faster is not slow. */
+  /*
+   * A store is not slow if it answers within the time that the rule waited, divided by this.
+   */
   private static final int FAST = 10;
 
-  /** Reverts something after the rule. */
+  /** Cleanup that runs after the rule. */
   interface Undo {
     void run() throws Exception;
   }
@@ -223,7 +225,10 @@ final class TckCluster extends RuleContext {
     forgottenRuns.merge(node.name(), 1L, Long::sum);
   }
 
-  /* More time for the best candidate than by default: a busy machine must not change the order. */
+  /*
+   * Gives the best candidate a longer head start than the default, so that a busy machine cannot
+   * change the order.
+   */
   private static Timing timing(Duration lease) {
     Timing usual = Timing.ofLease(lease);
     return new Timing(
@@ -294,8 +299,8 @@ final class TckCluster extends RuleContext {
   }
 
   /**
-   * Lets every connection of a node fail, as if all servers were stopped. Other rules can run
-   * meanwhile. Only loses all packets if the harness cannot close connections.
+   * Makes every connection of a node fail, as if all servers were stopped, while other rules keep
+   * running. If the harness cannot close connections, this only drops the packets.
    */
   Outage refuseConnections(String letter) throws Exception {
     Outage cutOff = cutOff(letter);
@@ -429,7 +434,9 @@ final class TckCluster extends RuleContext {
     return new Attempt(problems, failure, isUnsafe, answersFast, highestLoad(failure));
   }
 
-  /* JUnit's description of a difference is for programmers who know the test. */
+  /*
+   * Removes JUnit's "expected: but was:" suffix, which helps only those who know the test's code.
+   */
   static String describe(Throwable failure) {
     return failure instanceof AssertionError
         ? String.valueOf(failure.getMessage())

@@ -59,10 +59,15 @@ final class TckExtension
 
   private static final Logger LOG = System.getLogger(TckExtension.class.getName());
 
-  /* After the start of a rule. JUnit ends it after 5 minutes. */
+  /*
+   * How long after a rule's start it may still be repeated. JUnit aborts it after 5 minutes.
+   */
   private static final long LATEST_REPETITION_NANOS = TimeUnit.SECONDS.toNanos(100);
 
-  /* Repetitions. A client that misses its write more often than this is not just unlucky. */
+  /*
+   * The maximum number of repetitions. A client that misses its write more often is not just
+   * unlucky.
+   */
   private static final int MAX_UNSENT = 4;
 
   private static final String UNSENT = "the fault hit the client before it had sent its write";
@@ -152,7 +157,9 @@ final class TckExtension
     run(context).requireTestable(rule(context));
   }
 
-  /* After every rule, so that a run that is killed leaves a report, too. */
+  /*
+   * Called after every rule, so that even a run that is killed leaves a report.
+   */
   private static TckReport writeReport(ExtensionContext context) throws IOException {
     TckRun run = run(context);
     String version =
@@ -208,7 +215,7 @@ final class TckExtension
     long end = cluster.nanoTime() + LATEST_REPETITION_NANOS;
     Attempt attempt = cluster.finish(failure(invocation::proceed));
     Leniency leniency = cluster.leniency();
-    while (!rule(context).late() // Its fault has ended.
+    while (!rule(context).late() // A late rule cannot be repeated: its fault has ended.
         && cluster.nanoTime() - end < 0) {
       Optional<String> reason = reasonToRepeat(context, cluster, attempt, leniency.repetitions());
       if (reason.isEmpty()) {
@@ -266,7 +273,9 @@ final class TckExtension
     }
   }
 
-  /* JUnit replaces the failure of a rule that took too long by one without an explanation. */
+  /*
+   * Restores the explanation that JUnit drops when it replaces a rule's failure with a timeout.
+   */
   @Override
   public void handleTestExecutionException(ExtensionContext context, Throwable failure)
       throws Throwable {

@@ -150,7 +150,10 @@ final class TckRun {
     }
   }
 
-  /* After all others: every change between the two kinds leaves slots empty for some time. */
+  /*
+   * Waits until no shared rule is waiting, because every switch between shared and exclusive rules
+   * leaves slots idle for a while.
+   */
   private synchronized int enterAlone() throws InterruptedException {
     while (waitingForSlot > 0 || freeSlots.size() < slots) {
       wait();

@@ -18,10 +18,13 @@ class VersionRules {
   private static final int PAUSES = 3;
   private static final int DELETIONS = 10;
 
-  /** Versions in a millisecond. No store commits that many writes. */
+  /** In versions per millisecond. No store commits that many writes. */
   private static final double FASTEST_COUNTER = 100;
 
-  /** Between this machine and a server. A counter is hardly ever that near to the time. */
+  /**
+   * The largest expected clock difference between this machine and a server. A counter is very
+   * unlikely to be that close to the current time.
+   */
   private static final Duration CLOCK_DIFFERENCE = Duration.ofMinutes(10);
 
   @Rule("VERSION-1")
@@ -53,7 +56,9 @@ class VersionRules {
     }
   }
 
-  /** Whether a number is the present time since 1970, in seconds or any decimal part of them. */
+  /**
+   * Whether a number is the current Unix time, in seconds or in any decimal fraction of a second.
+   */
   static boolean isNow(long version, long wallMillis) {
     double inSeconds = version;
     double now = wallMillis / 1_000.0;
@@ -64,8 +69,8 @@ class VersionRules {
   }
 
   /*
-   * Finds times in any unit and since any year, for example in the high bits of the version. The
-   * writes of other rules increase a counter, too, but much less, and not as evenly.
+   * Detects timestamps in any unit and with any epoch, for example in the version's high bits.
+   * Other rules' writes advance a counter too, but much less and not as evenly.
    */
   private static boolean increaseWithTime(TckCluster cluster, Client a, long before) {
     long version = a.commit(KEY, before, "before a pause");
@@ -86,7 +91,10 @@ class VersionRules {
     return slowest > FASTEST_COUNTER && fastest < 2 * slowest;
   }
 
-  /* The store chooses a version when the write takes effect, a writer when it sends the write. */
+  /*
+   * Checks that the store assigns the version when a write takes effect, rather than the writer
+   * when it sends the write.
+   */
   private static void requireClockOfStore(TckCluster cluster, Client a) throws Exception {
     if (!cluster.harness().faults().contains(Fault.HOLD_REQUESTS)) {
       return;

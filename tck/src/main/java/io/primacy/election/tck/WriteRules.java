@@ -107,8 +107,9 @@ class WriteRules {
   }
 
   /*
-   * Many records, because a store that compares and writes in two steps fails only if another write
-   * comes between them. Equal values, because the content does not prove who wrote it.
+   * Uses many records, because a store that compares and writes in two steps fails only if another
+   * write lands between them. Uses equal values, so that a store cannot infer the winner from the
+   * content.
    */
   private static void requireOneWinnerOfEach(TckCluster cluster, List<Client> clients) {
     long[] versions = new long[SEVERAL];

@@ -25,7 +25,9 @@ public final class HistoryFile implements AutoCloseable {
 
   private static final long SAMPLE_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  /* Not a file channel: it closes when an interrupted thread writes. */
+  /*
+   * Not a FileChannel, which would be closed if an interrupted thread wrote to it.
+   */
   private final FileOutputStream file; // Guarded by this.
   private final SampleFilter samples =
       new SampleFilter(SAMPLE_EVERY_NANOS, this::write); // Guarded by this.
@@ -42,7 +44,7 @@ public final class HistoryFile implements AutoCloseable {
   /**
    * Reads and merges the events of several files, ordered by their beginning.
    *
-   * <p>An incomplete last line is ignored: a killed process leaves it.
+   * <p>An incomplete last line is ignored: a killed process can leave one behind.
    *
    * @throws IOException if a file cannot be read or does not fit into the memory, or if another
    *     line is not an event

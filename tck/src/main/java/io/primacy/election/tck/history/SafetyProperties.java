@@ -237,7 +237,9 @@ final class SafetyProperties {
     }
   }
 
-  /** The callback event that must precede this one; the kind itself if it is no callback event. */
+  /**
+   * The callback event that must precede this one; the kind itself if it is not a callback event.
+   */
   private static Kind callbackBefore(Kind kind) {
     return switch (kind) {
       case GRANTED -> Kind.REVOKED_RETURNED;
@@ -334,7 +336,10 @@ final class SafetyProperties {
     }
   }
 
-  /* The token after the handover is made for its target. A node in between has that token. */
+  /*
+   * The token after a handover is meant for its target, so a node that leads in between shows up
+   * with that token.
+   */
   private void s14HandoversReachTheirTarget() {
     TreeMap<Long, Event> grants = new TreeMap<>();
     timeline.of(Kind.GRANTED).forEach(grant -> grants.putIfAbsent(grant.token(), grant));

@@ -59,7 +59,7 @@ public final class Machine implements Environment {
     timers.schedule(duration, this::thaw);
   }
 
-  /** Changes the wall clock, like a time server or the end of a suspension. */
+  /** Steps the wall clock, as a time server or a resume from suspend would. */
   public synchronized void stepWallClock(Duration step) {
     wallOffsetMillis += step.toMillis();
   }

@@ -205,7 +205,10 @@ final class SimulatedConnection implements ElectionBackend {
     }
   }
 
-  /* Replaces the messages by empty ones, because each of their timers removes one. */
+  /*
+   * Replaces the messages with no-ops instead of removing them, because each pending timer removes
+   * one.
+   */
   private static void lose(ArrayDeque<Runnable> direction) {
     int count = direction.size();
     direction.clear();

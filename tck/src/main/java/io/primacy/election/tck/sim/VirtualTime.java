@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VirtualTime implements Environment {
 
-  /** The largest difference between events that happen at the same time. */
+  /** The largest random delay that is added to simultaneous events. */
   private static final int JITTER_NANOS = 50_000;
 
   /** The shortest timer. Otherwise code that sets expired timers would never see time pass. */
@@ -275,9 +275,9 @@ public final class VirtualTime implements Environment {
       private final Runnable task;
       private final BooleanSupplier frozen;
       private final Semaphore resume = new Semaphore(0);
-      private BooleanSupplier over = () -> true; // Like parked.
+      private BooleanSupplier over = () -> true; // Confined like the parked list.
       private volatile @Nullable Thread thread;
-      private @Nullable Throwable failure; // Like parked.
+      private @Nullable Throwable failure; // Confined like the parked list.
 
       Callback(Runnable task, BooleanSupplier frozen) {
         this.task = task;

@@ -68,9 +68,9 @@ public final class FreePorts {
   }
 
   /*
-   * The lock comes first: to find out whether a port is free, this process listens there for a
-   * moment, which would disturb a server of the process that has reserved the port. Locks of ports
-   * that are not used stay. There are enough.
+   * Locks each port before probing it, because the probe listens on the port for a moment, which
+   * would disturb the server of a process that has reserved it. Locks on unused ports are never
+   * released; there are enough ports.
    */
   static boolean take(int first, int length) {
     for (int port = first; port < first + length; port++) {
@@ -100,8 +100,8 @@ public final class FreePorts {
   }
 
   private static FileChannel open() {
-    String user = System.getProperty("user.name"); // Files of other users are not writable.
-    // The same for all processes, also if their java.io.tmpdir differ.
+    String user = System.getProperty("user.name"); // Prefer /tmp, so that processes share the file
+    // even if their java.io.tmpdir differs.
     Path shared = Path.of("/tmp");
     Path directory =
         Files.isWritable(shared) ? shared : Path.of(System.getProperty("java.io.tmpdir"));
@@ -117,7 +117,7 @@ public final class FreePorts {
   record Range(int first, int last) {
 
     private static final Pattern NUMBERS = Pattern.compile("(\\d{1,5})\\s+(\\d{1,5})");
-    private static final int LOWEST = 10_000; // Many services have their default port below.
+    private static final int LOWEST = 10_000; // Many services have their default port below this.
     private static final int HIGHEST = 65_535;
     private static final int MIN_SIZE = 2_000;
 

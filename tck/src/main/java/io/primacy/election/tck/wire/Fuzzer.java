@@ -127,7 +127,7 @@ public final class Fuzzer {
         seed++;
       } while (System.nanoTime() - begin < seconds * 1e9);
       System.out.printf("fuzz: %d inputs, seeds from %d%n", number, first);
-    } catch (Throwable e) { // Thrown by the waiting thread.
+    } catch (Throwable e) { // Rethrown by the waiting thread.
       failure = e;
     }
   }

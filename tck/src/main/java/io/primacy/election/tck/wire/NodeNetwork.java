@@ -41,7 +41,9 @@ public final class NodeNetwork implements AutoCloseable {
   private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(60);
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /* Longer than between the attempts to connect to one server and to the next. */
+  /*
+   * Longer than the gap between a client's attempts on one server and on the next.
+   */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final int ATTEMPTS_WITHOUT_PAUSE = 20;
 
@@ -133,8 +135,9 @@ public final class NodeNetwork implements AutoCloseable {
   }
 
   /*
-   * Many clients pause longer and longer between attempts to connect. The fault ends when a pause
-   * begins, so that its whole length delays the next call. Otherwise chance would decide.
+   * Many clients back off more and more between connection attempts. The fault is ended just as a
+   * pause begins, so that the whole pause delays the next call; otherwise the result would depend
+   * on chance.
    */
   private void awaitEndOfAttempt() throws InterruptedException {
     long start = System.nanoTime();

@@ -126,8 +126,8 @@ public final class TcpProxy implements AutoCloseable {
   }
 
   /**
-   * Drops all data on the present connections until {@link #heal}, also that one side has closed
-   * the connection. New connections are undisturbed.
+   * Drops all data on the current connections until {@link #heal}, and hides it if one side closes.
+   * New connections are not affected.
    */
   public void silence() {
     silent.addAll(sockets);
@@ -195,7 +195,7 @@ public final class TcpProxy implements AutoCloseable {
     server.setTcpNoDelay(true);
     sockets.add(client);
     sockets.add(server);
-    if (refuses) { // It began meanwhile, and its reset may have missed this connection.
+    if (refuses) { // Refusing began meanwhile, and its reset may have missed this connection.
       closeBoth(client, server);
       return;
     }
@@ -230,7 +230,10 @@ public final class TcpProxy implements AutoCloseable {
     }
   }
 
-  /* Each byte is one character. Content in two reads is found with the second. */
+  /*
+   * Counts occurrences, treating each byte as one character. Content that spans two reads is found
+   * on the second.
+   */
   private String count(String before, String piece) {
     if (counted.isEmpty()) {
       return "";

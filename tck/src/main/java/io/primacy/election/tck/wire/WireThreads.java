@@ -2,7 +2,10 @@ package io.primacy.election.tck.wire;
 
 import java.util.concurrent.TimeUnit;
 
-/** Creates the threads of proxies and fuzzers. None of them keeps a JVM with tests alive. */
+/**
+ * Creates the threads of proxies and fuzzers, as daemons, so that they cannot keep a test JVM
+ * alive.
+ */
 final class WireThreads {
 
   private WireThreads() {}
