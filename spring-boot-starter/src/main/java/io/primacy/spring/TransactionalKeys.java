@@ -110,8 +110,9 @@ final class TransactionalKeys {
     /** Locking it again needs no I/O, and throws if it was lost. That prevents the commit. */
     @Override
     public void beforeCommit(boolean readOnly) {
-      lock.lock();
-      lock.unlock();
+      if (lock.tryLock()) {
+        lock.unlock();
+      }
     }
 
     @Override
