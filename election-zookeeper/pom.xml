@@ -108,4 +108,47 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- With -Dzookeeper.server=VERSION, the tests run servers of that version. The client stays the same. -->
+    <profile>
+      <id>other-server</id>
+      <activation>
+        <property>
+          <name>zookeeper.server</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>other-server</id>
+                <phase>generate-test-resources</phase>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <configuration>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>org.apache.zookeeper</groupId>
+                      <artifactId>zookeeper</artifactId>
+                      <version>${zookeeper.server}</version>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.apache.zookeeper</groupId>
+                      <artifactId>zookeeper-jute</artifactId>
+                      <version>${zookeeper.server}</version>
+                    </artifactItem>
+                  </artifactItems>
+                  <outputDirectory>${project.build.directory}/zookeeper-${zookeeper.server}</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -5,6 +5,7 @@ import static io.primacy.testing.Await.await;
 import io.primacy.election.tck.wire.FreePorts;
 import io.primacy.election.tck.wire.PowerLoss;
 import io.primacy.testing.JavaCommand;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -104,6 +105,7 @@ final class TestEnsemble implements AutoCloseable {
   /** The command that runs a server with this configuration. */
   static List<String> command(Path config) {
     return JavaCommand.of(ServerProcess.class)
+        .classPath(serverClassPath())
         .options(
             "-Xmx128m",
             "-XX:+UseSerialGC",
@@ -113,6 +115,20 @@ final class TestEnsemble implements AutoCloseable {
             "-Dzookeeper.snapCount=" + SNAP_COUNT)
         .arguments(config.toString())
         .toList();
+  }
+
+  /* With -Dzookeeper.server=VERSION, Maven copies the jars of that version, which replace the client's. */
+  private static String serverClassPath() {
+    String classPath = System.getProperty("java.class.path");
+    String version = System.getProperty("zookeeper.server");
+    if (version == null) {
+      return classPath;
+    }
+    List<String> entries = new ArrayList<>(List.of(classPath.split(File.pathSeparator)));
+    entries.removeIf(entry -> entry.matches(".*zookeeper(-jute)?-[\\d.]+\\.jar"));
+    entries.add(
+        0, Path.of("target", "zookeeper-" + version).toAbsolutePath() + File.separator + "*");
+    return String.join(File.pathSeparator, entries);
   }
 
   /** Waits until every running server is part of a quorum. */

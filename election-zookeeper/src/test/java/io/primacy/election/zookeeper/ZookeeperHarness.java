@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooDefs.Perms;
 import org.apache.zookeeper.data.ACL;
@@ -17,7 +18,8 @@ import org.apache.zookeeper.version.Info;
 final class ZookeeperHarness extends ServersHarness {
 
   private static final String ROOT = "/tck";
-  private static final String VERSION =
+  private static final Pattern SERVER_VERSION = Pattern.compile("Zookeeper version: ([\\d.]+)");
+  private static final String CLIENT =
       "ZooKeeper " + Info.MAJOR + "." + Info.MINOR + "." + Info.MICRO;
 
   ZookeeperHarness() {
@@ -58,12 +60,18 @@ final class ZookeeperHarness extends ServersHarness {
 
   @Override
   protected String version() {
-    return VERSION + ", tickTime 500, syncLimit 4";
+    String version =
+        servers().stream()
+            .flatMap(s -> SERVER_VERSION.matcher(TestEnsemble.askPort(s.port(), "srvr")).results())
+            .findFirst()
+            .orElseThrow()
+            .group(1);
+    return "ZooKeeper " + version + ", tickTime 500, syncLimit 4";
   }
 
   @Override
   public Map<String, String> about() {
-    return Map.of("client", VERSION, "server", super.about().getOrDefault("server", ""));
+    return Map.of("client", CLIENT, "server", super.about().getOrDefault("server", ""));
   }
 
   @Override

@@ -19,33 +19,44 @@ import java.util.regex.Pattern;
  *
  * @param server the program
  * @param share the folder with its scripts and texts
+ * @param scriptPrefix how the names of these scripts begin, which changed in version 11
  */
 /*
  * The starter of the library that contains the programs brings Spring, and leaves servers running
  * when the JVM is killed.
  */
-record MariadbPrograms(Path server, Path share) implements Programs {
+record MariadbPrograms(Path server, Path share, String scriptPrefix) implements Programs {
 
   private static final Pattern NEEDED_FILE =
       Pattern.compile(".*/(bin/mariadbd|share/(\\w+\\.sql|(english|charsets)/.+))");
 
   /** The scripts of the server that create its own tables. */
   private static final List<String> SYSTEM_TABLES =
-      List.of(
-          "mariadb_system_tables.sql",
-          "mariadb_performance_tables.sql",
-          "mariadb_system_tables_data.sql");
+      List.of("_system_tables.sql", "_performance_tables.sql", "_system_tables_data.sql");
 
   /** The programs in a library, unpacked below a folder. */
   static MariadbPrograms onClassPath(Path target) throws IOException {
     Path home = unpackPrograms(target);
-    return new MariadbPrograms(home.resolve("bin/mariadbd"), home.resolve("share"));
+    return new MariadbPrograms(home.resolve("bin/mariadbd"), home.resolve("share"), "mariadb");
   }
 
   /** The newest stable version, which {@code .ci/database-servers} unpacks with Galera. */
   static MariadbPrograms ofDebian() throws IOException {
     Path root = MysqlPrograms.unpacked("mariadb");
-    return new MariadbPrograms(root.resolve("server"), root.resolve("usr/share/mariadb"));
+    return new MariadbPrograms(
+        root.resolve("server"), root.resolve("usr/share/mariadb"), "mariadb");
+  }
+
+  /** MariaDB 10.11, where the package of Debian 12 installs it. */
+  static MariadbPrograms version10() throws IOException {
+    Path share = Path.of("/usr/share/mysql");
+    if (!Files.exists(share.resolve("mysql_system_tables.sql"))) {
+      throw new IOException(
+          "MariaDB 10 is not installed in "
+              + share
+              + ". On Debian 12, install mariadb-server-core.");
+    }
+    return new MariadbPrograms(Path.of("/usr/sbin/mariadbd"), share, "mysql");
   }
 
   /** Options of the only member of a Galera cluster, which needs another port. */
@@ -92,7 +103,7 @@ record MariadbPrograms(Path server, Path share) implements Programs {
     StringBuilder input =
         new StringBuilder("create database mysql;\nuse mysql;\nset @auth_root_socket = null;\n");
     for (String script : SYSTEM_TABLES) {
-      input.append(Files.readString(share.resolve(script)));
+      input.append(Files.readString(share.resolve(scriptPrefix + script)));
     }
     input.append("flush privileges;\n").append(statements);
     Programs.run(program(data), log, input.toString(), "--bootstrap");

@@ -19,12 +19,16 @@ interface Programs {
     String name = System.getProperty(CHOICE, "mariadb");
     return switch (name) {
       case "mariadb" -> MariadbPrograms.onClassPath(target);
+      case "mariadb-10" -> MariadbPrograms.version10();
       case "mariadb-debian" -> MariadbPrograms.ofDebian();
       case "mysql" -> MysqlPrograms.ofDebian();
       case "mysql-8" -> MysqlPrograms.version8();
       default ->
           throw new IllegalArgumentException(
-              "-D" + CHOICE + " must be mariadb, mariadb-debian, mysql or mysql-8, not " + name);
+              "-D"
+                  + CHOICE
+                  + " must be mariadb, mariadb-10, mariadb-debian, mysql or mysql-8, not "
+                  + name);
     };
   }
 

@@ -35,6 +35,9 @@ import org.tukaani.xz.XZInputStream;
  * {@code target}. {@link #close} stops the server and deletes the data. If this process is killed,
  * a shell does the same: it reads commands from a pipe, which the operating system closes then.
  *
+ * <p>The programs come from the class path. With {@code -Dpostgres.server=15}, they come from the
+ * Debian package of that major version instead.
+ *
  * <p>Commits are synced to the disk, as in production. Not thread-safe.
  */
 /*
@@ -79,7 +82,7 @@ public final class PostgresServer implements AutoCloseable {
   public static PostgresServer start() {
     try {
       Path target = target();
-      Path programs = unpackPrograms(target);
+      Path programs = programs(target);
       Path data = Files.createTempDirectory(target, "data-");
       Path log = Path.of(data + ".log");
       List<String> asOwner = asOwnerOf(data);
@@ -97,7 +100,7 @@ public final class PostgresServer implements AutoCloseable {
    * @param data an empty directory
    */
   public static List<String> command(Path data, int port) throws IOException {
-    Path programs = unpackPrograms(target());
+    Path programs = programs(target());
     List<String> asOwner = asOwnerOf(data);
     Path log = Path.of(data + ".log");
     createDatabase(programs, data, asOwner, log);
@@ -159,7 +162,7 @@ public final class PostgresServer implements AutoCloseable {
           data.resolve("postgresql.auto.conf"),
           "primary_conninfo = 'host=127.0.0.1 port=" + port + " user=" + USER + "'\n",
           StandardOpenOption.APPEND);
-      return launch(original.resolveSibling("home/bin"), data, asOwner, log);
+      return launch(programs(target()), data, asOwner, log);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (SQLException e) {
@@ -285,7 +288,23 @@ public final class PostgresServer implements AutoCloseable {
     }
   }
 
-  /* The directory with initdb and postgres. Unpacks the archive of the class path if necessary. */
+  /* The directory with initdb and postgres. */
+  private static Path programs(Path target) throws IOException {
+    String version = System.getProperty("postgres.server");
+    if (version == null) {
+      return unpackPrograms(target);
+    }
+    Path installed = Path.of("/usr/lib/postgresql", version, "bin");
+    if (!Files.isExecutable(installed.resolve("postgres"))) {
+      throw new IOException(
+          "-Dpostgres.server=%s needs a server in %s. Install the package postgresql-%1$s."
+              .formatted(version, installed));
+    }
+    Files.createDirectories(target);
+    return installed;
+  }
+
+  /* Unpacks the archive on the class path, unless an earlier test has done so. */
   private static Path unpackPrograms(Path target) throws IOException {
     Path home = target.resolve("home");
     if (!Files.isDirectory(home)) {
