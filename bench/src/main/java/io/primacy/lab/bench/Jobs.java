@@ -50,7 +50,7 @@ final class Jobs extends Measurement {
   String about() {
     return """
         Two instances of a Spring Boot application on PostgreSQL have a job that is due every \
-        second and ends at once, for %d seconds. Primacy's `@LeaderOnly` keeps the job on one \
+        second and returns immediately, for %d seconds. Primacy's `@LeaderOnly` keeps the job on one \
         instance, while ShedLock lets either instance take each run; neither is better in \
         itself. *ShedLock* follows the example in its README that runs a job at most once per \
         due time, with `lockAtMostFor` and `lockAtLeastFor` at 14/15 of the period. *Without \

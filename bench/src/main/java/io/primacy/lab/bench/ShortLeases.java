@@ -40,7 +40,7 @@ final class ShortLeases extends Measurement {
         Primacy at the same lease. *auto* is the best case of `timing.lease = auto`: the nodes \
         start with the prepared history of a week in which no renewal was more than 0.1 s late, \
         and the leader is killed after it has led for at least %d s. On PostgreSQL, a standby \
-        looks for renewals 16 times in the longest lease (%d s), which adds up to %d ms."""
+        polls for renewals 16 times per maximum lease (%d s), which adds up to %d ms."""
         .formatted(
             ADAPTED.toSeconds(),
             TimedLibrary.USUAL.toSeconds(),

@@ -37,7 +37,7 @@ final class Stability extends Measurement {
   @Override
   String about() {
     return """
-        Nobody stops the leaders, so every new leadership is needless. There are two runs of an \
+        Nobody stops the leaders, so every failover is unnecessary. There are two runs of an \
         hour on three ZooKeeper servers (`tickTime=2000`) and one PostgreSQL server; other \
         programs may run beside them. In each run, each store stalls %d times for up to %d s, \
         and another client writes to ZooKeeper about 100 times a second. In the first run, the \

@@ -61,7 +61,7 @@ final class TwoLeaders extends Measurement {
   String about() {
     return """
         Split brain on ZooKeeper: each process asks its library every millisecond whether it \
-        leads. The table shows how long both hear yes, not counting pauses of the process, until \
+        leads. The table shows how long both think so, not counting pauses of the process, until \
         one lease after the fault. *Frozen*: SIGSTOP suspends the leader until another process \
         leads, and for at least two leases. *Cut off*: its connection transmits nothing, and the \
         callback that should stop its work never returns. LeaderLatch answers from a field that \
