@@ -40,7 +40,7 @@ public interface BackendHarness {
   }
 
   /**
-   * Settings with a valid format that can never work, for example the name of a missing file. The
+   * Settings that are well-formed but can never work, for example the name of a missing file. The
    * kit replaces one value of {@link #settings} at a time. It also tries an invalid value for every
    * setting.
    */
@@ -75,9 +75,9 @@ public interface BackendHarness {
   }
 
   /**
-   * Whether the versions of the store are times of a hybrid logical clock: the store chooses them,
-   * and they increase even if the clock of a server goes back. The kit cannot set the clocks of
-   * servers, so it refuses all other versions that are times.
+   * * Whether the versions of the store are timestamps from a hybrid logical clock: the store
+   * chooses them, and they increase even if the clock of a server goes back. The kit cannot set the
+   * clocks of servers, so it refuses any other time-based versions.
    */
   default boolean hasHybridClock() {
     return false;
@@ -157,9 +157,9 @@ public interface BackendHarness {
   }
 
   /**
-   * The faults of each single server, or an empty list if the harness cannot inject them. READ-6
+   * * The faults of each single server, or an empty list if the harness cannot inject them. READ-6
    * needs them together with {@link Fault#FREEZE_ONE_SERVER}, and CALL-9 uses them to measure the
-   * pauses between attempts to connect. The kit also calls this method while servers are stopped.
+   * client's reconnect backoff. The kit also calls this method while servers are stopped.
    */
   default List<ServerFaults> faultsOfEachServer() {
     return List.of();

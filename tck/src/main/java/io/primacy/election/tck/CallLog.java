@@ -121,11 +121,11 @@ final class CallLog {
     return "'" + text + (value.length > MAX_TEXT ? "'... (" + value.length + " bytes)" : "'");
   }
 
-  /** How fast the store was; empty if no node used it. */
+  /** Summarizes the store's response times; empty if no node used it. */
   synchronized String speed() {
     return sent == 0
         ? ""
-        : "The store answered %d of %d calls of the nodes, on average after %d ms, at the latest after %d ms."
+        : "The store answered %d of %d calls from the nodes, in %d ms on average and %d ms at most."
             .formatted(
                 answered,
                 sent,

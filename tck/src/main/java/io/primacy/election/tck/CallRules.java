@@ -31,7 +31,7 @@ class CallRules {
 
   @Rule(value = "CALL-1", needs = Fault.CUT_OFF_CLIENT)
   final void everyCallCompletesWhileTheClientIsCutOff(TckCluster cluster) throws Exception {
-    Client a = cluster.punctualClient("a");
+    Client a = cluster.clientWithExactTimeout("a");
     long version = a.commit(KEY, 0, "first");
 
     cluster.cutOff("a");
@@ -41,7 +41,7 @@ class CallRules {
 
   @Rule(value = "CALL-2", needs = Fault.RESTART_SERVICE)
   final void everyCallCompletesWhileTheStoreIsStopped(TckCluster cluster) throws Exception {
-    Client a = cluster.punctualClient("a");
+    Client a = cluster.clientWithExactTimeout("a");
     long version = a.commit(KEY, 0, "first");
 
     cluster.stopStore();
@@ -134,7 +134,7 @@ class CallRules {
       throw new AssertionError(
           "A write was reported as Unknown while all servers were stopped, and took effect after they had started: the record contains "
               + CallLog.describe(a.read(KEY))
-              + ". The client library has kept the request, or repeated it");
+              + ". The client library queued the request or retried it");
     }
     a.commitWhenPossible(KEY, 0, "second");
   }
@@ -228,9 +228,9 @@ class CallRules {
     writeMany(cluster, a);
     OptionalLong latest = a.commitWithin(cluster.inTime(), KEY, version, "while one is suspended");
     if (latest.isEmpty()) {
-      return; // The client stays with the suspended server, so it knows no changes. See READ-6.
+      return; // The client stuck to the frozen server, so it saw no changes. See READ-6.
     }
-    b.current(KEY); // Now it also knows the latest version.
+    b.current(KEY); // Now b also knows the latest version.
     cluster.refuseConnections("a").end();
     cluster.refuseConnections("b").end();
     List<CompletableFuture<Optional<StoredRecord>>> reads = new ArrayList<>();
@@ -329,7 +329,7 @@ class CallRules {
             });
   }
 
-  /** Whether a backend opens with another value. Fails if it throws the wrong exception. */
+  /** Whether a backend opens with one setting replaced. Fails if it throws the wrong exception. */
   private static boolean opens(TckCluster cluster, String name, String value) {
     Map<String, String> settings = new HashMap<>(cluster.harness().settings(cluster.nameOf("a")));
     settings.put(name, value);

@@ -142,8 +142,8 @@ final class Client {
   }
 
   /**
-   * Writes a record as soon as the store works again. Repeats the write until its outcome is known;
-   * a conflict with the same value shows that an earlier attempt took effect.
+   * * Writes a record as soon as the store works again. Retries the write until its outcome is
+   * known; a conflict with the same value shows that an earlier attempt took effect.
    */
   long commitWhenPossible(RecordKey key, long expected, String value) {
     Limit limit = rule.inTime();
@@ -178,7 +178,7 @@ final class Client {
   }
 
   /**
-   * Writes a record, which must return a conflict, and returns the existing record. Repeats the
+   * * Writes a record, which must return a conflict, and returns the existing record. Retries the
    * write while its outcome is unknown: a busy store may close a connection.
    */
   Optional<StoredRecord> conflict(RecordKey key, long expected, String value) {
@@ -302,7 +302,7 @@ final class Client {
         "the write of '" + value + "' during the fault takes effect",
         () -> isRead.getAsBoolean() || isUnknown.getAsBoolean());
     if (isUnknown.getAsBoolean()
-        && !rule.holdsWithin(callTimeout, isRead) // The request can still be on its way.
+        && !rule.holdsWithin(callTimeout, isRead) // The request may still be in flight.
         && !value.equals(text(currentIfPresent(key)))) { // Reads can be stale.
       throw new LateError.UnsentWrite(
           "The write never reached the store, although the fault does not lose requests. The backend returned "

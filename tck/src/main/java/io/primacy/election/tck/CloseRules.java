@@ -22,7 +22,7 @@ class CloseRules {
 
   @Rule("CLOSE-2")
   final void callsAfterClosingComplete(TckCluster cluster) {
-    Client a = cluster.punctualClient("a");
+    Client a = cluster.clientWithExactTimeout("a");
     a.close();
 
     CompletionStage<?> read = a.sendRead(KEY);
@@ -55,7 +55,7 @@ class CloseRules {
 
   @Rule(value = "CLOSE-4", needs = Fault.CUT_OFF_CLIENT)
   final void closingReturnsInTimeWhileTheClientIsCutOff(TckCluster cluster) throws Exception {
-    Client a = cluster.punctualClient("a");
+    Client a = cluster.clientWithExactTimeout("a");
     cluster.cutOff("a");
 
     cluster.requireReturn(cluster.oneCallTimeout(), "closing a client that is cut off", a::close);
@@ -63,7 +63,7 @@ class CloseRules {
 
   @Rule(value = "CLOSE-5", alone = true)
   final void closingLeavesNoThreads(TckCluster cluster) {
-    useAndClose(cluster); // Some resources are created once and reused.
+    useAndClose(cluster); // Warm-up: some resources are created once and reused.
     Set<Thread> before = LeakCheck.threads();
 
     for (int i = 0; i < REPETITIONS; i++) {

@@ -31,10 +31,10 @@ public enum Fault {
   CUT_OFF_CLIENT,
 
   /**
-   * Same as {@link #CUT_OFF_CLIENT}, for more than a minute, while other rules run. If the harness
-   * supports {@link #RESET_CONNECTIONS}, it happens to the same node at the same time. Not
-   * supported if the client opens more and more connections meanwhile, because some rules count
-   * threads and files.
+   * * Same as {@link #CUT_OFF_CLIENT}, for more than a minute, while other rules run. If the
+   * harness supports {@link #RESET_CONNECTIONS}, that fault is injected into the same node as well.
+   * Not supported if the client leaks connections meanwhile, because some rules count threads and
+   * files.
    */
   CUT_OFF_FOR_LONG,
 
@@ -44,7 +44,7 @@ public enum Fault {
   /** {@link BackendHarness#disturb}: responses to one node are lost, requests are delivered. */
   LOSE_ANSWERS,
 
-  /** {@link BackendHarness#disturb}: requests of one node are delivered when the outage ends. */
+  /** {@link BackendHarness#disturb}: one node's requests are held until the outage ends. */
   HOLD_REQUESTS,
 
   /** {@link BackendHarness#countRequests}: not a fault; detects writes that are sent repeatedly. */

@@ -20,8 +20,8 @@ import java.util.function.LongSupplier;
 class FaultRules {
 
   private static final RecordKey KEY = new RecordKey("tck", "fault");
-  private static final int SOME = 20;
-  private static final int LARGE = 200;
+  private static final int REPETITIONS = 20;
+  private static final int LARGE_VALUE_BYTES = 200;
 
   @Rule(value = "FAULT-1", needs = Fault.LOSE_REQUESTS)
   final void aWriteIsUnknownAndHasNoEffectIfItsRequestIsLost(TckCluster cluster) throws Exception {
@@ -50,7 +50,7 @@ class FaultRules {
 
     CompletionStage<WriteOutcome> write = a.sendWrite(KEY, first, "second");
     b.awaitEffect(KEY, "second", write);
-    cluster.settle(); // The response is lost now.
+    cluster.settle(); // By now the response has been dropped.
     outage.end();
 
     Duration limit = a.callTimeout().multipliedBy(2); // CALL-1 checks the timeout itself.
@@ -77,9 +77,9 @@ class FaultRules {
     long version = b.commit(KEY, 0, "first");
     Client.Watch watch = a.watch(KEY);
     Outage outage = cluster.disturb("a", Fault.RESET_CONNECTIONS);
-    for (int i = 0; i < SOME; i++) {
+    for (int i = 0; i < REPETITIONS; i++) {
       version = b.commit(KEY, version, "value " + i);
-      cluster.pass(cluster.quietly().dividedBy(SOME));
+      cluster.pass(cluster.quietly().dividedBy(REPETITIONS));
     }
 
     outage.end();
@@ -97,7 +97,7 @@ class FaultRules {
     long version = a.commit(KEY, 0, "first");
     cluster.disturb("a", Fault.DELAY);
 
-    for (int i = 0; i < SOME; i++) {
+    for (int i = 0; i < REPETITIONS; i++) {
       version = a.commit(KEY, version, "value " + i);
     }
 
@@ -108,7 +108,7 @@ class FaultRules {
   final void slowConnectionsTransferCompleteRecords(TckCluster cluster) throws Exception {
     Client a = cluster.client("a");
     Client b = cluster.client("b");
-    String value = "x".repeat(LARGE) + ".";
+    String value = "x".repeat(LARGE_VALUE_BYTES) + ".";
     long version = b.commit(KEY, 0, value);
     cluster.disturb("a", Fault.DRIP);
 
@@ -140,18 +140,18 @@ class FaultRules {
   final void committedWritesSurviveASnapshot(TckCluster cluster) throws Exception {
     Client a = cluster.client("a");
     List<Long> versions = new ArrayList<>();
-    for (int i = 0; i < SOME; i++) {
+    for (int i = 0; i < REPETITIONS; i++) {
       versions.add(a.commit(key(i), 0, "before the snapshot"));
     }
     cluster.compactLog();
-    for (int i = 0; i < SOME; i += 2) {
+    for (int i = 0; i < REPETITIONS; i += 2) {
       versions.set(i, a.commit(key(i), versions.get(i), "after the snapshot"));
     }
 
     cluster.restartStore();
 
     a.awaitStore(KEY);
-    for (int i = 0; i < SOME; i++) {
+    for (int i = 0; i < REPETITIONS; i++) {
       a.catchUp(key(i), versions.get(i));
       Optional<StoredRecord> found = a.read(key(i));
       assertEquals(
@@ -214,12 +214,13 @@ class FaultRules {
       LongSupplier requests,
       Outage outage)
       throws Exception {
-    for (int i = 0; i < SOME; i++) { // So that the write waits if the client limits open calls.
+    // These reads make the write queue up if the client limits its open calls.
+    for (int i = 0; i < REPETITIONS; i++) {
       a.sendRead(KEY);
     }
     Client.requireUnknown(a.write(KEY, version, value));
 
-    cluster.pass(a.callTimeout()); // Until the original request has been counted.
+    cluster.pass(a.callTimeout()); // Waits until the original request has been counted.
     long before = requests.getAsLong();
     cluster.pass(a.callTimeout().multipliedBy(2));
     outage.end();
@@ -262,7 +263,7 @@ class FaultRules {
       throws Exception {
     String value = "delivered after " + percent + " % of the call timeout";
     Map<RecordKey, Long> versions = new LinkedHashMap<>();
-    for (int i = 0; i < SOME; i++) {
+    for (int i = 0; i < REPETITIONS; i++) {
       RecordKey key = new RecordKey("tck", "fault-delayed-" + percent + "-" + i);
       versions.put(key, b.commit(key, 0, "first"));
     }
@@ -308,7 +309,7 @@ class FaultRules {
     long version = a.commit(KEY, 0, "0");
     Outage outage = cluster.fillDisks();
     int number = 0;
-    while (number < SOME
+    while (number < REPETITIONS
         && a.write(KEY, version, Integer.toString(number + 1))
             instanceof WriteOutcome.Committed committed) {
       version = committed.version();
@@ -332,7 +333,7 @@ class FaultRules {
 
   @Rule(value = "FAULT-13", needs = Fault.SILENCE_CONNECTIONS)
   final void aConnectionThatBecomesSilentIsReplaced(TckCluster cluster) throws Exception {
-    Client a = cluster.punctualClient("a");
+    Client a = cluster.clientWithExactTimeout("a");
     Client b = cluster.client("b");
     long first = a.commit(KEY, 0, "first");
     Client.Watch watch = a.watch(KEY);

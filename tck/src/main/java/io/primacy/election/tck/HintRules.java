@@ -39,7 +39,7 @@ class HintRules {
     }
   }
 
-  /* A library can report changes of several records together. */
+  /* A client library may batch the changes of several records into one notification. */
   private static void requireHintsForChangesTogether(TckCluster cluster, Client a, Client b) {
     Map<RecordKey, Client.Watch> watches = new LinkedHashMap<>();
     for (int i = 0; i < TOGETHER; i++) {
@@ -47,7 +47,7 @@ class HintRules {
       watches.put(key, b.watch(key));
     }
     b.read(KEY);
-    cluster.settle(); // Until the hints that the new watches cause have arrived.
+    cluster.settle(); // Lets the initial hints of the new watches arrive.
     Map<RecordKey, Integer> before = new HashMap<>();
     watches.forEach((key, watch) -> before.put(key, watch.count()));
     Map<RecordKey, CompletionStage<WriteOutcome>> writes = new HashMap<>();
@@ -112,7 +112,7 @@ class HintRules {
               });
     }
 
-    /** Whether a read has returned this version or a later one. Repeats a read that failed. */
+    /** Whether a read has returned this version or a later one. Retries a failed read. */
     boolean knows(long version) {
       if (hasFailed.getAndSet(false)) {
         read();
@@ -291,12 +291,13 @@ class HintRules {
 
     Outage outage = cluster.cutOff("b");
     int before = watch.count();
-    // Many, because some stores keep the last change, and others the last few.
+    // Makes many changes, because compaction keeps the last change in some stores, and the last few
+    // in others.
     for (int i = 0; i < CHANGES; i++) {
       version = a.commit(KEY, version, "change " + i);
     }
     long last = version;
-    cluster.settle(); // Until all hints for these changes are lost.
+    cluster.settle(); // Waits until all hints for these changes have been dropped.
     cluster.compactLog();
     outage.end();
 

@@ -29,7 +29,7 @@ final class LaggingServer {
   private final List<ServerFaults> others;
   private final List<Outage> whileItMissesChanges = new ArrayList<>();
   private final List<Outage> whileItIsAlone = new ArrayList<>();
-  private final Map<String, Long> earlierAttempts = new HashMap<>(); // By letter.
+  private final Map<String, Long> earlierAttempts = new HashMap<>(); // By node letter.
   private final Outage suspension;
 
   /**

@@ -41,7 +41,7 @@ record Leniency(double leaseFactor, double limitFactor, List<String> repetitions
             .doubleValue();
   }
 
-  /** The larger factors, and the repetitions of both. */
+  /** Combines two leniencies: takes the larger factors, and the repetitions of both. */
   Leniency and(Leniency other) {
     return new Leniency(
         Math.max(leaseFactor, other.leaseFactor),

@@ -3,11 +3,12 @@ package io.primacy.election.tck;
 import java.time.Duration;
 
 /**
- * A time limit of a rule. Meeting the usual limit counts towards a certificate, and missing the
- * granted one fails the rule. In between, a slow store cannot be told from a slow machine.
+ * * A time limit of a rule. An event within the usual limit passes, and one that misses the granted
+ * limit fails the rule. In between, the rule is inconclusive, because a slow store cannot be told
+ * from a slow machine.
  *
- * @param usual the limit with the times of the harness
- * @param granted the same, or more on a busy machine
+ * @param usual the limit derived from the harness's own times
+ * @param granted the usual limit, stretched if the machine is busy
  */
 record Limit(Duration usual, Duration granted) {
 

@@ -17,7 +17,7 @@ final class LongFaultInjector implements LongFaults {
 
   private final TckCluster cluster;
   private final EventLoop loop;
-  private long start; // When all faults had begun.
+  private long start; // When the last fault was injected.
   private Leniency leniency = Leniency.NONE;
   private final Map<RecordKey, Long> versions = new HashMap<>();
   private @Nullable Client cutOff;
@@ -76,7 +76,10 @@ final class LongFaultInjector implements LongFaults {
         });
   }
 
-  /* Without resets, a client has no reason to connect again, so its pauses mean nothing. */
+  /*
+   * Counts attempts only if connections are reset. Otherwise a client has no reason to reconnect,
+   * and the pauses between its attempts would mean nothing.
+   */
   private long connectionAttempts() {
     BackendHarness harness = cluster.harness();
     return harness.faults().contains(Fault.RESET_CONNECTIONS)
@@ -138,11 +141,11 @@ final class LongFaultInjector implements LongFaults {
     var problems = cluster.finish(null).problems();
     if (!problems.isEmpty()) {
       throw new AssertionError(
-          "The faults since the start of the run cannot be ended: " + String.join("\n", problems));
+          "Cannot end the long-running faults: " + String.join("\n", problems));
     }
   }
 
-  /* The store may have started a moment ago and may still be slow. */
+  /* Retries, because the store may have only just started and may still be slow. */
   private void write(Client client, RecordKey key) {
     versions.put(key, client.commitWhenPossible(key, 0, "written before the fault"));
   }
@@ -150,7 +153,7 @@ final class LongFaultInjector implements LongFaults {
   private void requireBegun() {
     if (failure != null) {
       throw new AssertionError(
-          "The faults at the start of the run cannot be injected: " + failure, failure);
+          "Cannot inject the long-running faults at the start of the run: " + failure, failure);
     }
   }
 }

@@ -5,12 +5,11 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * How busy this machine is. If many threads wait for a processor, a correct store answers late, and
- * a node loses its lease.
+ * * How busy this machine is. If many threads wait for a processor, a correct store answers late,
+ * and a node loses its lease.
  *
  * @param slowdown how many times slower threads run than on a free processor; 0 if not known
- * @param average how many threads run or wait, on average over the last minute; negative if not
- *     known
+ * @param average the system load average of the last minute; negative if not known
  */
 record MachineLoad(double slowdown, double average, int processors) {
 
@@ -19,12 +18,12 @@ record MachineLoad(double slowdown, double average, int processors) {
   /*
    * The slowdown from which the machine counts as busy. The kit itself causes about 2.
    */
-  private static final double BUSY = 4;
+  private static final double BUSY_SLOWDOWN = 4;
 
   /*
    * The largest stretch factor, so that a rule still ends before its timeout.
    */
-  private static final double LONGEST = 5;
+  private static final double MAX_STRETCH = 5;
 
   /** The given slowdown, combined with the current load average. */
   static MachineLoad now(double slowdown) {
@@ -34,22 +33,22 @@ record MachineLoad(double slowdown, double average, int processors) {
         Runtime.getRuntime().availableProcessors());
   }
 
-  private double ofProcessor() {
+  private double loadPerProcessor() {
     return average / processors;
   }
 
   /** Whether the load could make a correct store answer too late. */
   boolean isTooHigh() {
-    return (slowdown > 0 ? slowdown : ofProcessor()) >= BUSY;
+    return (slowdown > 0 ? slowdown : loadPerProcessor()) >= BUSY_SLOWDOWN;
   }
 
   /** Stretches a time, in whole milliseconds, if the machine is busy or was a moment ago. */
   Duration extend(Duration time) {
-    double factor = 2 * Math.max(slowdown, ofProcessor()) / BUSY;
-    return Duration.ofMillis((long) (time.toMillis() * Math.min(LONGEST, Math.max(1, factor))));
+    double factor = 2 * Math.max(slowdown, loadPerProcessor()) / BUSY_SLOWDOWN;
+    return Duration.ofMillis((long) (time.toMillis() * Math.min(MAX_STRETCH, Math.max(1, factor))));
   }
 
-  /** The load in words. */
+  /** Describes the load for messages. */
   @Override
   public String toString() {
     String measured =

@@ -97,7 +97,7 @@ public final class NewBackend {
 
   private void create(Path project) throws IOException {
     Files.createDirectory(project);
-    if (Files.isDirectory(kit)) { // In the build of Primacy.
+    if (Files.isDirectory(kit)) { // When run from Primacy's own build.
       copy(kit.resolve(TEMPLATES), project);
     } else {
       try (FileSystem jar = FileSystems.newFileSystem(kit)) {

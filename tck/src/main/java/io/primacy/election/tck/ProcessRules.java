@@ -108,18 +108,20 @@ class ProcessRules {
     twin.close();
   }
 
-  /* On its own thread, because a blocked call must not block the rule. */
-  private static void requireReturn(TckCluster cluster, String what, Runnable question) {
+  /*
+   * Runs the call on its own thread, so that the rule fails instead of hanging if the call blocks.
+   */
+  private static void requireReturn(TckCluster cluster, String what, Runnable call) {
     CountDownLatch done = new CountDownLatch(1);
-    Thread asking =
+    Thread caller =
         new Thread(
             () -> {
-              question.run();
+              call.run();
               done.countDown();
             },
             "tck-query");
-    asking.setDaemon(true);
-    asking.start();
+    caller.setDaemon(true);
+    caller.start();
     Duration limit = cluster.eventually();
     boolean answered;
     try {

@@ -147,12 +147,12 @@ class ReadRules {
     server.resume();
 
     if (!probes.readUntil(cluster.eventually(), server::isReachedByAll)) {
-      cluster.cannotTell(
+      cluster.markInconclusive(
           "A client did not connect to the server that lags, although all others refused it");
     }
     probes.readUntil(cluster.lease(), () -> false);
     probes.awaitAnswers();
-    probes.write(); // Not earlier: a write that waits for a majority can hold up reads.
+    probes.write(); // Writes come last: one that waits for a majority can hold up reads.
     probes.awaitAnswers();
     server.end();
     a.commitWhenPossible(KEY, replaced, "after the lag");

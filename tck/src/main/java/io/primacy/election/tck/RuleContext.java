@@ -28,8 +28,8 @@ abstract class RuleContext {
   private static final long POLL_MILLIS = 1;
   private static final Duration RECENT = Duration.ofSeconds(2);
 
-  /* The longest suspension or pause after which a rule expects an event. */
-  private static final int MOST_LEASES_AWAITED = 3;
+  /* In leases: the longest suspension or pause after which a rule expects an event. */
+  private static final int MAX_LEASES_AWAITED = 3;
 
   private final BackendHarness harness;
   private final LoadMeter meter;
@@ -40,7 +40,7 @@ abstract class RuleContext {
   private final CallLog calls;
   private final Map<RecordKey, Integer> writes = new ConcurrentHashMap<>();
   private final AtomicReference<Leniency> leniency = new AtomicReference<>(Leniency.NONE);
-  private final List<String> openQuestions = new CopyOnWriteArrayList<>();
+  private final List<String> inconclusiveReasons = new CopyOnWriteArrayList<>();
 
   RuleContext(BackendHarness harness, LoadMeter meter) {
     this.harness = harness;
@@ -107,13 +107,13 @@ abstract class RuleContext {
   }
 
   /**
-   * The limit for an expected event. Nodes wait for leases, so the time that the kit has added to
-   * the lease is not held against the store. Rules that only use clients get no such allowance.
+   * * The timeout for an expected event. Nodes wait for leases to expire, so any time that the kit
+   * has added to the lease is added here too. Rules that only use clients get no such allowance.
    */
   Limit inTime() {
     Limit limit = limit(harness.eventually());
     Duration addedToLease = lease.minus(harness.lease());
-    return hasNodes() ? limit.plus(addedToLease.multipliedBy(MOST_LEASES_AWAITED)) : limit;
+    return hasNodes() ? limit.plus(addedToLease.multipliedBy(MAX_LEASES_AWAITED)) : limit;
   }
 
   /** The lease as a limit. It is also the call timeout of {@link TckCluster#client(String)}. */
@@ -122,13 +122,14 @@ abstract class RuleContext {
   }
 
   /**
-   * The limit for something that ends with the call timeout of {@link TckCluster#punctualClient}.
+   * The timeout for something that must end within {@link TckCluster#clientWithExactTimeout}'s call
+   * timeout.
    */
   Limit oneCallTimeout() {
     return limit(harness.quietly()).plus(harness.lease());
   }
 
-  /* The only place that stretches a time, so that the report cannot miss one. */
+  /* All times are stretched here and nowhere else, so that the report lists every stretch. */
   private Duration stretch(Duration usual, BiFunction<Duration, Duration, Leniency> kind) {
     Duration used = meter.of(RECENT).extend(usual);
     addLeniency(kind.apply(usual, used));
@@ -144,20 +145,20 @@ abstract class RuleContext {
     return requireNonNull(leniency.get());
   }
 
-  /** Keeps this attempt from counting towards a certificate, without failing it. */
-  void cannotTell(String reason) {
-    openQuestions.add(reason);
+  /** Marks this attempt as inconclusive: it does not fail, but it certifies nothing. */
+  void markInconclusive(String reason) {
+    inconclusiveReasons.add(reason);
   }
 
-  /** Why this attempt does not count towards a certificate even if it passes. */
-  List<String> openQuestions() {
-    return List.copyOf(openQuestions);
+  /** The reasons why this attempt is inconclusive even if it passes. */
+  List<String> inconclusiveReasons() {
+    return List.copyOf(inconclusiveReasons);
   }
 
-  /** Accepts how long something took, but not as proof if it needed the stretched limit. */
+  /** Marks the attempt as inconclusive if something finished only within the stretched limit. */
   private void accept(Limit limit, Duration taken, Supplier<String> what) {
     if (limit.excuses(taken)) {
-      cannotTell(
+      markInconclusive(
           "Expected within %d ms, but took %d ms, which only the limit for a busy machine (%d ms) allows: %s"
               .formatted(
                   limit.usual().toMillis(),
@@ -258,7 +259,7 @@ abstract class RuleContext {
     holdsWithin(duration, () -> false);
   }
 
-  /** Waits for {@link BackendHarness#quietly}, until late effects have arrived. */
+  /** Waits for {@link BackendHarness#quietly}, so that late effects can arrive. */
   void settle() {
     pass(quietly());
   }

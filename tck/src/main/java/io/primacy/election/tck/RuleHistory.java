@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * All events of one rule in all its elections. It regularly asks every leadership whether it is
- * held.
+ * * All events of one rule in all its elections. It also samples {@code isHeld()} of every
+ * leadership at short intervals.
  */
 final class RuleHistory {
 
@@ -86,7 +86,7 @@ final class RuleHistory {
     addSample(new Event(begin, time.nanoTime(), member, election, kind, token, Event.NONE, ""));
   }
 
-  /* Keeps the first and the last of equal consecutive answers. */
+  /* Of a run of equal samples, keeps only the first and the last. */
   private synchronized void addSample(Event sample) {
     String leadership = sample.member() + "/" + sample.election() + "/" + sample.token();
     Samples previous = samples.get(leadership);

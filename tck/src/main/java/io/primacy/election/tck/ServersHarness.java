@@ -47,13 +47,13 @@ public abstract class ServersHarness implements BackendHarness {
   private final List<Server> servers;
   private final Map<String, NodeNetwork> networks = new ConcurrentHashMap<>();
   private final Set<Server> frozen = ConcurrentHashMap.newKeySet();
-  private final Thread killing = new Thread(this::killAll, "kill-servers");
+  private final Thread shutdownHook = new Thread(this::killAll, "kill-servers");
 
   /**
    * @param servers how many servers form the store; with three or more, the kit also stops
    *     individual servers
    */
-  @SuppressWarnings("this-escape") // A new Server reads only the provider, which is set before.
+  @SuppressWarnings("this-escape") // Server's constructor reads only the provider, set above.
   protected ServersHarness(ElectionProvider provider, int servers) {
     this.provider = provider;
     this.servers = IntStream.rangeClosed(1, servers).mapToObj(Server::new).toList();
@@ -85,7 +85,7 @@ public abstract class ServersHarness implements BackendHarness {
     }
   }
 
-  /** The server that is stopped if one has to fail: if possible, the leader of the others. */
+  /** The server to stop when a rule needs one to fail. If possible, this is the store's leader. */
   protected Server leader() throws Exception {
     return servers.get(0);
   }
@@ -193,7 +193,7 @@ public abstract class ServersHarness implements BackendHarness {
 
   @Override
   public void start() throws Exception {
-    Runtime.getRuntime().addShutdownHook(killing);
+    Runtime.getRuntime().addShutdownHook(shutdownHook);
     for (Server server : servers) {
       prepare(server);
     }
@@ -319,7 +319,7 @@ public abstract class ServersHarness implements BackendHarness {
       ofNode.close();
     }
     killAll();
-    Runtime.getRuntime().removeShutdownHook(killing);
+    Runtime.getRuntime().removeShutdownHook(shutdownHook);
     for (Server server : servers) {
       server.deleteData();
     }
@@ -355,7 +355,7 @@ public abstract class ServersHarness implements BackendHarness {
               "%s %s. Its last output, from %s:%n%s"
                   .formatted(
                       server,
-                      server.isRunning() ? "is not ready" : "ended",
+                      server.isRunning() ? "is not ready" : "exited",
                       server.log,
                       server.lastOutput()));
         }

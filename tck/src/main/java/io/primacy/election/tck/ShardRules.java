@@ -74,7 +74,7 @@ class ShardRules {
   /** Waits until each member owns its part of the shards, and each shard has a standby. */
   private static void awaitShares(TckCluster cluster, Member... members) {
     cluster.within(
-        cluster.inTime().times(3), // Several changes follow each other.
+        cluster.inTime().times(3), // Several moves happen in sequence.
         "the shards are distributed over " + List.of(members),
         () ->
             Stream.of(members).allMatch(member -> member.count() == SHARDS / members.length)

@@ -34,7 +34,7 @@ final class SlowdownMeter implements LoadMeter {
   /*
    * The slowdown that is reported for a paused process.
    */
-  private static final long GREATEST = 100;
+  private static final long MAX_SLOWDOWN = 100;
 
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
@@ -126,7 +126,7 @@ final class SlowdownMeter implements LoadMeter {
     }
     long shared = 1;
     long worked = 1;
-    // The next sample can be late, too.
+    // The next sample may be overdue, which also counts as a stall.
     long stoodStill =
         Math.max(0, end - samples.get(samples.size() - 1).end() - PAUSE - LONGEST_WORK);
     for (Sample sample : samples) {
@@ -136,8 +136,8 @@ final class SlowdownMeter implements LoadMeter {
         stoodStill += sample.stoodStill();
       }
     }
-    long ran = Math.max(period - stoodStill, period / GREATEST);
-    return Math.min(GREATEST, (double) period / ran * shared / worked);
+    long ran = Math.max(period - stoodStill, period / MAX_SLOWDOWN);
+    return Math.min(MAX_SLOWDOWN, (double) period / ran * shared / worked);
   }
 
   @Override

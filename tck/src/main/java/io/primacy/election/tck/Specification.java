@@ -68,7 +68,7 @@ final class Specification {
     return rules;
   }
 
-  /** The title is a part of the requirement, so the lines below it do not repeat it. */
+  /** Parses a rule. Its title is the first sentence of its requirement. */
   private static RuleText text(
       String id, String title, List<String> lines, String reasonOfSection) {
     StringBuilder requirement = new StringBuilder(title).append('.');

@@ -91,7 +91,7 @@ final class TckCluster extends RuleContext {
   /** For rules with {@link Rule#late}. */
   LongFaults longFaults() {
     LongFaults faults = requireNonNull(longFaults, "longFaults");
-    addLeniency(faults.leniency()); // The rule relies on them.
+    addLeniency(faults.leniency()); // The rule inherits the long faults' leniency.
     return faults;
   }
 
@@ -111,7 +111,7 @@ final class TckCluster extends RuleContext {
    * Opens a client whose call timeout is not stretched, for rules about this timeout. A stretched
    * one would hide a fixed, longer timeout of the client library.
    */
-  Client punctualClient(String letter) {
+  Client clientWithExactTimeout(String letter) {
     return client(letter, namespace, harness().lease());
   }
 
@@ -365,7 +365,7 @@ final class TckCluster extends RuleContext {
     Client client = client("desk");
     AtomicLong damaged = new AtomicLong();
     until(
-        key + " is damaged", // Repeatedly, because its owner also writes it.
+        key + " is damaged", // Retries, because the record's owner also writes it.
         () -> {
           long version = client.readNow(key).map(StoredRecord::version).orElse(0L);
           if (version > 0
@@ -411,7 +411,9 @@ final class TckCluster extends RuleContext {
   Attempt finish(@Nullable Throwable failure) {
     boolean answersFast =
         failure instanceof LateError late
-            && !late.waited().isZero() // A late call proves nothing, however fast the next one is.
+            // Only for missed events: a fast read now says nothing about an earlier call that timed
+            // out.
+            && !late.waited().isZero()
             && highestLoad(failure).isTooHigh()
             && answersWithin(late.waited().dividedBy(FAST));
     List<String> problems = new ArrayList<>();

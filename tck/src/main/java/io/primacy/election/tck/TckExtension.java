@@ -87,7 +87,7 @@ final class TckExtension
 
   private static final String CHECK_ELECTION =
       "whether all store rules pass, and whether the store responds within a quarter of the lease of"
-          + " the harness. If both is true, report this failure with its history to Primacy.";
+          + " the harness. If both are true, report this failure with its history to Primacy.";
 
   @Override
   public void beforeAll(ExtensionContext context) throws Exception {
@@ -119,7 +119,7 @@ final class TckExtension
     TckRun run = run(context);
     try {
       TckReport report = writeReport(context);
-      // The output of JUnit shows only that no rule has failed.
+      // Logs the summary, because JUnit's output shows only that no rule has failed.
       if (report.count(Verdict.INCONCLUSIVE) > 0) {
         LOG.log(Level.WARNING, "{0}: {1}", report.provider(), report.summary());
       } else if (report.isLenient()) {
@@ -142,7 +142,7 @@ final class TckExtension
     if (reasonToSkip.isPresent()) {
       return ConditionEvaluationResult.disabled(reasonToSkip.get());
     }
-    // Not in beforeEach: JUnit would count the waiting time as part of the duration.
+    // Waits here rather than in beforeEach, where JUnit would count the wait as test duration.
     try {
       context.getStore(STORE).put(SLOT, run(context).enter(rule.get()));
     } catch (InterruptedException e) {
@@ -242,9 +242,10 @@ final class TckExtension
       run(context).ended(rule, Verdict.FAILED, millis, detail, leniency);
       throw failure;
     }
-    if (!cluster.openQuestions().isEmpty()) {
+    if (!cluster.inconclusiveReasons().isEmpty()) {
       String detail =
-          INCONCLUSIVE.formatted(rule.value(), cluster.openQuestions().get(0), attempt.load());
+          INCONCLUSIVE.formatted(
+              rule.value(), cluster.inconclusiveReasons().get(0), attempt.load());
       run(context).ended(rule, Verdict.INCONCLUSIVE, millis, detail, leniency);
       throw new TestAbortedException(detail); // JUnit reports neither a success nor a failure.
     }
@@ -253,7 +254,7 @@ final class TckExtension
 
   private static Optional<String> reasonToRepeat(
       ExtensionContext context, TckCluster cluster, Attempt attempt, List<String> earlier) {
-    if (attempt.passed() && !cluster.openQuestions().isEmpty()) {
+    if (attempt.passed() && !cluster.inconclusiveReasons().isEmpty()) {
       return Optional.of(UNDECIDED).filter(why -> !earlier.contains(why));
     }
     if (attempt.missedItsWrite()) {
@@ -295,7 +296,7 @@ final class TckExtension
     run(context).failedOutside(rule(context), cause);
   }
 
-  /* A problem with the report must not hide the failure of the rule. */
+  /* A failure to write the explanation must not hide the failure of the rule. */
   private static AssertionError failure(
       ExtensionContext context, TckCluster cluster, Attempt attempt) {
     Throwable thrown = attempt.thrown();

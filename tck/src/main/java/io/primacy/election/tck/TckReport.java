@@ -41,7 +41,10 @@ record TckReport(
     /** The backend breaks the rule. */
     FAILED,
 
-    /** The rule found no fault, but could not tell. A report with such a rule certifies nothing. */
+    /**
+     * The rule found no defect, but could not verify the store either. A report with such a rule
+     * certifies nothing.
+     */
     INCONCLUSIVE,
 
     /** The harness cannot inject the fault, or the provider does not declare the capability. */

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 /** One run of the kit: decides which rules run and when, and collects their results. */
 final class TckRun {
 
-  /* The fault that proves a capability. Faults that are missing here are optional. */
+  /* Maps each fault to the capability that it verifies. Faults that are not listed are optional. */
   private static final Map<Fault, Capability> PROVES =
       Map.of(
           Fault.RESTART_SERVICE, Capability.SURVIVES_FULL_RESTART,
@@ -49,7 +49,7 @@ final class TckRun {
   TckRun(BackendHarness harness, LoadMeter meter, Pattern selected) {
     this.harness = harness;
     this.meter = meter;
-    this.about = harness.about(); // Now, because the store may be stopped later.
+    this.about = harness.about(); // Read now, because the store may be stopped later.
     this.selected = selected;
     this.slots = Math.max(1, harness.rulesAtOnce());
     IntStream.range(0, slots).forEach(freeSlots::add);
@@ -228,7 +228,7 @@ final class TckRun {
     return new TckCluster(harness, meter, namespace, slot, longFaults);
   }
 
-  /* Contains the time, because several runs may use the same store. */
+  /* The name contains the time, because several runs may share one store. */
   private static String newNamespace(String name) {
     String time = Long.toString(System.currentTimeMillis(), Character.MAX_RADIX);
     return "tck-" + name + "-" + time + "-" + NAMESPACES.incrementAndGet();

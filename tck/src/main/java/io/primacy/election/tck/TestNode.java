@@ -147,7 +147,7 @@ final class TestNode {
     return rule.result(run + " hands over to " + target, election().handOver(target.name()));
   }
 
-  /** Repeats the handover until this leader has seen that the target is alive. */
+  /** Retries the handover until this leader has seen that the target is alive. */
   void handOverWhenPossible(TestNode target) {
     rule.until(run + " hands over to " + target, () -> handOver(target).isDone());
   }
@@ -177,7 +177,7 @@ final class TestNode {
     recordClosed();
   }
 
-  /** Records that nothing may happen on this node any more. */
+  /** Records that the node is closed, so that any later leadership counts as a violation. */
   void recordClosed() {
     contenders.keySet().forEach(election -> rule.history().add(run, election, Kind.CLOSED, 0, ""));
   }

@@ -109,7 +109,7 @@ class TokenRules {
     requireLarger(cluster.awaitLeader(a).token(), old.token());
   }
 
-  /* A node that has led before remembers its token, so the next leader is a new node. */
+  /* The next leader is a new node, because a former leader would remember its own token. */
   @Rule(value = "TOKEN-8", needs = Fault.RESTART_SERVICE, claims = Capability.SURVIVES_FULL_RESTART)
   final void tokensIncreaseWhenTheStoreRestarts(TckCluster cluster) throws Exception {
     TestNode a = cluster.startNode("a");
@@ -131,7 +131,7 @@ class TokenRules {
     TestNode a = cluster.startNode("a");
     TestNode b = cluster.startNode("b");
     b.election().observe(view -> {});
-    cluster.pass(cluster.lease()); // A mutant that leads because of a view has time to do so.
+    cluster.pass(cluster.lease()); // Gives a mutant that leads as an observer time to do so.
     a.campaign();
     FencingToken token = cluster.awaitLeader(a).token();
 
@@ -174,8 +174,8 @@ class TokenRules {
     TestNode b = cluster.startNode("b");
     a.campaign();
     FencingToken seen = muchLarger(cluster.awaitLeader(a).token());
-    b.raiseAbove(seen); // Like a node that reads the last token of the resource before it becomes a
-    // candidate.
+    // Like a node that reads the resource's last token before it becomes a candidate.
+    b.raiseAbove(seen);
     b.campaign();
     a.withdraw();
     Leadership first = cluster.awaitLeader(b);
@@ -194,7 +194,7 @@ class TokenRules {
     requireLarger(cluster.awaitLeader(a).token(), second);
   }
 
-  /* A token of an earlier store, larger than all versions of this one. */
+  /* Simulates a token from a previous store, which is larger than every version in this one. */
   private static FencingToken muchLarger(FencingToken token) {
     return new FencingToken(token.value() + 1_000_000_000_000L);
   }

@@ -111,7 +111,7 @@ class VersionRules {
     long delayed = a.currentVersion(DELAYED);
     if (delayed < meanwhile) {
       throw new AssertionError(
-          "The network delivered a write after another record had got version %d. Expected a later time, but the write got version %d: it depends on the clock of the writer"
+          "The network delivered a write after another record got version %d. Expected a later time, but the write got version %d: it depends on the clock of the writer"
               .formatted(meanwhile, delayed));
     }
   }
@@ -169,8 +169,8 @@ class VersionRules {
   final void versionsContinueToIncreaseAfterADeletion(TckCluster cluster) throws Exception {
     Client a = cluster.client("a");
     long version = 0;
-    // Repeatedly, because the writes of other rules can increase a version that would be used
-    // twice.
+    // Repeats the test, because writes by other rules can raise the version and hide that it is
+    // reused.
     for (int i = 0; i < DELETIONS; i++) {
       long before = a.commit(KEY, a.commit(KEY, version, "first"), "second");
 

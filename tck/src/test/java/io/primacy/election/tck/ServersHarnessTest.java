@@ -158,7 +158,7 @@ class ServersHarnessTest {
     String message = assertThrows(IllegalStateException.class, broken::start).getMessage();
 
     broken.close();
-    assertThat(message).contains("simulated server 1 ended");
+    assertThat(message).contains("simulated server 1 exited");
     assertThat(message).contains("cannot read the configuration");
   }
 }

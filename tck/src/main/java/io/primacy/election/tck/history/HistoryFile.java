@@ -114,7 +114,10 @@ public final class HistoryFile implements AutoCloseable {
     file.close();
   }
 
-  /* The remaining time is read first: a leadership that is held afterwards had time left before. */
+  /*
+   * Reads the remaining time first: if the leadership is still held afterwards, that time must be
+   * positive.
+   */
   private static Event ask(String member, Leadership leadership) {
     long begin = now();
     long remaining = leadership.remaining().toNanos();

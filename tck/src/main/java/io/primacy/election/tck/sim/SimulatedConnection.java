@@ -105,14 +105,14 @@ final class SimulatedConnection implements ElectionBackend {
     return context.node();
   }
 
-  /** Hints the watches of a key with its current version. */
+  /** Sends a hint with the current version to the watches of a key. */
   void changed(String namespace, RecordKey key, long version) {
     if (namespace.equals(context.namespace())) {
       hint(version, watch -> watch.key.equals(key));
     }
   }
 
-  /** Hints all watches, because changes may have been missed. */
+  /** Sends a hint to all watches, because changes may have been missed. */
   void reconnected() {
     hint(Hint.UNKNOWN, watch -> true);
   }
@@ -215,7 +215,7 @@ final class SimulatedConnection implements ElectionBackend {
     direction.addAll(Collections.nCopies(count, () -> {}));
   }
 
-  /* Not a record: watches of the same key with the same callback are different watches. */
+  /* This is not a record, because two watches with the same key and callback must stay distinct. */
   private static final class Watch {
     final RecordKey key;
     final Hint hint;

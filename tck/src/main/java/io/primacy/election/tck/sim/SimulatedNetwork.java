@@ -25,7 +25,7 @@ final class SimulatedNetwork {
 
   /** The connection between one node and the store. */
   record Link(boolean losesRequests, boolean losesAnswers, Duration delay) {
-    static final Link SOUND = new Link(false, false, Duration.ZERO);
+    static final Link HEALTHY = new Link(false, false, Duration.ZERO);
   }
 
   private record CountedWrite(String node, ByteBuffer value, AtomicLong count) {}
@@ -108,6 +108,6 @@ final class SimulatedNetwork {
   }
 
   private Link link(String node) {
-    return links.getOrDefault(node, Link.SOUND);
+    return links.getOrDefault(node, Link.HEALTHY);
   }
 }

@@ -33,7 +33,10 @@ public final class VirtualTime implements Environment {
   /** The largest random delay that is added to simultaneous events. */
   private static final int JITTER_NANOS = 50_000;
 
-  /** The shortest timer. Otherwise code that sets expired timers would never see time pass. */
+  /**
+   * The minimum timer delay. Without it, code that keeps setting expired timers would stop the
+   * clock.
+   */
   private static final int MIN_DELAY_NANOS = 1_000;
 
   private final Random random;
@@ -138,7 +141,10 @@ public final class VirtualTime implements Environment {
     events.cancel(event);
   }
 
-  /* Each posted task adds one turn. A turn runs the oldest task, which keeps their order. */
+  /*
+   * Each posted task schedules one turn, and each turn runs the oldest task, so jitter cannot
+   * reorder tasks.
+   */
   private final class Loop implements EventLoop {
 
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>(); // Guarded by VirtualTime.this.

@@ -92,7 +92,7 @@ public final class FreePorts {
   }
 
   private static Range range() {
-    try (Stream<String> lines = Files.lines(OUTGOING_PORTS)) { // One read: the file is virtual.
+    try (Stream<String> lines = Files.lines(OUTGOING_PORTS)) { // A /proc file needs a single read.
       return Range.outside(lines.findFirst().orElse(""));
     } catch (IOException e) {
       return Range.DEFAULT;
@@ -100,8 +100,9 @@ public final class FreePorts {
   }
 
   private static FileChannel open() {
-    String user = System.getProperty("user.name"); // Prefer /tmp, so that processes share the file
-    // even if their java.io.tmpdir differs.
+    String user = System.getProperty("user.name"); // Other users' files are not writable.
+
+    // Prefers /tmp, so that processes share the file even if their java.io.tmpdir differs.
     Path shared = Path.of("/tmp");
     Path directory =
         Files.isWritable(shared) ? shared : Path.of(System.getProperty("java.io.tmpdir"));

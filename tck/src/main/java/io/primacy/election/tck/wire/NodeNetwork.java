@@ -63,7 +63,7 @@ public final class NodeNetwork implements AutoCloseable {
         proxies.add(new TcpProxy(port));
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("No proxy can be started for the ports " + ports, e);
+      throw new UncheckedIOException("Cannot start proxies for the ports " + ports, e);
     }
     return new NodeNetwork(proxies, lease);
   }
@@ -160,7 +160,7 @@ public final class NodeNetwork implements AutoCloseable {
     return proxies.stream().mapToLong(TcpProxy::attempts).sum();
   }
 
-  /* The fixed seed gives the same intervals in every run. */
+  /* The seed is fixed, so that every run uses the same intervals. */
   private Outage resetRepeatedly() {
     Thread resetting =
         WireThreads.start(

@@ -32,7 +32,7 @@ public final class TcpProxy implements AutoCloseable {
   private static final int BUFFER = 64 * 1024;
   private static final int MAX_COUNTED_BYTES = 256;
   private static final int CONNECT_MILLIS =
-      1_000; // A machine without power does not refuse connections.
+      1_000; // A powered-off machine never refuses a connection.
   private static final long BETWEEN_BYTES_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
   private final ServerSocket listening;
@@ -135,7 +135,7 @@ public final class TcpProxy implements AutoCloseable {
 
   /** Closes all connections. The faults also apply to new connections. */
   public void reset() {
-    // One by one, so that a connection that is opened meanwhile is not forgotten.
+    // Removes them one by one, so that a connection opened in the meantime stays tracked.
     for (Socket socket : List.copyOf(sockets)) {
       closeQuietly(socket);
       sockets.remove(socket);

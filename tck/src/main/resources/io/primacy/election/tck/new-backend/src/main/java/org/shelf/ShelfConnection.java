@@ -9,7 +9,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
-/** A connection to shelf. Its methods may block: {@link BlockingBackend} has a thread for them. */
+/**
+ * A connection to shelf. Its methods may block, because {@link BlockingBackend} calls them on its
+ * own thread.
+ */
 final class ShelfConnection implements BlockingBackend.RecordConnection {
 
   private static final Duration BETWEEN_POLLS = Duration.ofMillis(100); // Replace if shelf is slow.
@@ -42,6 +45,6 @@ final class ShelfConnection implements BlockingBackend.RecordConnection {
 
   @Override
   public void close() {
-    // Replace: close the connection. If another thread waits for an answer, end its call.
+    // Replace: close the connection, and abort any call that another thread is waiting for.
   }
 }
