@@ -69,11 +69,11 @@ public final class AdaptiveLease {
     operator.run(all.get(all.size() - 1), limit, CalmWeek.NAME, "--all", names);
   }
 
-  /** The hidden command that does this for the node of a configuration. */
+  /** The hidden command that fakes the calm week for the node in a configuration file. */
   @Command(
       name = CalmWeek.NAME,
       hidden = true,
-      description = "Let a node that does not run remember a week without interruptions.")
+      description = "Give a stopped node a stored history of one week without interruptions.")
   public static final class CalmWeek implements Callable<Integer> {
 
     static final String NAME = "calm-week";
@@ -95,7 +95,10 @@ public final class AdaptiveLease {
     @Option(names = "--config", required = true)
     private @Nullable Path config;
 
-    @Option(names = "--all", split = ",", description = "The nodes, if none of them runs.")
+    @Option(
+        names = "--all",
+        split = ",",
+        description = "All nodes of the cluster, which must all be stopped.")
     private List<String> all = List.of();
 
     @Override

@@ -26,7 +26,7 @@ import picocli.CommandLine.Help.Ansi;
  */
 public record Check(String claim, boolean held, String found) {
 
-  private static final int MAX_VIOLATIONS = 3; // More do not help to find the cause.
+  private static final int MAX_VIOLATIONS = 3; // More would not help to find the cause.
 
   /** The check as a line for a terminal. */
   public String text(Ansi ansi) {

@@ -194,7 +194,7 @@ public final class Cluster implements AutoCloseable {
           javaArguments(
               node.resolve("dist/conf") + ":" + build.get().resolve("lab/target/dist/lib") + "/*",
               List.of()));
-      // The last value of an option counts.
+      // If an option is given twice, the last value wins.
       all.add("-Dprimacy.backends=" + node.resolve("dist/backends") + ":" + node + "/dist-atomix");
       all.addAll(arguments);
     } else {
@@ -244,10 +244,10 @@ public final class Cluster implements AutoCloseable {
       CompletableFuture.allOf(ends.toArray(CompletableFuture<?>[]::new))
           .get(KILL_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // All are killed already.
+      Thread.currentThread().interrupt(); // All processes have already been killed.
     } catch (TimeoutException | ExecutionException e) {
       System.getLogger(Cluster.class.getName())
-          .log(System.Logger.Level.WARNING, "A killed process has not ended after " + KILL_LIMIT);
+          .log(System.Logger.Level.WARNING, "A killed process has not exited after " + KILL_LIMIT);
     }
     launcher.close();
     if (!keepsFiles) {
@@ -288,7 +288,8 @@ public final class Cluster implements AutoCloseable {
           timeline.add(at -> new Timeline.Refused(at, entry));
         }
       } catch (IOException e) {
-        // Ends the task. The next wait for an append then fails, and Check.ofLedger reports why.
+        // Stops this task. The next wait for an append then times out, and Check.ofLedger reports
+        // why.
         throw new UncheckedIOException(e);
       }
     }

@@ -195,7 +195,7 @@ public final class ClusterProcess {
     record(Timeline.Action.EXITED, "exit code " + running.exitCode());
     if (running.exitCode() != ExitCode.OK) {
       throw new ClusterException(
-          name + " ended with exit code " + running.exitCode() + " after SIGTERM, expected 0.");
+          name + " exited with code " + running.exitCode() + " after SIGTERM, expected 0.");
     }
   }
 
@@ -287,7 +287,7 @@ public final class ClusterProcess {
   private LaunchedProcess running() {
     if (process == null || !process.isAlive()) {
       throw new ClusterException(
-          name + " does not run. See " + cluster.directory().resolve(name + ".log") + ".");
+          name + " is not running. See " + cluster.directory().resolve(name + ".log") + ".");
     }
     return process;
   }
@@ -297,7 +297,7 @@ public final class ClusterProcess {
       Path threads = cluster.directory().resolve(name + ".threads");
       ending.writeThreads(threads);
       throw new ClusterException(
-          name + " has not ended after " + Timeline.text(limit) + ". See " + threads + ".");
+          name + " has not exited after " + Timeline.text(limit) + ". See " + threads + ".");
     }
   }
 

@@ -96,7 +96,7 @@ public interface ClusterStore {
   /** The provider's settings for a node, without the prefix {@code election.<provider>}. */
   Map<String, String> settings(String node);
 
-  /** A configuration file without elections, as a witness has it. */
+  /** The text of a configuration file without elections, which is all that a witness needs. */
   static String config(String node, String provider, Map<String, String> settings, Timing timing) {
     StringBuilder lines = new StringBuilder();
     new TreeMap<>(settings)

@@ -122,7 +122,7 @@ final class ContainerLauncher implements ProcessLauncher {
     tryDocker("network", "rm", label);
   }
 
-  /* A new name for each run, because the engine removes an ended container with some delay. */
+  /* Each run gets a new name, because the engine removes an exited container only after a delay. */
   private synchronized String newContainerName(String process) {
     started++;
     return label + "-" + process + "-" + started;

@@ -30,7 +30,10 @@ public final class EmbeddedStore implements ClusterStore {
   public enum Provider {
     /** A voter uses one port for the other voters and one for clients. */
     RAFT("raft", 2, "log-dir") {
-      /* Voters notice the closed connection at once and vote for half the failure timeout. */
+      /*
+       * Voters notice the closed connection immediately, and the vote takes half the failure
+       * timeout.
+       */
       @Override
       Duration electionTime(Timing timing) {
         return timing.lease().dividedBy(8);

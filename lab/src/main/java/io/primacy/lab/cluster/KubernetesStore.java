@@ -30,7 +30,7 @@ public final class KubernetesStore extends SingleServerStore {
   public Optional<String> missing() {
     return KubernetesServer.isInstalled()
         ? Optional.empty()
-        : Optional.of("The API server of Kubernetes is not installed. Run .ci/kubernetes-server.");
+        : Optional.of("The Kubernetes API server is not installed. Run .ci/kubernetes-server.");
   }
 
   @Override

@@ -92,7 +92,7 @@ class LaunchedProcess {
       }
     } catch (IOException e) {
       System.getLogger(LaunchedProcess.class.getName())
-          .log(System.Logger.Level.WARNING, "There is no list of threads: " + e);
+          .log(System.Logger.Level.WARNING, "Cannot take a thread dump: " + e);
     }
   }
 
@@ -133,7 +133,8 @@ class LaunchedProcess {
     ProcessHandle supervised =
         children()
             .findFirst()
-            .orElseThrow(() -> new ClusterException("Process " + pid() + " supervises none."));
+            .orElseThrow(
+                () -> new ClusterException("Process " + pid() + " has no supervised child."));
     supervised.destroyForcibly();
     return supervised.pid();
   }
@@ -141,7 +142,7 @@ class LaunchedProcess {
   /** Sends SIGKILL to the process and all its descendants. The futures complete when they end. */
   List<CompletableFuture<?>> killTree() {
     List<ProcessHandle> descendants = process.descendants().toList();
-    kill(); // First, because it might start another child.
+    kill(); // The parent goes first, so that it cannot start another child.
     descendants.forEach(ProcessHandle::destroyForcibly);
     List<CompletableFuture<?>> ends = new ArrayList<>(List.of(process.onExit()));
     descendants.forEach(handle -> ends.add(handle.onExit()));

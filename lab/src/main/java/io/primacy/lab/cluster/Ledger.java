@@ -100,7 +100,7 @@ public final class Ledger implements AutoCloseable {
 
   /** Appends an entry if its token is high enough. Waits while another process appends. */
   Outcome append(long token, String node, String id) throws IOException {
-    // The file lock belongs to the whole process; the monitor separates its threads.
+    // The file lock is held per process, so the monitor must exclude the other threads.
     synchronized (Ledger.class) {
       FileLock lock = accepted.lock();
       try {
@@ -130,7 +130,7 @@ public final class Ledger implements AutoCloseable {
     int length = (int) Math.min(size, 2 * MAX_ENTRY_BYTES);
     ByteBuffer tail = ByteBuffer.allocate(length);
     while (tail.hasRemaining() && accepted.read(tail, size - length + tail.position()) >= 0) {}
-    // In this character set, each byte is one character, so positions in the text are bytes.
+    // ISO-8859-1 maps each byte to one character, so string offsets are byte offsets.
     String text = new String(tail.array(), 0, tail.position(), StandardCharsets.ISO_8859_1);
     int end = text.lastIndexOf('\n') + 1;
     accepted.truncate(size - length + end);

@@ -148,7 +148,7 @@ public final class LedgerNode implements Callable<Integer> {
         node, printer, service -> service.contender(election, writer).extension(writer));
   }
 
-  /* The command line of the supervised node: this one without the option. */
+  /* The supervised node's command line, which is this one without --supervised. */
   private List<String> unsupervised() {
     return Stream.concat(
             Stream.of(Cluster.MAIN_CLASS),

@@ -19,7 +19,7 @@ final class ThreadLimit implements AutoCloseable {
   private static final Optional<Path> GROUPS = groups();
 
   private final long pid;
-  private final String before; // The limit of the user, or the control group.
+  private final String before; // The previous user limit or cgroup.
 
   private ThreadLimit(long pid) {
     this.pid = pid;

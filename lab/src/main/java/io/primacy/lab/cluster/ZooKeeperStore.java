@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /** One or more ZooKeeper servers, each in a process of its own. */
 public final class ZooKeeperStore implements ClusterStore {
 
-  /* By name, because no backend is on the compile path of this module. */
+  /* The class is named in a string, because no backend is on this module's compile class path. */
   private static final String SERVER = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
   private static final int PORTS_EACH = 3; // For clients, for replication, for elections.
   private static final int REPLY_MILLIS = 1000;

@@ -130,7 +130,7 @@ final class Demo {
           .redirectOutput(ProcessBuilder.Redirect.DISCARD)
           .start();
     } catch (IOException e) {
-      System.err.println("No browser can be started (" + command + "). Open " + address);
+      System.err.println("Cannot start a browser (" + command + "). Open " + address);
     }
   }
 

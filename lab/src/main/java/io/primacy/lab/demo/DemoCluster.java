@@ -90,7 +90,10 @@ final class DemoCluster {
     operator.run(node, PROCESS_LIMIT.plus(TIMING.drainLimit()), arguments);
   }
 
-  /** Waits for the next append. Directly after it, the leader does not hold the ledger's lock. */
+  /**
+   * Waits for the next append. Right after one, the leader does not hold the ledger's file lock, so
+   * it can safely be frozen.
+   */
   void awaitAppend() throws InterruptedException {
     timeline.awaitAppends(timeline.size(), "the leader appends", TIMING.lease(), entry -> true, 1);
   }

@@ -104,7 +104,7 @@ public final class DemoCommand implements Callable<Integer> {
     return Optional.of(next);
   }
 
-  /* Checked before the demo runs. */
+  /* Fails before the demo runs, rather than after it. */
   private void requireWritable() {
     if (report == null) {
       return;

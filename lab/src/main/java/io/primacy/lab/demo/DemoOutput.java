@@ -49,7 +49,8 @@ abstract class DemoOutput {
   private record Line(String source, String text, Style style) {}
 
   final PrintWriter out;
-  private final Map<String, Duration> starts = new HashMap<>(); // Of nodes, until their candidacy.
+  // Start times of nodes that are not candidates yet.
+  private final Map<String, Duration> starts = new HashMap<>();
   private @Nullable Duration firstCandidacy;
   private @Nullable Accepted lastAppend;
 

@@ -92,7 +92,7 @@ record ScenarioEvents(List<Event> before, List<Event> during, Duration storeElec
                 candidacies()
                     .findFirst()
                     .map(candidacy -> append.at().minus(candidacy.at()))
-                    // The append may be read before the output of the node.
+                    // The append may be observed before the node's own output.
                     .map(gap -> gap.isNegative() ? Duration.ZERO : gap));
   }
 

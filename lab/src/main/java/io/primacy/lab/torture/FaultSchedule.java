@@ -75,7 +75,7 @@ record FaultSchedule(
      * leader whose lease has ended must revoke its leadership without one. Not in containers.
      */
     NO_THREADS("no threads"),
-    /** SIGKILL, and the ports do not answer until the new start. Not in containers. */
+    /** SIGKILL, and the ports do not answer until the restart. Not in containers. */
     POWER_OFF("power off"),
     /** SIGKILL of all processes, then a new start of all. */
     POWER_CUT("power cut");
@@ -194,7 +194,8 @@ record FaultSchedule(
         cards.add(new Card(Kind.FREEZE, server));
       }
     }
-    // Not for a node, because it writes the ledger and the history that are checked.
+    // Only servers get a full disk, because the nodes write the ledger and the history that are
+    // checked.
     boolean containers = network == Network.CONTAINERS;
     if (!containers && ClusterProcess.CAN_FILL_DISKS) {
       cards.add(new Card(Kind.FULL_DISK, Target.SERVER_LEADER));
@@ -229,7 +230,9 @@ record FaultSchedule(
     return Duration.ofNanos((long) (number * unit.toNanos()));
   }
 
-  /* Mixes both numbers, so that no other seed has the same stream. */
+  /*
+   * Mixes the seed with the stream number, so that different seeds do not share random sequences.
+   */
   private Random random(long stream) {
     long first = new SplittableRandom(seed).nextLong();
     return new Random(new SplittableRandom(first + stream).nextLong());

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 record Leaders(Timeline timeline) {
 
   /** The node that appended last. */
-  String present() {
+  String currentLeader() {
     return appends(0).reduce((first, second) -> second).orElseThrow().entry().node();
   }
 
@@ -33,10 +33,10 @@ record Leaders(Timeline timeline) {
   }
 
   /**
-   * The longest time without a leader.
+   * The longest time without a leader since an earlier point in the timeline.
    *
-   * @param from the number of earlier events
-   * @param begin the time of the last one
+   * @param from the number of events before that point
+   * @param begin the time of that point
    */
   Duration longestGap(int from, Duration begin) {
     Duration longest = Duration.ZERO;

@@ -134,7 +134,7 @@ final class Torture {
     timeline.onEvent(appends::add);
   }
 
-  /** Runs for a time, and until the end of the window that is open then. */
+  /** Runs for the given time, and then finishes the current window. */
   TortureResult run(Duration length) throws InterruptedException, IOException {
     Optional<String> failure = Optional.empty();
     try {
@@ -200,7 +200,9 @@ final class Torture {
     recordFault(Kind.FAULT_ENDED, "no node runs");
   }
 
-  /* Restarts the nodes without their interruptions, and waits until the lease is short. */
+  /*
+   * Restarts the nodes with a clean interruption history, and waits until their lease has shrunk.
+   */
   private void passCalmWeek() throws InterruptedException {
     recordFault(Kind.FAULT_BEGAN, "a calm week");
     for (ClusterProcess node : nodes) {
@@ -370,7 +372,8 @@ final class Torture {
     List<Timeline.Event> events = timeline.events();
     List<Check> checks = new ArrayList<>(Check.ofLedger(Ledger.read(cluster.ledger()), events));
     Duration failover = failoverLimit();
-    // Periods without faults begin when all processes have recovered, which is waited for.
+    // No settle time is needed, because a fault is recorded as ended only after all processes have
+    // recovered.
     Bounds bounds = new Bounds(Duration.ZERO, failover, failover, failover, timing.lease());
     checks.addAll(Check.ofHistory(historyFile, bounds));
     checks.add(
@@ -404,7 +407,10 @@ final class Torture {
         shorter + " of " + met.size());
   }
 
-  /* The worst case, one more lease for the end of the last leader, and time for a busy machine. */
+  /*
+   * The worst-case failover, plus one lease for the previous leader to stop, plus slack for a busy
+   * machine.
+   */
   private Duration failoverLimit() {
     return timing.worstCaseFailover(0).plus(timing.lease()).plusSeconds(2);
   }

@@ -63,8 +63,8 @@ public final class TortureCommand implements Callable<Integer> {
   @Option(
       names = "--adaptive-lease",
       description =
-          "Let the lease adapt (timing.lease = auto), from --lease-ms to four times that. The nodes"
-              + " often forget their interruptions, so that faults meet short leases too.")
+          "Let the lease adapt (timing.lease = auto), from --lease-ms to four times that."
+              + " The nodes' history is reset regularly, so that faults also hit short leases.")
   private boolean adaptive;
 
   @Option(
@@ -104,7 +104,7 @@ public final class TortureCommand implements Callable<Integer> {
           command.commandLine(),
           "--containers does not support "
               + backend.name
-              + ", which is disconnected without it too.");
+              + ", whose network faults are injected through proxies instead.");
     }
     Network network =
         containers ? Network.CONTAINERS : store.hasProxies() ? Network.PROXIES : Network.LOOPBACK;

@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The result of a run.
+ * * The result of a run.
  *
  * @param store its title
- * @param leases of the leader when each period with faults began
+ * @param leases the leader's lease at the start of each window
  * @param longestQuietGap the longest time without an accepted append in periods without faults
  * @param longestRecovery the longest time from the end of a fault until a node leads, including the
  *     start of processes
@@ -50,10 +50,10 @@ record TortureResult(
   }
 
   /**
-   * The appends up to a certain time.
+   * The append statistics up to a certain time.
    *
-   * @param lease of the leader
-   * @param leaders the number of those that have appended
+   * @param lease the leader's lease
+   * @param leaders the number of leaderships that have appended
    */
   record Figures(
       String leader, Duration lease, int leaders, long highestToken, long accepted, long refused) {}

@@ -43,16 +43,16 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * The command {@code upgrade-test}: replaces the processes of an earlier build by this one, and
- * back, one after the other and while the leader works.
+ * The command {@code upgrade-test}: performs a rolling upgrade from an earlier build to this one,
+ * and a rollback, while the leader keeps working.
  */
 @Command(
     name = "upgrade-test",
     description = {
-      "Run two nodes of an earlier build on this machine, replace one process after the other by"
-          + " this build, and then back. Check that there is never more than one leader, that only"
-          + " the replacement of the leader changes the leader, by a handover, and that the orders of"
-          + " an operator persist.",
+      "Run two nodes of an earlier build on this machine, upgrade them to this build one"
+          + " at a time, and roll them back. Check that there is never more than one leader, that"
+          + " the leader changes only by a handover when it is itself replaced, and that operator"
+          + " directives persist.",
       "The exit code is 0 only if all checks pass."
     },
     mixinStandardHelpOptions = true)
@@ -124,7 +124,7 @@ public final class UpgradeTestCommand implements Callable<Integer> {
     }
   }
 
-  /** The upgrade of one cluster and the way back. */
+  /** The upgrade and rollback of one cluster. */
   private static final class Run {
 
     private final Cluster cluster;
@@ -139,8 +139,7 @@ public final class UpgradeTestCommand implements Callable<Integer> {
     private final List<ClusterProcess> nodes = new ArrayList<>();
     private final List<String> unexpected = new ArrayList<>();
     private final List<String> lost = new ArrayList<>(); // Operator directives that were lost.
-    private final List<String> late = new ArrayList<>(); // Failovers after a kill that took too
-    // long.
+    private final List<String> late = new ArrayList<>(); // Crash failovers that took too long.
     private Duration longestGap = Duration.ZERO;
     private int seenEvents; // Until the end of the last replacement.
     private Duration seenUntil = Duration.ZERO;
@@ -162,11 +161,11 @@ public final class UpgradeTestCommand implements Callable<Integer> {
       List<Check> checks = new ArrayList<>();
       try {
         start();
-        Set<String> orders = order(operator(Optional.of(earlier)));
+        Set<String> directives = setDirectives(operator(Optional.of(earlier)));
         replaceAll(Optional.empty(), "this build");
-        compare(orders, operator(Optional.empty()), "this build");
+        compare(directives, operator(Optional.empty()), "this build");
         replaceAll(Optional.of(earlier), "the earlier build");
-        compare(orders, operator(Optional.of(earlier)), "the earlier build");
+        compare(directives, operator(Optional.of(earlier)), "the earlier build");
         for (ClusterProcess node : nodes) {
           terminate(node);
         }
@@ -184,7 +183,7 @@ public final class UpgradeTestCommand implements Callable<Integer> {
               unexpected.isEmpty() ? "as expected" : String.join("; ", unexpected)));
       checks.add(
           new Check(
-              "the orders of the operator persist",
+              "the operator's directives persist",
               lost.isEmpty(),
               lost.isEmpty() ? "as expected" : String.join("; ", lost)));
       Duration limit = limit();
@@ -205,7 +204,10 @@ public final class UpgradeTestCommand implements Callable<Integer> {
       return checks;
     }
 
-    /* Without a handover, another node waits for the end of the lease. */
+    /*
+     * Half a lease is enough for a handover, but too short for a failover that waits for the lease
+     * to expire.
+     */
     private Duration limit() {
       return TIMING.lease().dividedBy(2).plus(store.electionTime(TIMING));
     }
@@ -244,7 +246,7 @@ public final class UpgradeTestCommand implements Callable<Integer> {
     }
 
     /* Without failback, a preferred node or a priority does not change the leader. */
-    private Set<String> order(Operator operator) throws InterruptedException {
+    private Set<String> setDirectives(Operator operator) throws InterruptedException {
       for (List<String> command :
           List.of(
               List.of("prefer", LedgerNode.ELECTION, "n2"),
@@ -254,36 +256,36 @@ public final class UpgradeTestCommand implements Callable<Integer> {
         all.addAll(List.of("--by", "upgrade-test", "--reason", "must persist"));
         operator.run(nodes.get(0), PROCESS_LIMIT, all.toArray(String[]::new));
       }
-      return orders(operator);
+      return directives(operator);
     }
 
     private void compare(Set<String> before, Operator operator, String title)
         throws InterruptedException {
-      Set<String> now = orders(operator);
+      Set<String> now = directives(operator);
       if (!now.equals(before)) {
         lost.add("with " + title + " " + now + " instead of " + before);
       }
     }
 
-    private Set<String> orders(Operator operator) throws InterruptedException {
+    private Set<String> directives(Operator operator) throws InterruptedException {
       String status = operator.run(nodes.get(0), PROCESS_LIMIT, "status", "--json");
-      Set<String> orders = new TreeSet<>();
+      Set<String> directives = new TreeSet<>();
       for (JsonNode election : Json.parse(status).orElseThrow().path("elections")) {
-        for (JsonNode order : election.path("directives")) {
-          orders.add(
+        for (JsonNode directive : election.path("directives")) {
+          directives.add(
               Stream.of("kind", "node", "priority", "by", "reason", "at")
-                  .map(field -> order.path(field).asText())
+                  .map(field -> directive.path(field).asText())
                   .collect(Collectors.joining(" ")));
         }
       }
-      return orders;
+      return directives;
     }
 
     /*
      * Replaces the standby first and then the leader, as operators do, and the witness last.
      */
     private void replaceAll(Optional<Path> build, String title) throws InterruptedException {
-      String leader = leaders.present();
+      String leader = leaders.currentLeader();
       List<ClusterProcess> voters =
           store.processes().stream()
               .filter(process -> process.name().equals(EmbeddedStore.WITNESS))
@@ -299,7 +301,7 @@ public final class UpgradeTestCommand implements Callable<Integer> {
         replace(process, build, title);
         if (adaptive && process == order.get(0)) {
           crash(); // Both builds run now.
-          crash(); // The same node leads again.
+          crash(); // Makes the original leader lead again.
         }
       }
     }
@@ -310,7 +312,7 @@ public final class UpgradeTestCommand implements Callable<Integer> {
       while (timeline.now().compareTo(adapted) < 0) {
         awaitAppends();
       }
-      String name = leaders.present();
+      String name = leaders.currentLeader();
       ClusterProcess leader =
           nodes.stream().filter(node -> node.name().equals(name)).findFirst().orElseThrow();
       Duration lease = leaders.lease(name, TIMING.lease());
@@ -321,7 +323,7 @@ public final class UpgradeTestCommand implements Callable<Integer> {
       Duration gap = leaders.longestGap(seenEvents, seenUntil);
       String result =
           "%s was killed with a lease of %s: %s without a leader, %s leads"
-              .formatted(name, Timeline.text(lease), Timeline.text(gap), leaders.present());
+              .formatted(name, Timeline.text(lease), Timeline.text(gap), leaders.currentLeader());
       out.println(result);
       out.flush();
       if (gap.compareTo(lease.plus(limit())) > 0) {
@@ -345,7 +347,7 @@ public final class UpgradeTestCommand implements Callable<Integer> {
 
     private void replace(ClusterProcess process, Optional<Path> build, String title)
         throws InterruptedException {
-      boolean leads = leaders.present().equals(process.name());
+      boolean leads = leaders.currentLeader().equals(process.name());
       long leaderships = leaders.count();
       cluster.useBuild(process.name(), build);
       terminate(process);
@@ -364,7 +366,8 @@ public final class UpgradeTestCommand implements Callable<Integer> {
       long changes = leaders.count() - leaderships;
       String result =
           "%s runs %s: %s without a leader, %d changes of the leader, %s leads"
-              .formatted(process.name(), title, Timeline.text(gap), changes, leaders.present());
+              .formatted(
+                  process.name(), title, Timeline.text(gap), changes, leaders.currentLeader());
       out.println(result);
       out.flush();
       if (changes != (leads ? 1 : 0)) {
