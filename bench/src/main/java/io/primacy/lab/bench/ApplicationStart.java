@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /** How much longer a Spring Boot application takes to start if it elects a leader. */
 final class ApplicationStart extends Measurement {
 
-  private static final int ROUNDS = 40; // The difference of one round varies by over 100 ms.
+  private static final int ROUNDS = 40; // The difference varies by over 100 ms between rounds.
   private static final int ROUNDS_QUICK = 3;
   private static final String START = "start";
   private static final String MORE = "more than without Primacy";
@@ -31,7 +31,7 @@ final class ApplicationStart extends Measurement {
   private static final Path APPLICATION =
       Path.of(System.getProperty("primacy.root", ""), "tests", "spring-application", "target");
 
-  /** The class path of the application. */
+  /** Whether Primacy is on the application's class path. */
   private enum Variant {
     WITHOUT("without Primacy", "ApplicationReadyEvent"),
     WITH("Primacy", "Granted");
@@ -78,7 +78,7 @@ final class ApplicationStart extends Measurement {
     Path log = ScratchFolders.create().resolve("application.log");
     Samples samples = new Samples();
     try (PostgresServer server = PostgresServer.start()) {
-      start(Variant.WITH, server, log); // Reads the files, so that the system has them in memory.
+      start(Variant.WITH, server, log); // Warms up the operating system's file cache.
       for (int round = 0; round < rounds; round++) {
         progress.at(round, rounds, START);
         double more = 0;
@@ -115,13 +115,13 @@ final class ApplicationStart extends Measurement {
       }
       Files.write(log, output);
       throw new IllegalStateException(
-          "The application ended before " + variant.lastEvent + "; see " + log);
+          "The application exited before " + variant.lastEvent + "; see " + log);
     } finally {
       process.destroyForcibly().onExit().join();
     }
   }
 
-  /** The command that starts an application of the module with the starter. */
+  /** The command that starts one of the applications in tests/spring-application. */
   static ProcessBuilder application(
       String program, Predicate<Path> libraries, PostgresServer server, String... arguments)
       throws IOException {

@@ -21,7 +21,7 @@ abstract class BackendComparison extends Measurement {
   static final String CLOSE = "close";
   static final String KILLED = "kill -9";
 
-  /** It has no election, so the benchmark decides how often it tries the lock. */
+  /** ShedLock has no election, so the benchmark chooses how often it tries the lock. */
   static final String SHEDLOCK = "ShedLock";
 
   private final Backend backend;
@@ -34,9 +34,9 @@ abstract class BackendComparison extends Measurement {
   }
 
   /**
-   * Describes processes that are candidates of an election of their own.
+   * Creates a group of processes for a separate election, without starting them.
    *
-   * @param election not used before
+   * @param election a name that has not been used before
    */
   abstract Group group(
       ElectionLibrary library, String election, Duration timeout, Behavior behavior)
@@ -88,7 +88,7 @@ abstract class BackendComparison extends Measurement {
   @Override
   List<Figure> run(boolean quick, Progress progress) throws Exception {
     int rounds = quick ? 1 : 15;
-    int closes = quick ? 1 : 2; // In each round, before the kill.
+    int closes = quick ? 1 : 2; // Per round, before the kill.
     List<ElectionLibrary> libraries = libraries();
     Samples samples = new Samples();
     List<Group> groups = new ArrayList<>();
@@ -106,12 +106,12 @@ abstract class BackendComparison extends Measurement {
             for (Group group : Steps.order(closes * round + Math.max(0, turn), groups)) {
               kept.addGap(peer(libraries.get(groups.indexOf(group))), CLOSE, group.leave());
             }
-            Pause.take(timeout.dividedBy(2)); // As in the handover on ZooKeeper.
+            Pause.take(timeout.dividedBy(2)); // See PlannedHandover.STANDBY.
           }
           progress.at(round, rounds, KILLED);
           List<Callable<OptionalLong>> kills = new ArrayList<>();
           for (Group group : groups) {
-            Duration before = steps.randomPart(timeout); // Each at its own moment.
+            Duration before = steps.randomPart(timeout); // A different delay for each group.
             kills.add(() -> group.kill(before));
           }
           List<OptionalLong> gaps = steps.together(kills);

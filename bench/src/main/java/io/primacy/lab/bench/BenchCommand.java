@@ -47,7 +47,7 @@ import picocli.CommandLine.Spec;
     })
 public final class BenchCommand implements Callable<Integer> {
 
-  /** Scripts may still ask for these measurements. */
+  /** Measurements that no longer exist. Scripts may still name them, so they are not an error. */
   private static final Set<String> REMOVED = Set.of("atomix", "raft", "writes", "nodes", "load");
 
   @Option(
@@ -152,9 +152,9 @@ public final class BenchCommand implements Callable<Integer> {
       if (code == ExitCode.SOFTWARE) {
         return Optional.of(process.scratch());
       }
-      // It was killed or cannot write, which would happen to the next one too.
+      // The process was killed or cannot write its results, so the next one would fail too.
       throw new CommandException(
-          code, "The process of measurement " + measurement + " ended with code " + code + ".");
+          code, "The process of measurement " + measurement + " exited with code " + code + ".");
     }
   }
 
@@ -172,13 +172,14 @@ public final class BenchCommand implements Callable<Integer> {
               + ".");
     }
     return names.stream()
-        .filter(name -> only.isEmpty() ? Measurements.named(name).isUsual() : only.contains(name))
+        .filter(
+            name -> only.isEmpty() ? Measurements.named(name).runsByDefault() : only.contains(name))
         .toList();
   }
 
   /**
-   * The chosen measurements for which this machine has the programs. Without {@code --only}, the
-   * others are omitted.
+   * The chosen measurements whose servers are installed. A missing server is an error with {@code
+   * --only}; otherwise the measurement is skipped.
    */
   private List<String> possible() {
     List<String> possible = new ArrayList<>();
@@ -191,7 +192,7 @@ public final class BenchCommand implements Callable<Integer> {
         throw new CommandException(ExitCode.USAGE, missing.get());
       }
       if (missing.isPresent()) {
-        System.err.println("primacy: omits measurement " + name + ". " + missing.get());
+        System.err.println("primacy: skipping measurement " + name + ". " + missing.get());
       } else {
         possible.add(name);
       }

@@ -15,7 +15,7 @@ public final class BenchMain {
   static CommandLine commandLine(String... args) {
     CommandLine primacy = io.primacy.lab.Main.commandLine(args);
     primacy.addSubcommand(new BenchCommand());
-    // Again, because the command added above has the handlers of the library.
+    // Set again, because the subcommand added above still has picocli's default handlers.
     return io.primacy.election.node.Main.reportFailures(primacy, args);
   }
 }

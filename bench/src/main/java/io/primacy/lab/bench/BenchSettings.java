@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options that a measurement needs too. */
+/** The options that {@code bench} passes on to each measurement process. */
 final class BenchSettings {
 
   @Option(

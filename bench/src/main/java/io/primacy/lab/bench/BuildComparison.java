@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import org.apache.commons.io.file.PathUtils;
 
 /**
- * Measures two builds of Primacy in alternation, so that changes of the machine affect both. Each
- * build runs its own benchmark program, in short runs whose values are collected.
+ * Measures two builds of Primacy alternately, so that changes in machine load affect both. Each
+ * build runs its own benchmark program in short runs, whose values are merged.
  */
 final class BuildComparison {
 
@@ -107,7 +107,7 @@ final class BuildComparison {
     return code;
   }
 
-  /** Waits for the end of a process. If this program ends first, the process is killed. */
+  /** Waits for a process to exit. If this program exits first, the process is killed. */
   private static int await(Process process) throws InterruptedException {
     Thread hook = Threads.create("ends-benchmark", () -> ProcessTree.kill(process.toHandle()));
     Runtime.getRuntime().addShutdownHook(hook);

@@ -10,7 +10,7 @@ final class BusyProcessors implements AutoCloseable {
 
   private BusyProcessors() {}
 
-  /** Returns at once. The threads end after this time, or at the close. */
+  /** Returns immediately. The threads stop after the given time, or when this is closed. */
   static BusyProcessors start(Duration time) {
     BusyProcessors busy = new BusyProcessors();
     long end = System.nanoTime() + time.toNanos();

@@ -129,7 +129,7 @@ public final class CostOfCalls extends Measurement {
     };
   }
 
-  /** The lower limit for a call that checks a lease. */
+  /** The baseline: no call that checks a lease can be faster than reading the clock. */
   public static class ClockCalls {
 
     @Benchmark
@@ -138,7 +138,7 @@ public final class CostOfCalls extends Measurement {
     }
   }
 
-  /** The call of Curator. */
+  /** Curator's leadership check. */
   @State(Scope.Benchmark)
   @SuppressWarnings("NullAway.Init") // JMH calls the method with @Setup first.
   public static class CuratorCalls {
@@ -169,7 +169,7 @@ public final class CostOfCalls extends Measurement {
     }
   }
 
-  /** The call of Primacy that an application makes before it acts. */
+  /** Primacy's leadership check, which an application calls before it acts. */
   @State(Scope.Benchmark)
   @SuppressWarnings("NullAway.Init") // JMH calls the method with @Setup first.
   public static class PrimacyCalls {

@@ -134,7 +134,8 @@ final class CrashFailover extends Measurement {
       Participant leader = pair.leader();
       Participant follower = pair.follower();
       long killed = leader.kill();
-      OptionalLong leads = follower.awaitLeader(killed, session.multipliedBy(Pair.MOST_SESSIONS));
+      OptionalLong leads =
+          follower.awaitLeader(killed, session.multipliedBy(Pair.MAX_FAILOVER_SESSIONS));
       dead = leads.isPresent() ? leader : null; // Otherwise both processes are started again.
       return leads.isPresent() ? OptionalLong.of(leads.getAsLong() - killed) : leads;
     }

@@ -51,7 +51,7 @@ final class CrowdParticipant extends Participant {
     }
   }
 
-  /** The program of the process. It ends when its standard input ends. */
+  /** The main class of the child process. It exits when its standard input is closed. */
   static final class Main {
 
     private Main() {}

@@ -25,7 +25,7 @@ abstract class DatabaseElections extends BackendComparison {
   private static final int FREEZES = 5;
 
   private final Backend backend;
-  private final Map<Backend, String> urls = new EnumMap<>(Backend.class); // Of this run.
+  private final Map<Backend, String> urls = new EnumMap<>(Backend.class); // Set during a run.
 
   DatabaseElections(Backend backend) {
     super("Elections on " + backend.title(), backend, SESSION);

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Something that a healthy leader should survive.
+ * * Something that a healthy leader should survive.
  *
- * @param at from the beginning of the observation
+ * @param at when it begins, counted from the start of the observation
  * @param length how long it lasts; zero if this depends on the servers
  */
 record Disturbance(Duration at, Kind kind, Duration length) {
@@ -34,20 +34,18 @@ record Disturbance(Duration at, Kind kind, Duration length) {
 
   private static final Duration SHORTEST_STALL = Duration.ofMillis(200);
 
-  /** Between two stalls of a store, so that they do not become a single long one. */
+  /** The minimum time between two stalls of a store, so that they do not merge into one. */
   private static final Duration RECOVERY = Duration.ofSeconds(8);
 
-  /**
-   * The processors are busy for the first sixth of each part, and the third belongs to restarts.
-   */
+  /** Each part has six slots. The CPUs are busy in the first, and servers restart in the third. */
   private static final int SIXTHS = 6;
 
   /**
-   * Plans disturbances in parts of the same length. The stores stall at random moments, but not
-   * while servers restart.
+   * Divides the time into equal parts and plans disturbances for each. The stores stall at random
+   * moments, but not while servers restart.
    *
-   * @param stalls of each store in each part
-   * @return in the order of their times
+   * @param stalls the number of stalls per store and part
+   * @return the disturbances in chronological order
    */
   static List<Disturbance> plan(Duration time, int parts, int stalls, long seed) {
     Random random = new Random(seed);

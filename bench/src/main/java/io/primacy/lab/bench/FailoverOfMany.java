@@ -17,7 +17,7 @@ final class FailoverOfMany extends Measurement {
   private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final int COUNT = 10_000;
   private static final int QUICK_COUNT = 1_000;
-  private static final int ROUNDS = 4; // Fewer could never show a difference.
+  private static final int ROUNDS = 4; // With fewer, no difference could be significant.
 
   FailoverOfMany() {
     super("failover", "Failover of many elections");
@@ -50,7 +50,7 @@ final class FailoverOfMany extends Measurement {
     int done = 0;
     try (Steps steps = new Steps()) {
       for (int round = 0; round < rounds; round++) {
-        Duration before = SESSION.plus(steps.randomPart(SESSION)); // The same for all.
+        Duration before = SESSION.plus(steps.randomPart(SESSION)); // The same for all libraries.
         for (ElectionLibrary library : Steps.order(round, libraries)) {
           progress.at(done++, rounds * libraries.size(), library.name());
           samples.add(
@@ -61,7 +61,7 @@ final class FailoverOfMany extends Measurement {
     return samples.figures();
   }
 
-  /** Returns the nanoseconds from the end of the leader until all elections have another one. */
+  /** Returns the nanoseconds from the kill until all elections have a new leader. */
   private static double measure(ElectionLibrary library, int count, Duration before, Path folder)
       throws Exception {
     try (ZooKeeperServer server = new ZooKeeperServer();

@@ -43,8 +43,8 @@ final class FencedTransactions extends Measurement {
   private static final int ACCOUNTS = 100_000;
 
   private static final List<Integer> CONNECTIONS = List.of(1, 8, 32);
-  private static final int BRANCHES = 100; // More than connections, as pgbench requires.
-  private static final int SHARED_BLOCK = 960; // A multiple of each number of connections.
+  private static final int BRANCHES = 100; // More than there are connections, as in pgbench.
+  private static final int SHARED_BLOCK = 960; // Divisible by every connection count.
   private static final int ROUNDS = 30;
   private static final int ROUNDS_QUICK = 3;
 
@@ -213,7 +213,7 @@ final class FencedTransactions extends Measurement {
     List<Fence> order = new ArrayList<>(fences);
     for (int block = -warmUp; block < blocks; block++) {
       progress.at(Math.max(0, block), blocks, what);
-      Collections.rotate(order, 1); // So that the order changes.
+      Collections.rotate(order, 1); // Each variant takes a turn at going first.
       for (Fence fence : order) {
         double time = teller.block(fence, work, BLOCK);
         if (block >= 0) {

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The first handover between two processes that were just started. In production, a handover is
- * rare, so the JVM has compiled nothing of it, and some of its classes are not loaded yet.
+ * * The first handover between two processes that were just started. In production, a handover is
+ * rare, so its code is not JIT-compiled yet, and some of its classes are not loaded yet.
  */
 final class FirstHandover {
 
@@ -21,7 +21,7 @@ final class FirstHandover {
 
   private static final Duration SESSION = Duration.ofSeconds(2);
 
-  /** Lets the standby renew its session, and the processes finish what their start has begun. */
+  /** Gives the standby time to renew its session, and both processes time to finish starting. */
   private static final Duration STANDBY = SESSION;
 
   /** Lets the processes of one library finish before those of the next one are measured. */
@@ -56,7 +56,9 @@ final class FirstHandover {
     }
   }
 
-  /** Names are new in each round, so that no session of a killed process is in the way. */
+  /**
+   * Each round uses new names, so that it need not wait for a killed process's session to expire.
+   */
   private static Contest contest(
       ElectionLibrary library, String service, String election, Path folder) {
     return new Contest(
@@ -78,7 +80,8 @@ final class FirstHandover {
     LibraryParticipant follower = pair.follower();
     leader.leave();
     long stopped = leader.awaitStop(leader.leaderSince());
-    OptionalLong leads = follower.awaitLeader(stopped, SESSION.multipliedBy(Pair.MOST_SESSIONS));
+    OptionalLong leads =
+        follower.awaitLeader(stopped, SESSION.multipliedBy(Pair.MAX_FAILOVER_SESSIONS));
     return leads.isPresent() ? OptionalLong.of(leads.getAsLong() - stopped) : leads;
   }
 }

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 final class Group implements AutoCloseable {
 
   private static final Duration LIMIT = Duration.ofSeconds(60);
-  private static final Duration POLLING = Duration.ofMillis(1); // The processes record the times.
+  // The processes timestamp their events.
+  private static final Duration POLLING = Duration.ofMillis(1);
 
   /** Starts the process of a node. */
   interface Starter {
@@ -58,10 +59,10 @@ final class Group implements AutoCloseable {
     OptionalLong next = nextLeader(since, limit());
     leader.close();
     dead = leader;
-    return afterwards(next);
+    return gapUntil(next);
   }
 
-  /** The leader leaves and becomes a candidate again; returns the same as {@link #kill}. */
+  /** Makes the leader leave and rejoin as a candidate. Returns the same as {@link #kill}. */
   OptionalLong leave() throws Exception {
     LibraryParticipant leader = leader();
     leader.leave();
@@ -69,7 +70,7 @@ final class Group implements AutoCloseable {
     OptionalLong next = nextLeader(since, limit());
     leader.campaign();
     awaitLeader();
-    return afterwards(next);
+    return gapUntil(next);
   }
 
   /** Something to do while the leader is frozen and another one leads. */
@@ -103,10 +104,10 @@ final class Group implements AutoCloseable {
   }
 
   private Duration limit() {
-    return session.multipliedBy(Pair.MOST_SESSIONS);
+    return session.multipliedBy(Pair.MAX_FAILOVER_SESSIONS);
   }
 
-  private OptionalLong afterwards(OptionalLong next) {
+  private OptionalLong gapUntil(OptionalLong next) {
     return next.isPresent() ? OptionalLong.of(next.getAsLong() - since) : next;
   }
 
@@ -119,7 +120,9 @@ final class Group implements AutoCloseable {
     }
   }
 
-  /** The process that became leader last. On a busy machine the leader may change by itself. */
+  /**
+   * The process that became leader last. On a busy machine, the leader can change without a fault.
+   */
   LibraryParticipant leader() {
     long now = System.nanoTime();
     return all.values().stream()

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
 
-/** Which instance runs a periodic job: with an election, and with a lock for each run. */
+/** Measures which instance runs a periodic job, with leader election and with a lock per run. */
 final class Jobs extends Measurement {
 
   private static final int RUNS = 30;
@@ -29,7 +29,10 @@ final class Jobs extends Measurement {
   private static final String LESS_BUSY = "runs on the less busy instance";
   private static final String TWICE = "due times at which both instances ran it";
 
-  /** How the instances agree on who runs the job; named as the events of the application. */
+  /**
+   * How the instances agree on who runs the job. The names match the events that the application
+   * prints.
+   */
   private enum Variant {
     LEADER("Primacy"),
     HELD_LOCK("ShedLock"),
@@ -59,7 +62,7 @@ final class Jobs extends Measurement {
         .formatted(RUNS);
   }
 
-  /** It counts runs, and compares no times. */
+  /** This measurement counts runs and compares no times. */
   @Override
   boolean needsQuietMachine() {
     return false;
@@ -113,7 +116,7 @@ final class Jobs extends Measurement {
           progress.at(run, count, ALL);
           Pause.take(Duration.ofSeconds(1));
         }
-        Pause.take(Duration.ofSeconds(1)); // For a run that begins late.
+        Pause.take(Duration.ofSeconds(1)); // Allows for a run that starts late.
         return figures(outputs, first, count);
       } finally {
         instances.forEach(instance -> instance.destroyForcibly().onExit().join());

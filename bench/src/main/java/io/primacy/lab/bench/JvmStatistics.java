@@ -75,7 +75,7 @@ final class JvmStatistics {
     return busy;
   }
 
-  /* A busy thread uses at least a quarter of the time; several may share one core. */
+  /* A thread counts as busy from 25 % CPU, because several busy threads may share one core. */
   private static List<String> busyThreads() throws InterruptedException {
     Map<Long, Long> before = processorTimes();
     Pause.take(OBSERVED);

@@ -25,13 +25,13 @@ final class KubernetesElections extends BackendComparison {
 
   private static final Duration LEASE = Duration.ofSeconds(4);
 
-  /** The one in the documentation of fabric8's LeaderElector. */
+  /** The lease that the documentation of fabric8's LeaderElector uses. */
   private static final Duration IDLE_LEASE = Duration.ofSeconds(15);
 
   private static final Duration START_LIMIT = Duration.ofMinutes(2); // The machine can be busy.
   private static final String FROZEN = "frozen, two leaders at once";
   private static final String REQUESTS = "requests when idle";
-  private static final int FREEZES = 5; // At the same time, because each one mostly waits.
+  private static final int FREEZES = 5; // They run concurrently, because each one mostly waits.
 
   private final KubernetesStore server = new KubernetesStore();
 
@@ -79,12 +79,14 @@ final class KubernetesElections extends BackendComparison {
     }
   }
 
-  /** One library after the other, because the server does not tell them apart. */
+  /**
+   * Measures one library at a time, because the server's request counter does not tell them apart.
+   */
   private void measureIdle(ElectionLibrary library, Duration time, Samples samples)
       throws Exception {
     try (Group group = group(library, "idle", IDLE_LEASE, Behavior.PLAIN)) {
       group.prepare();
-      Pause.take(IDLE_LEASE.dividedBy(3)); // Until the entry into the election is over.
+      Pause.take(IDLE_LEASE.dividedBy(3)); // Waits until the startup requests are over.
       long before = server.requests();
       long begun = System.nanoTime();
       Pause.take(time);

@@ -32,10 +32,12 @@ final class LateWrites extends Measurement {
 
   private static final Duration SESSION = Duration.ofSeconds(2);
 
-  /* Groups of each library that run at the same time, to shorten the measurement. */
   private static final Duration START_LIMIT = Duration.ofMinutes(1);
   private static final Duration POLLING = Duration.ofMillis(100);
+
+  /* The number of groups per library that run concurrently, to shorten the measurement. */
   private static final int AT_ONCE = 2;
+
   private static final int ROUNDS = 15;
 
   LateWrites() {
@@ -138,7 +140,10 @@ final class LateWrites extends Measurement {
     }
   }
 
-  /** While all processes start, a leader can need longer for its connection than for its lease. */
+  /**
+   * Waits for the leader's first write. While all processes are starting, opening the database
+   * connection can take longer than a lease.
+   */
   private static void awaitFirstWrite(Group group, String url) throws Exception {
     long deadline = System.nanoTime() + START_LIMIT.toNanos();
     while (written(url, group.leader().node()) == 0 && System.nanoTime() - deadline < 0) {
@@ -151,8 +156,8 @@ final class LateWrites extends Measurement {
     try (Connection connection = DriverManager.getConnection(url);
         Statement statement = connection.createStatement()) {
       statement.execute("create table written (node text)");
-      if (url.startsWith("jdbc:postgresql:")) { // Required by the fence there.
-        // Longer than the leader is frozen.
+      // The fence requires this timeout on PostgreSQL. It is longer than the leader is frozen.
+      if (url.startsWith("jdbc:postgresql:")) {
         statement.execute(
             "alter database postgres set idle_in_transaction_session_timeout = '60s'");
       }

@@ -94,7 +94,9 @@ final class LibraryParticipant extends Participant {
     return node;
   }
 
-  /** The times during which the library reported a leadership; complete after the end. */
+  /**
+   * The intervals in which the library reported leadership. Complete once the process has exited.
+   */
   List<Interval> led() {
     return List.copyOf(led);
   }
@@ -122,7 +124,7 @@ final class LibraryParticipant extends Participant {
     }
   }
 
-  /** A part of the monotonic clock in nanoseconds. */
+  /** An interval on the monotonic clock, in nanoseconds. */
   record Interval(long from, long to) {
 
     /** The time that both lists cover; the intervals of one list must not overlap. */
@@ -139,9 +141,9 @@ final class LibraryParticipant extends Participant {
   }
 
   /**
-   * Converts the answers to "do I lead?" to intervals that are never longer than the truth: from
-   * the return of the first yes to the call of the last one. A pause of the process between two
-   * answers ends an interval, because a paused process does not act as leader.
+   * Converts the answers to "am I the leader?" into intervals that never overstate the leadership:
+   * from the return of the first yes to the call of the last one. A process pause between two
+   * answers ends the interval, because a paused process does not act as leader.
    */
   static final class LeaderIntervals {
 
@@ -176,7 +178,7 @@ final class LibraryParticipant extends Participant {
     }
   }
 
-  /** The program of the process. It ends when its standard input ends. */
+  /** The main class of the child process. It exits when its standard input is closed. */
   static final class Main {
 
     private static final long POLLING_MILLIS = 1;
@@ -207,7 +209,7 @@ final class LibraryParticipant extends Participant {
       ElectionLibrary.Candidate candidate = campaign(client, arguments[5]);
       entered = true;
       if (behavior == Behavior.PLAIN) {
-        obey(client, arguments[5], candidate);
+        runCommands(client, arguments[5], candidate);
       } else if (behavior == Behavior.WRITES) {
         write(candidate, arguments[7], arguments[3]);
       } else {
@@ -222,7 +224,7 @@ final class LibraryParticipant extends Participant {
       return candidate;
     }
 
-    private void obey(
+    private void runCommands(
         ElectionLibrary.Client client, String election, ElectionLibrary.Candidate first)
         throws Exception {
       ElectionLibrary.Candidate candidate = first;
@@ -238,7 +240,7 @@ final class LibraryParticipant extends Participant {
 
     private void end() {
       if (!entered || behavior == Behavior.PLAIN) {
-        Runtime.getRuntime().halt(0); // The library may wait for a service that has ended too.
+        Runtime.getRuntime().halt(0); // Closing could hang on a service that is already gone.
       }
       over.countDown();
     }
@@ -265,7 +267,7 @@ final class LibraryParticipant extends Participant {
         try {
           over.await();
         } catch (InterruptedException e) {
-          isInterrupted = true; // The task that is simulated does not react to an interrupt.
+          isInterrupted = true; // Simulates a task that ignores interrupts.
         }
       }
       if (isInterrupted) {

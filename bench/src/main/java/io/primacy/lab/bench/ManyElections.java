@@ -25,7 +25,7 @@ final class ManyElections extends Measurement {
   private static final int COUNT = 1_000;
   private static final int ROUNDS = 10;
   private static final Duration SESSION = Duration.ofSeconds(10);
-  private static final Duration SETTLED = Duration.ofSeconds(2); // The library has no work left.
+  private static final Duration SETTLED = Duration.ofSeconds(2); // By then the library is idle.
   private static final Duration FIRST_SETTLED = Duration.ofMillis(500);
   private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final int BUSY_ROUNDS = 5;
@@ -86,7 +86,10 @@ final class ManyElections extends Measurement {
     return samples.figures();
   }
 
-  /** The only candidate leads each lost election again, so each further leadership is a loss. */
+  /**
+   * Counts lost leaderships. The only candidate wins every lost election again, so each leadership
+   * beyond the first stands for one loss.
+   */
   private static int lostInBusyStart() throws Exception {
     ElectionLibrary primacy = new PrimacyLibrary(Backend.ZOOKEEPER);
     Path folder = ScratchFolders.create();

@@ -26,7 +26,8 @@ final class ManyShards extends Measurement {
   private static final Duration SESSION = Duration.ofSeconds(4);
   private static final Duration QUIET = Duration.ofSeconds(1);
   private static final Duration LIMIT = Duration.ofMinutes(5); // The machine can be busy.
-  private static final Duration POLLING = Duration.ofMillis(5); // The processes record the times.
+  // The processes timestamp their events.
+  private static final Duration POLLING = Duration.ofMillis(5);
 
   private static final int WARM_UP = 20;
   private static final int WARM_UP_QUICK = 3;
@@ -97,11 +98,13 @@ final class ManyShards extends Measurement {
     return samples.figures();
   }
 
-  /** Returns when all shards have an owner, and no process has two shards more than another one. */
+  /**
+   * Waits until all shards have an owner, and the processes' shard counts differ by at most one.
+   */
   private static void awaitBalance(List<ShardParticipant> members) throws Exception {
     long deadline = System.nanoTime() + LIMIT.toNanos();
     while (true) {
-      List<List<Ownership>> present = members.stream().map(ShardParticipant::present).toList();
+      List<List<Ownership>> present = members.stream().map(ShardParticipant::current).toList();
       List<Integer> sizes = present.stream().map(List::size).toList();
       if (sizes.stream().mapToInt(size -> size).sum() == SHARDS
           && present.stream().flatMap(List::stream).map(Ownership::shard).distinct().count()
@@ -120,7 +123,7 @@ final class ManyShards extends Measurement {
   private static void addMoves(List<ShardParticipant> members, long since, Samples samples) {
     List<Ownership> moved =
         members.stream()
-            .flatMap(member -> member.present().stream())
+            .flatMap(member -> member.current().stream())
             .filter(owned -> owned.since() - since > 0)
             .toList();
     Map<Integer, Ownership> before = new HashMap<>();

@@ -36,13 +36,13 @@ abstract class Measurement {
     return title;
   }
 
-  /** What this machine lacks to measure, and what to do; usually empty. */
+  /** What this machine is missing for the measurement, and how to fix that; usually empty. */
   Optional<String> missing() {
     return Optional.empty();
   }
 
-  /** Whether it runs if no measurement is chosen. */
-  boolean isUsual() {
+  /** Whether it runs when {@code --only} is not given. */
+  boolean runsByDefault() {
     return true;
   }
 
@@ -62,9 +62,9 @@ abstract class Measurement {
   abstract List<Comparison> comparisons(boolean quick);
 
   /**
-   * Measures.
+   * Runs the measurement.
    *
-   * @param quick whether a first impression within about a minute is enough
+   * @param quick whether a rough result within about a minute is enough
    */
   abstract List<Figure> run(boolean quick, Progress progress) throws Exception;
 

@@ -39,8 +39,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * A process for a single measurement, so that nothing that an earlier measurement left behind can
- * influence it. It has the options and the terminal of this process, and ends with it.
+ * Runs a single measurement in its own process, so that earlier measurements cannot influence it.
+ * The child inherits this process's options and terminal, and exits with it.
  */
 final class MeasurementProcess implements AutoCloseable {
 
@@ -66,7 +66,7 @@ final class MeasurementProcess implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(hook);
   }
 
-  /** Returns the exit code after the end of the process. */
+  /** Waits for the process to exit, and returns its exit code. */
   int await() throws InterruptedException {
     return process.waitFor();
   }
@@ -97,7 +97,7 @@ final class MeasurementProcess implements AutoCloseable {
     Threads.removeShutdownHook(hook);
   }
 
-  /** The program of the process: runs one measurement, stores its result and prints it. */
+  /** The main class of the child process: runs one measurement, stores its result and prints it. */
   @Command(name = "measure")
   static final class MeasureCommand implements Callable<Integer> {
 

@@ -41,8 +41,8 @@ final class Measurements {
   }
 
   /**
-   * Presents stored results. The texts and leases are those of this build, so that they can be
-   * corrected without measuring again; whoever changes what is measured must repeat it.
+   * Presents stored results. The descriptions and leases come from this build, so that they can be
+   * corrected without measuring again. If you change what is measured, repeat the measurement.
    */
   static Report report(List<Result> results) {
     return new Report(

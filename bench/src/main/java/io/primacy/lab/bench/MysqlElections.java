@@ -92,7 +92,7 @@ final class MysqlElections extends DatabaseElections {
       long begun = System.nanoTime();
       long before = statements(statement);
       Pause.take(time);
-      long received = statements(statement) - before - 1; // Without this question.
+      long received = statements(statement) - before - 1; // Excludes the status query itself.
       return received * 1e9 / (System.nanoTime() - begun);
     }
   }

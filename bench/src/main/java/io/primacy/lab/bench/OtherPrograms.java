@@ -10,21 +10,21 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * How much other programs use the processors while this process and those that it starts measure.
- * It needs the folder {@code /proc} of Linux.
+ * Measures how much CPU other programs use during a measurement, not counting this process and its
+ * descendants. It requires Linux's {@code /proc}.
  */
 final class OtherPrograms {
 
   private static final Path PROCESSES = Path.of("/proc");
-  private static final double TICKS_PER_SECOND = 100; // For programs, on all architectures.
+  private static final double TICKS_PER_SECOND = 100; // USER_HZ, the unit in /proc.
 
-  /** It inherits the times of ended processes without a parent, which can be ours. */
+  /** Init is ignored, because it inherits the CPU time of exited orphans, which may be ours. */
   private static final long INIT = 1;
 
   /**
-   * A process.
+   * * A process.
    *
-   * @param ticks the processor time of the process and of its ended children
+   * @param ticks the CPU time of the process and of its exited children
    */
   record Program(long id, long parent, long ticks) {
 
@@ -32,7 +32,7 @@ final class OtherPrograms {
     static Program parse(String stat) {
       String[] fields = stat.substring(stat.lastIndexOf(')') + 2).strip().split(" ", -1);
       long ticks = 0;
-      for (int i = 11; i <= 14; i++) { // In user and system mode; the same of ended children.
+      for (int i = 11; i <= 14; i++) { // utime, stime, cutime and cstime.
         ticks += Long.parseLong(fields[i]);
       }
       long id = Long.parseLong(stat.substring(0, stat.indexOf(' ')));
@@ -53,7 +53,7 @@ final class OtherPrograms {
     return Math.max(0, (after - before) / TICKS_PER_SECOND / seconds);
   }
 
-  /** The processor time of all programs that neither are a process nor descend from it. */
+  /** The CPU time of all processes except {@code self} and its descendants. */
   static long ticksOfOthers(List<Program> all, long self) {
     Map<Long, Long> parents = new HashMap<>();
     all.forEach(program -> parents.put(program.id, program.parent));
@@ -78,7 +78,7 @@ final class OtherPrograms {
         try {
           all.add(Program.parse(Files.readString(process.resolve("stat"))));
         } catch (IOException e) {
-          // It has ended in the meantime.
+          // The process has exited in the meantime.
         }
       }
     } catch (IOException e) {

@@ -6,8 +6,8 @@ import java.util.List;
 /** Two processes that are candidates of one election. Used by one thread at a time. */
 final class Pair<P extends Participant> implements AutoCloseable {
 
-  /** A standby that does not lead after so many session timeouts will not lead. */
-  static final int MOST_SESSIONS = 8;
+  /** A standby that has not taken over after this many session timeouts is assumed never to. */
+  static final int MAX_FAILOVER_SESSIONS = 8;
 
   /** Starts the process of a node. */
   interface Starter<P> {
@@ -61,7 +61,9 @@ final class Pair<P extends Participant> implements AutoCloseable {
     return both.stream().anyMatch(Participant::leads);
   }
 
-  /** The process that became leader last. On a busy machine the leader may change by itself. */
+  /**
+   * The process that became leader last. On a busy machine, the leader can change without a fault.
+   */
   P leader() {
     return both.get(leading());
   }

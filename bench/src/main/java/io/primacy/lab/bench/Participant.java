@@ -20,10 +20,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * A process that takes part in elections, and its part of the protocol: the process prints events
- * with times, and reads commands from its standard input. All times are those of {@link
- * System#nanoTime()}, which on Linux is the same clock in all processes. The process ends when this
- * object is closed, and when this program ends.
+ * A child process that takes part in elections. It prints timestamped events, and reads commands
+ * from its standard input. All times come from {@link System#nanoTime()}, which on Linux is the
+ * same clock in all processes. The child exits when this object is closed or this program exits.
  */
 abstract class Participant implements AutoCloseable {
 
@@ -56,7 +55,7 @@ abstract class Participant implements AutoCloseable {
       throws IOException {
     this.name = name;
     this.log = folder.resolve(name + ".log");
-    // Many of these processes share few processors, so the JVM uses no threads for G1 and for C2.
+    // Many of these processes share a few CPUs, so they run without G1's and C2's threads.
     process =
         JavaCommand.of(program)
             .options("-Xshare:auto", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m")
@@ -68,7 +67,7 @@ abstract class Participant implements AutoCloseable {
     reader = Threads.daemon("reads-" + name, this::read);
   }
 
-  /** Begins to read the output; the last call of each constructor. */
+  /** Starts reading the output. Each subclass constructor must call this last. */
   final void startReading() {
     reader.start();
   }
@@ -136,12 +135,15 @@ abstract class Participant implements AutoCloseable {
     return !ended && leaderSince() - stopped > 0;
   }
 
-  /** Returns when the participant has become leader after some time. */
+  /** Waits until the participant has become leader after the given time. */
   final void awaitLeader(long after) throws InterruptedException, TimeoutException {
     require("lead", LIMIT, () -> leaderSince() - after > 0);
   }
 
-  /** The time at which the participant became leader after some time; empty after the limit. */
+  /**
+   * Waits until the participant has become leader after the given time, and returns when it did;
+   * empty on timeout.
+   */
   final synchronized OptionalLong awaitLeader(long after, Duration limit)
       throws InterruptedException {
     return await(() -> leaderSince() - after > 0, limit)
@@ -149,14 +151,16 @@ abstract class Participant implements AutoCloseable {
         : OptionalLong.empty();
   }
 
-  /** Returns the times of all leaderships when there are so many, in any elections. */
+  /**
+   * Waits for this many leaderships, in any elections, and returns the times at which they began.
+   */
   final synchronized List<Long> awaitLeaderships(int count, Duration limit)
       throws InterruptedException, TimeoutException {
     require("lead " + count + " times", limit, () -> leaderTimes.size() >= count);
     return List.copyOf(leaderTimes);
   }
 
-  /** Returns the time at which the leader's task stopped after some time. */
+  /** Waits until the leader's task has stopped after the given time, and returns when it did. */
   final synchronized long awaitStop(long after) throws InterruptedException, TimeoutException {
     require("stop its work", LIMIT, () -> stopped - after > 0);
     return stopped;
@@ -172,7 +176,7 @@ abstract class Participant implements AutoCloseable {
 
   /** Sends SIGSTOP. */
   final void freeze() throws IOException, InterruptedException {
-    Runtime.getRuntime().addShutdownHook(killAtExit); // A frozen process does not see our end.
+    Runtime.getRuntime().addShutdownHook(killAtExit); // A frozen process cannot notice our exit.
     signal("STOP");
   }
 
@@ -185,7 +189,7 @@ abstract class Participant implements AutoCloseable {
   private void signal(String name) throws IOException, InterruptedException {
     int code = new ProcessBuilder("kill", "-" + name, "" + process().pid()).start().waitFor();
     if (code != 0) {
-      throw new IOException("kill -" + name + " " + process().pid() + " ended with code " + code);
+      throw new IOException("kill -" + name + " " + process().pid() + " exited with code " + code);
     }
   }
 
@@ -194,7 +198,7 @@ abstract class Participant implements AutoCloseable {
     process.getOutputStream().close();
     reader.join(LIMIT.toMillis());
     if (reader.isAlive()) {
-      throw new IllegalStateException(name + " did not end within " + LIMIT + "; see " + log);
+      throw new IllegalStateException(name + " did not exit within " + LIMIT + "; see " + log);
     }
   }
 
@@ -210,7 +214,7 @@ abstract class Participant implements AutoCloseable {
     if (!await(condition, limit)) {
       throw new TimeoutException(
           name
-              + (ended ? " ended and did not " : " did not within " + limit + " ")
+              + (ended ? " exited and did not " : " timed out after " + limit + " waiting to ")
               + what
               + "; see "
               + log);
@@ -269,7 +273,7 @@ abstract class Participant implements AutoCloseable {
               commands.accept(line);
             }
           } catch (IOException e) {
-            // Has the same meaning as the end of the input.
+            // Treated as the end of input.
           }
           ended.run();
         };

@@ -32,8 +32,11 @@ final class PlannedHandover extends Measurement {
   private static final Duration WARM_UP = Duration.ofSeconds(60);
   private static final Duration QUICK_WARM_UP = Duration.ofSeconds(16);
 
-  /* In production a standby has usually been one for a long time. Primacy's leader must have seen
-  it renew its session, which it does four times in a session timeout. */
+  /*
+   * In production, a standby has usually been waiting for a long time. Primacy's leader hands over
+   * only to a standby that it has seen renew its session, which happens four times per session
+   * timeout.
+   */
   private static final Duration STANDBY = SESSION.dividedBy(2);
   /* Lets a library finish its remaining work before the next one is measured. */
   private static final Duration REST = Duration.ofMillis(50);

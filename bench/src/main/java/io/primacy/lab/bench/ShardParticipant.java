@@ -26,7 +26,7 @@ final class ShardParticipant extends Participant {
   private static final String OWNS = "owns";
   private static final String STOPS = "stops";
 
-  /** A resource that rejects the writes of former owners, as a database with a fence does. */
+  /** A resource that rejects the writes of former owners, like a fenced database. */
   static final class FencedResource {
 
     private final Map<Integer, Long> tokens = new HashMap<>(); // Guarded by this.
@@ -54,7 +54,7 @@ final class ShardParticipant extends Participant {
   }
 
   private final FencedResource resource;
-  private final Map<Integer, Ownership> present = new ConcurrentHashMap<>();
+  private final Map<Integer, Ownership> current = new ConcurrentHashMap<>();
   private final List<Ownership> ended = new ArrayList<>(); // Guarded by itself.
 
   /**
@@ -87,11 +87,11 @@ final class ShardParticipant extends Participant {
   }
 
   /** The shards on which the process works now. */
-  List<Ownership> present() {
-    return List.copyOf(present.values());
+  List<Ownership> current() {
+    return List.copyOf(current.values());
   }
 
-  /** All times of work that have ended. */
+  /** The ownership periods that have ended. */
   List<Ownership> ended() {
     synchronized (ended) {
       return List.copyOf(ended);
@@ -115,11 +115,11 @@ final class ShardParticipant extends Participant {
     long time = Long.parseLong(words[2]);
     if (words[0].equals(OWNS)) {
       if (!resource.accepts(shard, Long.parseLong(words[3]))) {
-        return; // Another process has replaced it already.
+        return; // Another process has already taken over the shard.
       }
-      present.put(shard, new Ownership(shard, time, at, Long.MAX_VALUE));
+      current.put(shard, new Ownership(shard, time, at, Long.MAX_VALUE));
     } else if (words[0].equals(STOPS)) {
-      Ownership before = present.remove(shard);
+      Ownership before = current.remove(shard);
       if (before != null) {
         synchronized (ended) {
           ended.add(before.endedAt(time));
@@ -128,7 +128,7 @@ final class ShardParticipant extends Participant {
     }
   }
 
-  /** The program of the process. It ends when its standard input ends. */
+  /** The main class of the child process. It exits when its standard input is closed. */
   static final class Main {
 
     private static final long LIMIT_SECONDS = 60;
@@ -149,7 +149,7 @@ final class ShardParticipant extends Participant {
                 Elections.open(
                     PrimacyLibrary.config(Backend.ZOOKEEPER, arguments[0], arguments[1], session));
             while (true) {
-              commands.take(); // The first and each second one: join.
+              commands.take(); // Commands alternate between join and leave. This is a join.
               try (Shards shards = elections.shards(group, shard -> new Worker())) {
                 shards.joined().toCompletableFuture().get(LIMIT_SECONDS, TimeUnit.SECONDS);
                 commands.take(); // Leave.

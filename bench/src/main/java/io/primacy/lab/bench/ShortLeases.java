@@ -18,14 +18,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 
-/** How fast a dead leader is replaced with an adaptive lease, and with the timeouts in use. */
+/** Measures how fast a dead leader is replaced, with an adaptive lease and with common timeouts. */
 final class ShortLeases extends Measurement {
 
   private static final int ROUNDS = 15;
   private static final String KILLED = "kill -9 on ";
   private static final String LEASE = "lease of the killed leader on ";
 
-  /** The first, long lease of a leader must run out before a shorter one counts. */
+  /** A leader's initial, long lease must expire before its shorter lease takes effect. */
   private static final Duration ADAPTED = TimedLibrary.USUAL.plusSeconds(1);
 
   ShortLeases() {
@@ -117,7 +117,7 @@ final class ShortLeases extends Measurement {
 
   private static void killLeaders(List<Subject> subjects, Steps steps, Samples samples)
       throws Exception {
-    // Two at once: starting all together would interrupt the renewals of the leaders.
+    // Starts only two at a time, because starting all at once would delay the leaders' renewals.
     steps.forEach(
         List.of(Backend.ZOOKEEPER, Backend.POSTGRES),
         backend -> {
@@ -129,7 +129,7 @@ final class ShortLeases extends Measurement {
         });
     List<Callable<OptionalLong>> kills = new ArrayList<>();
     for (Subject subject : subjects) {
-      // Primacy renews a fixed lease four times, so all moments between two renewals occur.
+      // Primacy renews four times per lease, so this covers every moment between two renewals.
       Duration random = steps.randomPart(subject.library.timeout().dividedBy(4));
       kills.add(() -> subject.kill(random));
     }

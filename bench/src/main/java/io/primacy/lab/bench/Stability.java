@@ -25,7 +25,7 @@ final class Stability extends Measurement {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final Duration QUICK_HOUR = Duration.ofSeconds(40);
   private static final int PARTS = 6;
-  private static final int STALLS = 6; // Of each store in each part.
+  private static final int STALLS = 6; // Per store and part.
   private static final int QUICK_STALLS = 2;
   private static final Duration REPORT = Duration.ofMinutes(5);
   private static final String CHANGES = "unnecessary changes of leader on ";
@@ -52,7 +52,7 @@ final class Stability extends Measurement {
   }
 
   @Override
-  boolean isUsual() {
+  boolean runsByDefault() {
     return false;
   }
 
@@ -81,7 +81,7 @@ final class Stability extends Measurement {
   /** Two processes of a library that nobody stops. */
   private record Observed(TimedLibrary library, Backend backend, Pair<Participant> pair) {
 
-    /** The first leadership is necessary. */
+    /** Counts needless changes, so the first leadership is left out. */
     int changes() {
       return pair.leaderships() - 1;
     }
@@ -128,7 +128,7 @@ final class Stability extends Measurement {
         }
       }
       for (Observed observed : all) {
-        observed.pair.start(); // One after the other: the processes need the processors.
+        observed.pair.start(); // One at a time, because starting a process takes a lot of CPU.
       }
       long begin = System.nanoTime();
       reports.scheduleAtFixedRate(
@@ -153,7 +153,7 @@ final class Stability extends Measurement {
     }
   }
 
-  /** A run of an hour can be interrupted, so it also prints what it has counted until then. */
+  /** Prints the counts so far, so that they are not lost if the hour-long run is interrupted. */
   private static void report(long begin, List<Observed> all) {
     System.err.println(
         "primacy: unnecessary changes of leader after "
@@ -163,9 +163,9 @@ final class Stability extends Measurement {
   }
 
   /**
-   * Executes a plan.
+   * Executes a plan. A disturbance that fails is printed, and the plan continues.
    *
-   * @return the number of failures, which are printed: the other disturbances still count
+   * @return the number of failures
    */
   private static int disturb(List<Disturbance> plan, StalledStores stores, long begin)
       throws Exception {
@@ -183,7 +183,8 @@ final class Stability extends Measurement {
       }
       if (traffic.writes() < TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begin)) {
         failures++;
-        System.err.println("primacy: the other client could write only " + traffic.writes());
+        System.err.println(
+            "primacy: the background client made only " + traffic.writes() + " writes");
       }
     }
     return failures;

@@ -15,7 +15,7 @@ import java.util.concurrent.Future;
 /** The order, the random moments and the concurrency of the steps of a measurement. */
 final class Steps implements AutoCloseable {
 
-  /** Fixed, so that every run fails its leaders at the same moments. */
+  /** The seed is fixed, so that every run injects its faults at the same moments. */
   static final long SEED = 8;
 
   private final Random random = new Random(SEED);
@@ -37,7 +37,7 @@ final class Steps implements AutoCloseable {
     return order;
   }
 
-  /** A uniformly distributed part of a time. */
+  /** A random duration, uniformly distributed between zero and the given one. */
   Duration randomPart(Duration time) {
     return Duration.ofNanos((long) (random.nextDouble() * time.toNanos()));
   }

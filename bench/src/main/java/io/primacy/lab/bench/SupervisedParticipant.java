@@ -85,13 +85,13 @@ final class SupervisedParticipant extends Participant {
     }
   }
 
-  /** The program of the process. It ends when its standard input ends. */
+  /** The main class of the child process. It exits when its standard input is closed. */
   static final class Supervisor {
 
     private Supervisor() {}
 
     public static void main(String[] arguments) {
-      readCommands(command -> {}, () -> System.exit(0)); // Which lets it stop its node first.
+      readCommands(command -> {}, () -> System.exit(0)); // The shutdown hook stops the node.
       io.primacy.election.node.Main.main(arguments);
     }
   }

@@ -34,8 +34,9 @@ record TimedLibrary(String name, ElectionLibrary library, Duration timeout) {
   static final Duration SHORTEST_SESSION = Duration.ofMillis(2 * ZooKeeperServer.DEFAULT_TICK);
 
   /**
-   * Primacy with an adaptive and with fixed leases, and another library: with the shortest session
-   * on ZooKeeper, and with its default timeout in a database.
+   * The libraries to compare: Primacy with an adaptive lease and with fixed leases, and one other
+   * library. The other one uses the shortest possible session on ZooKeeper, and its default timeout
+   * on a database.
    *
    * @param adaptive Primacy with an adaptive lease
    */
@@ -75,10 +76,10 @@ record TimedLibrary(String name, ElectionLibrary library, Duration timeout) {
     return ElectionLibraries.named(backend, name);
   }
 
-  /** Starts processes in an election of their own. */
+  /** Starts processes in a separate election for this library. */
   Pair.Starter<Participant> starter(String service) throws IOException {
     Path folder = ScratchFolders.create();
-    String unique = "-" + name.replace(' ', '-'); // All use the same service.
+    String unique = "-" + name.replace(' ', '-'); // All libraries share one service.
     return node ->
         new LibraryParticipant(
             library, service, node + unique, timeout, "leases" + unique, Behavior.PLAIN, folder);

@@ -132,10 +132,10 @@ final class TwoLeaders extends Measurement {
   }
 
   /**
-   * Two processes with the same library, of which the leader has a temporary fault.
+   * * Two processes with the same library, of which the leader has a temporary fault.
    *
-   * @param election not used before
-   * @param before the time before the fault
+   * @param election a name that has not been used before
+   * @param before the delay before the fault
    */
   private record Trial(
       ElectionLibrary library,
@@ -161,7 +161,9 @@ final class TwoLeaders extends Measurement {
         fault.begin(leader, connection);
         Pause.take(SESSION.multipliedBy(2));
         boolean replaced =
-            follower.awaitLeader(begun, SESSION.multipliedBy(Pair.MOST_SESSIONS)).isPresent();
+            follower
+                .awaitLeader(begun, SESSION.multipliedBy(Pair.MAX_FAILOVER_SESSIONS))
+                .isPresent();
         fault.end(leader, connection);
         Pause.take(SESSION);
         return shared(leader, List.of(follower), replaced);

@@ -8,10 +8,10 @@ import java.time.Duration;
 /** A ZooKeeper server on loopback, with its data on disk. */
 final class ZooKeeperServer implements AutoCloseable {
 
-  /** The unit of time in ZooKeeper's sample configuration: a session lasts at least two of them. */
+  /** The tick time in ZooKeeper's sample configuration. A session lasts at least two ticks. */
   static final int DEFAULT_TICK = 2000;
 
-  private static final int SHORT_TICK = 500; // All libraries can have the same short session.
+  private static final int SHORT_TICK = 500; // Allows the same short session for all libraries.
   private static final Duration START_LIMIT = Duration.ofMinutes(2); // The machine can be busy.
 
   private final Cluster cluster = Cluster.in(ScratchFolders.create());
@@ -22,9 +22,9 @@ final class ZooKeeperServer implements AutoCloseable {
     this(SHORT_TICK);
   }
 
-  /** Starts a server with another unit of time; returns when it is ready. */
+  /** Starts a server with another tick time, and waits until it is ready. */
   ZooKeeperServer(int tickMillis) throws IOException, InterruptedException {
-    // Measurements need the complete optimization, which other clusters do without.
+    // Measurements need the optimizing JIT compiler, which other clusters turn off.
     servers = new ZooKeeperStore(1, tickMillis, "-XX:TieredStopAtLevel=4", "-Xmx512m");
     try {
       servers.start(cluster, START_LIMIT);

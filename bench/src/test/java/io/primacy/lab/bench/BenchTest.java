@@ -53,7 +53,10 @@ class BenchTest {
     assertThat(Measurements.names()).contains("stability");
     assertEquals(
         List.of("stability"),
-        Measurements.all().stream().filter(one -> !one.isUsual()).map(Measurement::name).toList());
+        Measurements.all().stream()
+            .filter(one -> !one.runsByDefault())
+            .map(Measurement::name)
+            .toList());
   }
 
   @Test

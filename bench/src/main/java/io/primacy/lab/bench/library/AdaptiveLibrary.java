@@ -52,7 +52,7 @@ public record AdaptiveLibrary(Backend backend, String name, Duration longest)
             .build();
     try (ElectionBackend store =
         config.provider().open(config.backendContext(Environment.system()))) {
-      remember(store, node, session);
+      storeHistory(store, node, session);
     }
     return PrimacyLibrary.client(config);
   }
@@ -81,8 +81,10 @@ public record AdaptiveLibrary(Backend backend, String name, Duration longest)
     }
   }
 
-  /** Creates the session record; a node that is started again has one. */
-  private void remember(ElectionBackend store, String node, Duration session) throws Exception {
+  /**
+   * Creates the session record with the prepared history, unless a restarted node already has one.
+   */
+  private void storeHistory(ElectionBackend store, String node, Duration session) throws Exception {
     WriteOutcome outcome =
         store
             .write(
@@ -96,7 +98,7 @@ public record AdaptiveLibrary(Backend backend, String name, Duration longest)
     }
   }
 
-  /** What a node remembers that has never led, but has watched leaders for a week. */
+  /** The session record of a node that has never led, but has observed leaders for a week. */
   SessionRecord record(Duration session) {
     Week nothing = InterruptionHistory.NONE.present();
     Week week = new Week(longest.toMillis(), TimeUnit.DAYS.toMillis(7));

@@ -34,7 +34,7 @@ public final class BareZooKeeper {
     return client;
   }
 
-  /** For scale beside a handover: one client writes, another one is notified and reads. */
+  /** A baseline for handover times: one client writes, and another one is notified and reads. */
   public static final class Transfer implements AutoCloseable {
 
     private static final String NODE = "/bare";
@@ -75,12 +75,12 @@ public final class BareZooKeeper {
         writer.close();
         reader.close();
       } catch (InterruptedException e) {
-        Thread.currentThread().interrupt(); // The server ends the sessions.
+        Thread.currentThread().interrupt(); // The server expires the sessions.
       }
     }
   }
 
-  /** Writes a record all the time, about a hundred times a second, also after an outage. */
+  /** Writes a record about a hundred times a second, and resumes after an outage. */
   public static final class Traffic implements AutoCloseable {
 
     private static final String NODE = "/traffic";
@@ -92,7 +92,7 @@ public final class BareZooKeeper {
     private final AtomicLong writes = new AtomicLong();
 
     public Traffic(String connect) throws Exception {
-      client = open(connect, Duration.ofMinutes(1)); // The outages are shorter.
+      client = open(connect, Duration.ofMinutes(1)); // The session outlasts every outage.
       client.create(NODE, CONTENT, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
       thread.start();
     }
@@ -103,7 +103,7 @@ public final class BareZooKeeper {
           client.setData(NODE, CONTENT, -1);
           writes.incrementAndGet();
         } catch (KeeperException e) {
-          // The server restarts, and the client connects again.
+          // The server is restarting. The client reconnects by itself.
         } catch (InterruptedException e) {
           return;
         }
@@ -128,7 +128,7 @@ public final class BareZooKeeper {
         thread.join();
         client.close();
       } catch (InterruptedException e) {
-        Thread.currentThread().interrupt(); // The server ends the session.
+        Thread.currentThread().interrupt(); // The server expires the session.
       }
     }
   }

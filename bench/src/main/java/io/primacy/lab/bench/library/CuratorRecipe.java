@@ -100,7 +100,7 @@ record CuratorRecipe(String name) implements ElectionLibrary {
 
   private static final class Selector extends Blocking {
 
-    // What a LeaderSelector creates by default, but with a way to wait for its end.
+    // The same executor that a LeaderSelector creates by default, but this one can be awaited.
     private final ExecutorService thread =
         Executors.newSingleThreadExecutor(Threads.named("leader-selector"));
     private final LeaderSelector selector;

@@ -10,7 +10,7 @@ public final class ElectionLibraries {
 
   private ElectionLibraries() {}
 
-  /** The libraries on a backend: Primacy first, then the one with which others are compared. */
+  /** The libraries on a backend, starting with Primacy. */
   public static List<ElectionLibrary> on(Backend backend) {
     return switch (backend) {
       case ZOOKEEPER -> List.of(new PrimacyLibrary(backend), new CuratorLibrary());

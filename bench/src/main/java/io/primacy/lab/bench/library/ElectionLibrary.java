@@ -15,7 +15,7 @@ public interface ElectionLibrary {
     return Backend.ZOOKEEPER;
   }
 
-  /** The library for a leader that writes to a database. */
+  /** Returns this library, configured for a leader that writes to the given database. */
   default ElectionLibrary withDatabase(String url) {
     return this;
   }
@@ -140,7 +140,9 @@ public interface ElectionLibrary {
       return leader;
     }
 
-    /** Receives the current role; has no effect if it has not changed, or after the end. */
+    /**
+     * Receives the current role. Has no effect if the role is unchanged, or after {@link #close}.
+     */
     synchronized void update(boolean nowLeader) {
       if (nowLeader == leader || closed) {
         return;

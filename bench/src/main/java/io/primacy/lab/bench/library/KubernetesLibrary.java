@@ -55,7 +55,7 @@ record KubernetesLibrary() implements ElectionLibrary {
     };
   }
 
-  /** The proportions of the times are those of its documentation: 15 s, 10 s and 2 s. */
+  /** The lease, renew deadline and retry period keep the documented ratio of 15 s, 10 s and 2 s. */
   private static final class Elector implements Candidate {
 
     private final LeaderTaskSwitch role;
@@ -99,7 +99,7 @@ record KubernetesLibrary() implements ElectionLibrary {
       return role.isLeader();
     }
 
-    /** The elector releases the lock before it reports the end, so the task ends first. */
+    /** Stops the task first, because the elector releases the lock before it calls back. */
     @Override
     public void leave() {
       role.close();

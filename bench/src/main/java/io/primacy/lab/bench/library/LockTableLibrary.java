@@ -44,8 +44,10 @@ public record LockTableLibrary(Backend backend, String name, Recipe recipe)
 
   private static final int CONNECTIONS = 2;
 
-  /* As the documentation of the libraries shows. MariaDB distinguishes upper and lower case in the
-  names of tables, and has no fractions of a second without a precision. */
+  /*
+   * The tables from the libraries' documentation. In MariaDB, table names are case-sensitive, and a
+   * timestamp needs an explicit precision to store fractions of a second.
+   */
   private static final List<String> TABLES =
       List.of(
           """
@@ -101,8 +103,8 @@ public record LockTableLibrary(Backend backend, String name, Recipe recipe)
   }
 
   /**
-   * ShedLock is a lock for tasks and has no election. The task of this thread is to lead. It
-   * extends its lock four times in a session timeout, and stops leading if that fails.
+   * ShedLock locks tasks and has no election, so this thread's task is to be the leader. It extends
+   * its lock four times per session timeout, and stops leading if that fails.
    */
   private static final class TaskLock implements Candidate {
 
@@ -217,7 +219,9 @@ public record LockTableLibrary(Backend backend, String name, Recipe recipe)
       return initiator.getContext().isLeader();
     }
 
-    /** The initiator releases the lock before it revokes the leadership, so the task ends first. */
+    /**
+     * Stops the task first, because the initiator releases the lock before it revokes leadership.
+     */
     @Override
     public void leave() {
       task.close();

@@ -26,7 +26,7 @@ public record PrimacyLibrary(Backend backend) implements ElectionLibrary {
 
   private static final int LIMIT_SECONDS = 30;
 
-  /** Created once, because each participant would have class loaders of its own otherwise. */
+  /** Loads the providers once, so that the participants share their class loaders. */
   private static final class Installed {
     static final Providers PROVIDERS = InstalledBackends.providers();
   }

@@ -32,7 +32,7 @@ public record Comparison(String title, String quantity, long eventsPerUnit, List
     return new Comparison(title, quantity, eventsPerUnit, all);
   }
 
-  /** A setting that the benchmark has chosen for this peer decides its result. */
+  /** Gives no verdict for a peer whose result depends on a setting that the benchmark chose. */
   public Comparison withoutVerdictFor(String peer) {
     List<Row> all =
         rows.stream()

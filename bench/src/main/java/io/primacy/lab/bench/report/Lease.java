@@ -7,12 +7,12 @@ import java.util.Optional;
 /**
  * The lease or session timeout of a row.
  *
- * @param expected as it is configured, or as an adaptive lease begins
- * @param observed the quantity under which the real leases of an adaptive one are stored, in ms
+ * @param expected the configured lease, or the initial value of an adaptive one
+ * @param observed the quantity under which an adaptive lease's actual lengths are stored, in ms
  */
 public record Lease(String expected, Optional<String> observed) {
 
-  /** No election takes part. */
+  /** For rows that do not involve an election. */
   public static final Lease NONE = new Lease("none", Optional.empty());
 
   private static final String AUTO = "auto: ";

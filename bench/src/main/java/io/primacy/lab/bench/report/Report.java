@@ -98,7 +98,10 @@ public final class Report {
     return text.append("\n").toString();
   }
 
-  /** The tables for a terminal, which has no room for the titles of the rows in a column. */
+  /**
+   * The tables for a terminal. Row titles become headings, because there is no room for that
+   * column.
+   */
   public String text(Ansi ansi) {
     StringBuilder text = new StringBuilder();
     for (Section section : sections) {

@@ -50,12 +50,12 @@ public record Result(
   }
 
   /**
-   * The circumstances of a run.
+   * * The circumstances of a run.
    *
    * @param quick whether it was a short run, whose figures are only a first impression
    * @param loadBefore the load average of the machine before the measurement
    * @param loadOfOthers the processors that other programs used during the measurement on average;
-   *     negative if the system does not tell, or if it does not matter
+   *     negative if unknown or irrelevant
    * @param seconds the duration of the measurement
    * @param versions the versions of the compared libraries
    */
@@ -179,7 +179,10 @@ public record Result(
       return medianAt(1);
     }
 
-    /* From the order statistics, so it assumes no distribution. With few values, it is their range. */
+    /*
+     * Uses order statistics, so it assumes no distribution. With few values, the interval is their
+     * whole range.
+     */
     private double medianAt(int end) {
       double distance = Math.min(0.5, 0.98 / Math.sqrt(values.size()));
       return Quantile.withDefaults()
@@ -201,7 +204,7 @@ public record Result(
       }
     }
 
-    /** A number with three significant digits, or without a fraction from 100. */
+    /** Formats a number with three significant digits, or as an integer from 100 upwards. */
     public static String format(double value) {
       double size = Math.abs(value);
       if (size >= 100 || value == Math.rint(value)) {

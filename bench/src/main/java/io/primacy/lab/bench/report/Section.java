@@ -45,7 +45,7 @@ public record Section(String title, String method, List<Comparison> comparisons,
             .ifPresent(unlisted::remove);
       }
     }
-    // What nobody expected, such as runs without a new leader, must not be hidden.
+    // Unexpected figures, such as runs without a new leader, must still be shown.
     unlisted.forEach(
         figure -> lines.add(new Line(figure.quantity(), figure.peer(), "", figure, "")));
     return lines;

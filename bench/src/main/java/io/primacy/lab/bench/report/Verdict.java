@@ -9,8 +9,9 @@ enum Verdict {
   TIE,
   TOO_FEW_VALUES;
 
-  private static final int FEWEST_TO_RANK = 4; // With fewer, no order is unlikely enough.
-  private static final int FEWEST_FOR_INTERVALS = 3;
+  // With fewer values, no result can be significant.
+  private static final int MIN_VALUES_TO_RANK = 4;
+  private static final int MIN_VALUES_FOR_INTERVALS = 3;
   private static final double SIGNIFICANT = 1.96; // Standard deviations: 5 %, two-sided.
   private static final double IRRELEVANT = 1.02; // A ratio that no user notices.
 
@@ -30,10 +31,10 @@ enum Verdict {
   private static Verdict ofRanks(Figure figure, Figure other) {
     int n = figure.values().size();
     int m = other.values().size();
-    if (Math.min(n, m) < FEWEST_TO_RANK) {
+    if (Math.min(n, m) < MIN_VALUES_TO_RANK) {
       return TOO_FEW_VALUES;
     }
-    double excess = 0; // Of U over its expected value.
+    double excess = 0; // How far U exceeds its expected value.
     for (double own : figure.values()) {
       for (double theirs : other.values()) {
         excess += Math.signum(own - theirs) / 2;
@@ -54,7 +55,7 @@ enum Verdict {
    * than {@link #of}, because a comparison of all figures of two builds would raise false alarms.
    */
   static Verdict ofIntervals(Figure figure, Figure other) {
-    if (Math.min(figure.values().size(), other.values().size()) < FEWEST_FOR_INTERVALS) {
+    if (Math.min(figure.values().size(), other.values().size()) < MIN_VALUES_FOR_INTERVALS) {
       return TOO_FEW_VALUES;
     }
     if (figure.medianAtLeast() > IRRELEVANT * other.medianAtMost()) {
