@@ -2,10 +2,12 @@ package io.primacy.election;
 
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Environment;
+import io.primacy.election.spi.Registration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -123,6 +125,15 @@ public interface Elections extends AutoCloseable {
    */
   default Locks locks(String name) {
     throw new UnsupportedOperationException(getClass().getName() + " has no locks.");
+  }
+
+  /**
+   * Calls an observer once for each set of locks that this node uses, for example to register
+   * metrics. It is called on this thread for the present sets, and for a later one on the thread
+   * that first asks for it with {@link #locks}.
+   */
+  default Registration observeLocks(Consumer<LockUsage> observer) {
+    return () -> {};
   }
 
   /** Administrative operations, such as pause, drain and handover. */

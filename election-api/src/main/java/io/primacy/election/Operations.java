@@ -85,7 +85,10 @@ public interface Operations {
    */
   CompletionStage<ShardGroupView> shards(String group);
 
-  /** Reads who holds the keys of a set of locks, and who waits for them. */
+  /**
+   * Reads who holds the keys of a set of locks, and who waits for them. If several of its records
+   * are damaged, the exception for the first one has the others as suppressed exceptions.
+   */
   default CompletionStage<LockSetView> locks(String name) {
     return CompletableFuture.failedStage(new ElectionException("These elections have no locks."));
   }

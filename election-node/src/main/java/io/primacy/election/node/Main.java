@@ -13,6 +13,7 @@ import io.primacy.election.node.operate.DoctorCommand;
 import io.primacy.election.node.operate.ExplainCommand;
 import io.primacy.election.node.operate.HandoverCommands;
 import io.primacy.election.node.operate.HistoryCommand;
+import io.primacy.election.node.operate.LocksCommand;
 import io.primacy.election.node.operate.MoveCommand;
 import io.primacy.election.node.operate.RecoveryCommands;
 import io.primacy.election.node.operate.ServeCommand;
@@ -72,6 +73,7 @@ public final class Main {
           "serve",
           "explain",
           "history",
+          "locks",
           "handover",
           "step-down",
           "drill",
@@ -181,6 +183,7 @@ public final class Main {
       case "serve" -> ServeCommand.class;
       case "explain" -> ExplainCommand.class;
       case "history" -> HistoryCommand.class;
+      case "locks" -> LocksCommand.class;
       case "handover" -> HandoverCommands.Handover.class;
       case "step-down" -> HandoverCommands.StepDown.class;
       case "drill" -> HandoverCommands.Drill.class;

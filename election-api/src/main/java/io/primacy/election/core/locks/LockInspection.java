@@ -1,5 +1,6 @@
 package io.primacy.election.core.locks;
 
+import io.primacy.election.DamagedRecordException;
 import io.primacy.election.FencingToken;
 import io.primacy.election.LockSetView;
 import io.primacy.election.NodeView;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -48,7 +50,31 @@ public final class LockInspection {
   private static <T> CompletableFuture<List<T>> all(Stream<CompletionStage<T>> stages) {
     List<CompletableFuture<T>> futures = stages.map(CompletionStage::toCompletableFuture).toList();
     return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new))
-        .thenApply(done -> futures.stream().map(CompletableFuture::join).toList());
+        .handle((done, failure) -> results(futures));
+  }
+
+  /** Reports all damaged records, so that an operator can repair them in any order. */
+  private static <T> List<T> results(List<CompletableFuture<T>> completed) {
+    List<T> results = new ArrayList<>();
+    DamagedRecordException first = null;
+    for (CompletableFuture<T> future : completed) {
+      try {
+        results.add(future.join());
+      } catch (CompletionException e) {
+        if (!(e.getCause() instanceof DamagedRecordException damaged)) {
+          throw e;
+        }
+        if (first == null) {
+          first = damaged;
+        } else {
+          first.addSuppressed(damaged);
+        }
+      }
+    }
+    if (first != null) {
+      throw first;
+    }
+    return results;
   }
 
   private static LockSetView view(String name, List<Claim> claims, List<NodeView> nodes) {

@@ -75,6 +75,7 @@ final class LockRequest {
 
   void start(Reply caller) {
     reply = caller;
+    set.tally().started(this);
     timer.set(limit());
     begin(order.size() > 1 ? Phase.ALL_AT_ONCE : Phase.IN_ORDER);
   }
@@ -124,6 +125,7 @@ final class LockRequest {
 
   private void grant(OwnSession session) {
     phase = Phase.GRANTED;
+    set.tally().granted(this);
     timer.set(Timer.NEVER);
     Map<String, Long> byKey = new LinkedHashMap<>();
     keys.forEach((bucket, ofBucket) -> ofBucket.forEach(key -> byKey.put(key, tokens.get(bucket))));
@@ -237,6 +239,7 @@ final class LockRequest {
     whenEnded.add(done);
     if (phase != Phase.WITHDRAWING) {
       phase = Phase.WITHDRAWING;
+      set.tally().ended(this);
       timer.set(Timer.NEVER);
       leaveBuckets();
     }

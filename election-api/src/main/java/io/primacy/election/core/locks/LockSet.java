@@ -27,6 +27,7 @@ final class LockSet implements Locks {
   private final String name;
   private final LockScope scope;
   private final LockTurns turns;
+  private final LockTally tally;
   private final ThreadLocks threadLocks = new ThreadLocks(this);
   private final Semaphore room = new Semaphore(MOST_REQUESTS);
   private final Map<Integer, LockBucket> buckets = new TreeMap<>();
@@ -37,9 +38,14 @@ final class LockSet implements Locks {
     this.name = name;
     this.scope = scope;
     this.turns = new LockTurns(name, scope.context());
+    this.tally = new LockTally(name, scope.context()::now);
   }
 
   // ---- For all threads
+
+  LockTally tally() {
+    return tally;
+  }
 
   @Override
   public String name() {

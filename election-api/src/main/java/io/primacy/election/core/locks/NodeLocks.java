@@ -1,22 +1,30 @@
 package io.primacy.election.core.locks;
 
 import io.primacy.election.ElectionException;
+import io.primacy.election.LockUsage;
 import io.primacy.election.Locks;
 import io.primacy.election.core.store.CoreContext;
+import io.primacy.election.spi.Registration;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** All sets of locks of one node. Confined to the event loop, except {@link #named}. */
+/** All sets of locks of one node. Confined to the event loop, except where it says otherwise. */
 public final class NodeLocks {
+
+  private static final Logger LOG = System.getLogger(NodeLocks.class.getName());
 
   /** Each set keeps 65 records in the store forever, so names must not be made from data. */
   static final int MOST_SETS = 100;
 
   private final LockScope scope;
   private final Map<String, LockSet> sets = new TreeMap<>(); // Guarded by itself.
+  private final List<Consumer<LockUsage>> observers = new ArrayList<>(); // Guarded by sets.
 
   /** Does not access the store before the first request. */
   public NodeLocks(Supplier<String> namespace, LockHost host, CoreContext context) {
@@ -35,14 +43,48 @@ public final class NodeLocks {
   /** From any thread. */
   public Locks named(String name) {
     LockLimits.requireValidName(name);
+    LockSet created;
+    List<Consumer<LockUsage>> interested;
     synchronized (sets) {
-      if (sets.size() >= MOST_SETS && !sets.containsKey(name)) {
+      LockSet known = sets.get(name);
+      if (known != null) {
+        return known;
+      }
+      if (sets.size() >= MOST_SETS) {
         throw new IllegalStateException(
             ("Cannot use the set of locks '%s': this node already uses %d sets, which is the limit."
                     + " Use a few fixed names, and put what varies into the keys.")
                 .formatted(name, MOST_SETS));
       }
-      return sets.computeIfAbsent(name, valid -> new LockSet(valid, scope));
+      created = new LockSet(name, scope);
+      sets.put(name, created);
+      interested = List.copyOf(observers);
+    }
+    interested.forEach(observer -> announce(created, observer));
+    return created;
+  }
+
+  /** Announces each present and future set once. From any thread. */
+  public Registration observe(Consumer<LockUsage> observer) {
+    List<LockSet> present;
+    synchronized (sets) {
+      observers.add(observer);
+      present = all();
+    }
+    present.forEach(set -> announce(set, observer));
+    return () -> {
+      synchronized (sets) {
+        observers.remove(observer);
+      }
+    };
+  }
+
+  /** A failure of the monitoring must not keep the application from locking. */
+  private static void announce(LockSet set, Consumer<LockUsage> observer) {
+    try {
+      observer.accept(set.tally());
+    } catch (RuntimeException e) {
+      LOG.log(Level.WARNING, "An observer of locks failed: set=" + set.name(), e);
     }
   }
 

@@ -8,6 +8,7 @@ import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.Interruptions;
 import io.primacy.election.LeaderElection;
+import io.primacy.election.LockUsage;
 import io.primacy.election.Locks;
 import io.primacy.election.NodeView;
 import io.primacy.election.Operations;
@@ -31,6 +32,7 @@ import io.primacy.election.core.store.StoreClient;
 import io.primacy.election.shards.ShardRules;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.Environment;
+import io.primacy.election.spi.Registration;
 import io.primacy.election.threads.ThreadNames;
 import java.time.Duration;
 import java.util.Collections;
@@ -262,6 +264,11 @@ public final class Node implements Elections, NodeScope {
   @Override
   public Locks locks(String name) {
     return locks.named(name);
+  }
+
+  @Override
+  public Registration observeLocks(Consumer<LockUsage> observer) {
+    return locks.observe(requireNonNull(observer, "observer"));
   }
 
   @Override

@@ -106,6 +106,23 @@ record Namespaces(CommandConfig config, Duration limit, Optional<StoreContents> 
     return openOnly().requiringElections();
   }
 
+  /** Opens the only namespace with locks. It need not have an election. */
+  OperatorSession openWithLocks() {
+    if (config.hasNamespace() || contents.isEmpty()) {
+      return openOnly();
+    }
+    List<String> found = contents.get().namespacesWithLocks();
+    if (found.isEmpty()) {
+      throw new CommandException(
+          ExitCode.NO,
+          "The store ("
+              + config.store().provider().name()
+              + ") answers, but contains no locks. A set appears when a node first requests a"
+              + " lock.");
+    }
+    return openOnly(found);
+  }
+
   OperatorSession open(String namespace) {
     return new OperatorSession(
         config.hasNamespace() ? config : config.inNamespace(namespace), limit, contents);
@@ -118,7 +135,10 @@ record Namespaces(CommandConfig config, Duration limit, Optional<StoreContents> 
    * @throws CommandException with the choices, if there are several
    */
   OperatorSession openOnly() {
-    List<String> names = names();
+    return openOnly(names());
+  }
+
+  private OperatorSession openOnly(List<String> names) {
     if (names.size() > 1) {
       throw OperatorSession.refused(
           "The store contains several namespaces: "

@@ -155,6 +155,11 @@ final class OperatorSession implements AutoCloseable {
         .orElseGet(() -> await("list the elections", withRetries(operations()::elections)));
   }
 
+  /** The sets of locks in the namespace; empty if the store does not list its records. */
+  Optional<List<String>> lockSets() {
+    return contents().map(found -> found.lockSets(config().namespace()));
+  }
+
   /**
    * Lists the elections again, unless the file does. Does not wait, and fails if the store does.
    */

@@ -10,6 +10,7 @@ import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.node.console.StatusDocument;
 import io.primacy.election.node.operate.CommandOptions.Confirmation;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -19,13 +20,16 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -130,6 +134,13 @@ public final class RecoveryCommands {
     private @Nullable String session;
 
     @Option(
+        names = "--locks",
+        paramLabel = "RECORD",
+        description =
+            "Repair this record of a set of locks instead of an election, for example coins.17.")
+    private @Nullable String locks;
+
+    @Option(
         names = "--lease",
         paramLabel = "LENGTH",
         description =
@@ -146,18 +157,20 @@ public final class RecoveryCommands {
 
     @Override
     public Integer call() {
-      if ((election == null) == (session == null)) {
-        throw options.usage("Write either one ELECTION or --session NODE.");
+      if (Stream.of(election, session, locks).filter(Objects::nonNull).count() != 1) {
+        throw options.usage("Write either one ELECTION, --session NODE or --locks RECORD.");
       }
       Actor actor = confirmation.actor(options);
-      try (OperatorSession operator = options.open()) {
+      try (OperatorSession operator =
+          locks == null ? options.open() : options.namespaces().openWithLocks()) {
         if (lease == null && operator.target().guessesTimes()) {
           throw options.usage(
               "Without the configuration of a node, the lease is unknown, and a leader could outlast"
                   + " the wait. Write the longest lease of all nodes with --lease.");
         }
         Duration longest = longestLease(operator.config().timing());
-        DamagedRecordException damaged = find(operator);
+        DamagedRecordException damaged =
+            locks == null ? find(operator) : findAmongLocks(operator, locks);
         Duration patience = operator.config().timing().patience(longest);
         confirmation.confirm(options, whatWillHappen(damaged, patience));
         Path saved = save(damaged);
@@ -173,18 +186,15 @@ public final class RecoveryCommands {
         options.printProgress(
             "Waiting "
                 + seconds(patience)
-                + ", or longer if the record names a longer lease: a leader may still hold it ...");
+                + ", or longer if the record names a longer lease: "
+                + (locks == null ? "a leader may still hold it" : "its locks may still be held")
+                + " ...");
         operator.awaitRepair(
             operator
                 .operations()
                 .repair(damaged.key(), damaged.stored().version(), longest, actor));
         options.print(
-            "The record "
-                + damaged.key()
-                + " is replaced. "
-                + (session == null
-                    ? "A candidate leads within " + seconds(patience.multipliedBy(2)) + "."
-                    : session + " can open a new session."),
+            "The record " + damaged.key() + " is replaced. " + whatFollows(patience),
             Json.object()
                 .put("record", damaged.key().toString())
                 .put("done", true)
@@ -192,6 +202,41 @@ public final class RecoveryCommands {
                 .put("saved", saved.toString()));
         return ExitCode.OK;
       }
+    }
+
+    private String whatFollows(Duration patience) {
+      if (locks != null) {
+        return "Its keys can be locked again.";
+      }
+      return session == null
+          ? "A candidate leads within " + seconds(patience.multipliedBy(2)) + "."
+          : session + " can open a new session.";
+    }
+
+    private DamagedRecordException findAmongLocks(OperatorSession operator, String record) {
+      Optional<String> set = LockSets.ofRecord(record);
+      if (set.isEmpty()) {
+        throw options.usage(
+            "--locks "
+                + record
+                + ": write the set, a dot and a number from 0 to 63, for example coins.17."
+                + " 'primacy locks SET' names a record that cannot be read.");
+      }
+      List<Throwable> damage = new ArrayList<>();
+      try {
+        LockSets.read(operator, set.get());
+      } catch (DamagedRecordException e) {
+        damage.add(e);
+        damage.addAll(List.of(e.getSuppressed()));
+      }
+      for (Throwable each : damage) {
+        if (each instanceof DamagedRecordException damaged
+            && damaged.key().equals(new RecordKey("locks", record))) {
+          return damaged;
+        }
+      }
+      throw new CommandException(
+          ExitCode.NO, "The record locks/" + record + " is not damaged. Nothing was changed.");
     }
 
     private DamagedRecordException find(OperatorSession operator) {
@@ -216,7 +261,7 @@ public final class RecoveryCommands {
           ExitCode.NO, what + " has a record that can be read. Nothing was changed.");
     }
 
-    private static String whatWillHappen(DamagedRecordException damaged, Duration patience) {
+    private String whatWillHappen(DamagedRecordException damaged, Duration patience) {
       String text = new String(damaged.stored().value(), StandardCharsets.UTF_8);
       String newer =
           text.startsWith("primacy/") && !text.startsWith("primacy/1\n")
@@ -227,7 +272,8 @@ public final class RecoveryCommands {
           + newer
           + " It will be replaced after "
           + seconds(patience)
-          + " without a change. Its directives are lost."
+          + " without a change. "
+          + (locks == null ? "Its directives are lost." : "Its locks are lost.")
           + (isCut(damaged.stored())
               ? " It is too large to be saved completely: if you need all of it, first copy it with"
                   + " the tools of the store."

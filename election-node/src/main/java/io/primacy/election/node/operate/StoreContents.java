@@ -9,13 +9,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The namespaces of a store, with their elections and nodes. */
+/** The namespaces of a store, with their elections, nodes and sets of locks. */
 final class StoreContents {
 
   private static final String ELECTIONS = "elections";
   private static final String SESSIONS = "sessions";
   private static final String MOVES = "moves";
   private static final String SHARD_PLANS = "plans";
+  private static final String LOCKS = "locks";
 
   /** The names of the records by namespace and kind. */
   private final Map<String, Map<String, Set<String>>> records = new TreeMap<>();
@@ -66,6 +67,20 @@ final class StoreContents {
 
   boolean tookPartInMove(String namespace) {
     return !names(namespace, MOVES).isEmpty();
+  }
+
+  /** The namespaces in which a lock was ever requested, in alphabetical order. */
+  List<String> namespacesWithLocks() {
+    return withRecords(LOCKS);
+  }
+
+  /** The sets of locks of a namespace, in alphabetical order. */
+  List<String> lockSets(String namespace) {
+    return names(namespace, LOCKS).stream()
+        .flatMap(record -> LockSets.ofRecord(record).stream())
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   private List<String> withRecords(String kind) {

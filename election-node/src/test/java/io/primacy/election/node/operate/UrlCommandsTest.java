@@ -9,6 +9,7 @@ import io.primacy.election.Candidacy;
 import io.primacy.election.Contender;
 import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
+import io.primacy.election.HeldLock;
 import io.primacy.election.node.Commands;
 import io.primacy.election.node.Commands.Answer;
 import io.primacy.election.node.Main;
@@ -19,6 +20,7 @@ import io.primacy.election.node.console.Json;
 import io.primacy.election.node.http.StatusPageServer;
 import io.primacy.election.node.run.NodeCommand;
 import io.primacy.election.spi.ElectionBackend;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.wire.FreePorts;
 import java.io.BufferedReader;
@@ -37,6 +39,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -96,6 +99,81 @@ class UrlCommandsTest {
     expect(
         2, "several namespaces: payments, shop. Choose one with --namespace.", "history", "ledger");
     expect(0, "n1 (", "explain", "ledger", "-n", "shop");
+  }
+
+  @Test
+  void locksAreShownInANamespaceWithoutElections() throws Exception {
+    openVoter();
+    expect(1, "contains no locks", "locks");
+    campaign("shop", "n1", "ledger");
+    String key = "@|red coin|@ %s\u001b";
+    HeldLock held = bank("n1").locks("coins").tryLock(Set.of(key), "flow 1", LIMIT).orElseThrow();
+    var waiting = bank("n2").locks("coins").tryLockAsync(Set.of(key), "flow 2", LIMIT.plus(LIMIT));
+    opened.add(() -> waiting.toCompletableFuture().get().orElseThrow().close());
+    opened.add(held);
+
+    await("n2 waits").until(() -> expect(0, "1 key", "locks", "coins").contains("1 waiter"));
+    assertThat(expect(0, "@|red coin|@ %s? holds n1", "locks", "coins"))
+        .contains("%s? waits n2", "flow 1", "flow 2");
+    JsonNode json = Json.parse(expect(0, "", "locks", "coins", "--json")).orElseThrow();
+    assertEquals(key, json.at("/keys/0/key").asText());
+    assertEquals(held.token(key).value(), json.at("/keys/0/holder/token").asLong());
+    assertEquals("flow 2", json.at("/keys/0/waiters/0/owner").asText());
+    expect(0, "{\"namespace\":\"bank\",\"sets\":[\"coins\"]}", "locks", "--json");
+    expect(0, "No lock has been requested in namespace 'shop'.", "locks", "-n", "shop");
+    expect(2, "never been used in namespace 'bank'. Closest: coins.", "locks", "coin");
+    expect(2, "a/b", "locks", "a/b");
+  }
+
+  @Test
+  void damagedRecordsOfLocksAreRepairedInAnyOrder() throws Exception {
+    openVoter();
+    ElectionsConfig config = config("writer").namespace("bank").build();
+    ElectionBackend store = config.provider().open(config.backendContext(Environment.system()));
+    opened.add(store);
+    for (String record : List.of("coins.3", "coins.17")) {
+      RecordKey key = new RecordKey("locks", record);
+      await(record + " is damaged")
+          .ignoreExceptions()
+          .until(
+              () -> {
+                store.write(key, 0, new byte[] {'?'}).toCompletableFuture().get();
+                return store.read(key).toCompletableFuture().get().isPresent();
+              });
+    }
+    expect(1, "'primacy repair --locks coins.3'", "locks", "coins");
+
+    repair(2, "a number from 0 to 63", "coins");
+    repair(1, "locks/coins.4 is not damaged", "coins.4");
+    repair(0, "locks/coins.17 is replaced. Its keys can be locked again.", "coins.17");
+    repair(0, "locks/coins.3 is replaced.", "coins.3");
+
+    assertEquals("?", Files.readString(directory.resolve("coins.17")));
+    expect(0, "coins: no key is locked.", "locks", "coins");
+  }
+
+  private void repair(int code, String text, String record) throws IOException {
+    String config = file("node = n9, namespace = bank, timing.lease = 2s", "ledger");
+    String saved = directory.resolve(record).toString();
+    expect(
+        code,
+        text,
+        "repair",
+        "--locks",
+        record,
+        "--save",
+        saved,
+        "--reason",
+        "t",
+        "--yes",
+        "-c",
+        config);
+  }
+
+  private Elections bank(String name) {
+    Elections node = Elections.open(config(name).namespace("bank").lease(LIMIT).build());
+    opened.add(node);
+    return node;
   }
 
   @Test

@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 public final class ElectionMetrics implements NodeExtension {
 
   private static final List<String> NODE_METER_PREFIXES =
-      List.of("primacy.session.", "primacy.store.", "primacy.health.");
+      List.of("primacy.session.", "primacy.store.", "primacy.health.", "primacy.locks.");
 
   private final MeterRegistry registry;
   private final WorkTimers timers;
@@ -74,6 +74,7 @@ public final class ElectionMetrics implements NodeExtension {
     labels = Tags.of("namespace", node.elections().config().namespace(), "node", name);
     registerSession(node);
     new StoreMeters(node.elections(), labels).bindTo(registry);
+    observers.add(LockMeters.follow(node.elections(), registry, labels));
     node.checks().forEach(check -> registerCheck(node, check.name()));
     elections.addAll(node.names());
     for (String election : node.names()) {

@@ -1,10 +1,13 @@
 package io.primacy.lab.inventory;
 
+import static io.primacy.testing.Await.await;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
+import io.primacy.election.HeldLock;
 import io.primacy.election.OwnedShard;
 import io.primacy.election.ShardGroup;
 import io.primacy.election.ShardWorker;
@@ -14,12 +17,14 @@ import io.primacy.election.node.metrics.ManagedBeans;
 import io.primacy.election.service.LifecycleState;
 import io.primacy.election.service.LifecycleState.Phase;
 import io.primacy.election.service.NodeStatus;
+import io.primacy.election.service.metrics.ElectionMetrics;
 import io.primacy.election.service.metrics.ShardMetrics;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
 import java.lang.management.ManagementFactory;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,6 +102,7 @@ class RunningNodeInventoryTest {
       addMetrics(nodes.get(node, "/metrics").body(), monitoring);
       addLogs(nodes.log(node), monitoring);
     }
+    observeLocks();
     addMetrics(metricsOfShards(), monitoring);
     addManagedBeans(monitoring);
     answers.add("GET /actuator/primacy", SpringEndpoint.answer());
@@ -143,6 +149,26 @@ class RunningNodeInventoryTest {
     read("watch", "--for", "1");
     outputs.add("primacy backends", Commands.run("backends", "--json").out());
     outputs.add("any command that fails", nodes.command("history", "unknown"));
+  }
+
+  private void observeLocks() throws Exception {
+    Duration wait = Duration.ofMinutes(5);
+    PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    try (Elections waiter = nodes.join("waiter");
+        Elections holder = nodes.join("holder");
+        ElectionMetrics metrics = new ElectionMetrics(registry)) {
+      LifecycleState state =
+          new LifecycleState(Phase.STANDBY, OptionalLong.empty(), Instant.EPOCH, "why");
+      metrics.open(new NodeStatus(holder, List.of(), name -> state, List::of));
+      HeldLock held = holder.locks("coins").tryLock(Set.of("a"), "flow", wait).orElseThrow();
+      var next = waiter.locks("coins").tryLockAsync(Set.of("a"), "flow", wait);
+      await("a node waits").until(() -> nodes.command("locks", "coins").contains("\"waiter\""));
+      read("locks");
+      read("locks", "coins");
+      addMetrics(registry.scrape(), monitoring);
+      held.close();
+      next.toCompletableFuture().get().orElseThrow().close();
+    }
   }
 
   private void requestAll() throws Exception {

@@ -1,6 +1,8 @@
 package io.primacy.lab.inventory;
 
+import io.primacy.election.Elections;
 import io.primacy.election.node.Commands;
+import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.tck.wire.FreePorts;
 import io.primacy.lab.cluster.Cluster;
 import io.primacy.lab.cluster.ParentWatch;
@@ -45,6 +47,7 @@ final class TwoNodes {
   private final Path directory;
   private final List<Process> processes = new ArrayList<>();
   private final int httpPorts = FreePorts.inRows(1, NAMES.size()).get(0);
+  private final int port = FreePorts.inRows(1, 2).get(0);
   private final HttpClient client = HttpClient.newHttpClient();
 
   TwoNodes(Path directory) {
@@ -53,12 +56,19 @@ final class TwoNodes {
 
   /** Starts both nodes. The first one leads. */
   void start() throws Exception {
-    int port = FreePorts.inRows(1, 2).get(0);
     String log = directory.resolve("raft").toString();
     start("n1", "members = \"n1=127.0.0.1:%d\", log-dir = \"%s\"".formatted(port, log));
     awaitEvent("n1", "leads");
     start("n2", "role = client, connect = \"127.0.0.1:%d\"".formatted(port + 1));
     awaitEvent("n2", "candidate");
+  }
+
+  /** Opens the elections of a further node in this process, which is not a candidate. */
+  Elections join(String node) throws IOException {
+    String store = "role = client, connect = \"127.0.0.1:%d\"".formatted(port + 1);
+    Path file = configuration(node);
+    Files.writeString(file, CONFIGURATION.formatted(node, store, directory, httpPorts));
+    return Elections.open(NodeConfig.read(file).elections());
   }
 
   /** Runs a command with {@code --json} and the configuration of the first node. */

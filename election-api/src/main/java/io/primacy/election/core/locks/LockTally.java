@@ -1,0 +1,68 @@
+package io.primacy.election.core.locks;
+
+import io.primacy.election.LockUsage;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/** Counts the requests of one set. The event loop reports them, and any thread can read. */
+final class LockTally implements LockUsage {
+
+  private final String set;
+  private final LongSupplier clock;
+
+  // Since when each request has waited or held, oldest first. Both guarded by this.
+  private final Map<Object, Long> waiting = new LinkedHashMap<>();
+  private final Map<Object, Long> holding = new LinkedHashMap<>();
+
+  LockTally(String set, LongSupplier clock) {
+    this.set = set;
+    this.clock = clock;
+  }
+
+  synchronized void started(Object request) {
+    waiting.put(request, clock.getAsLong());
+  }
+
+  synchronized void granted(Object request) {
+    waiting.remove(request);
+    holding.put(request, clock.getAsLong());
+  }
+
+  synchronized void ended(Object request) {
+    waiting.remove(request);
+    holding.remove(request);
+  }
+
+  @Override
+  public String set() {
+    return set;
+  }
+
+  @Override
+  public synchronized int holders() {
+    return holding.size();
+  }
+
+  @Override
+  public synchronized int waiters() {
+    return waiting.size();
+  }
+
+  @Override
+  public synchronized Duration oldestHolder() {
+    return oldest(holding);
+  }
+
+  @Override
+  public synchronized Duration oldestWaiter() {
+    return oldest(waiting);
+  }
+
+  private Duration oldest(Map<Object, Long> since) {
+    return since.isEmpty()
+        ? Duration.ZERO
+        : Duration.ofNanos(clock.getAsLong() - since.values().iterator().next());
+  }
+}

@@ -1,0 +1,47 @@
+package io.primacy.election.node.operate;
+
+import io.primacy.election.LockSetView;
+import io.primacy.election.node.console.CommandException;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Finds and reads sets of locks for the commands. */
+final class LockSets {
+
+  private static final Pattern RECORD = Pattern.compile("(.+)\\.(?:[1-5]?[0-9]|6[0-3])");
+
+  private LockSets() {}
+
+  /** The set that a record with claims belongs to: {@code coins} for {@code coins.17}. */
+  static Optional<String> ofRecord(String record) {
+    Matcher matcher = RECORD.matcher(record);
+    return matcher.matches() ? Optional.of(matcher.group(1)) : Optional.empty();
+  }
+
+  /**
+   * Reads a set.
+   *
+   * @throws CommandException if the store has never seen it, so that a mistyped name does not look
+   *     like a set without holders
+   */
+  static LockSetView read(OperatorSession operator, String set) {
+    LockSetView view;
+    try {
+      view =
+          operator.await(
+              "read the locks of " + set,
+              operator.withRetries(() -> operator.operations().locks(set)));
+    } catch (IllegalArgumentException e) {
+      throw OperatorSession.refused(String.valueOf(e.getMessage()));
+    }
+    Optional<List<String>> known = view.keys().isEmpty() ? operator.lockSets() : Optional.empty();
+    if (known.isPresent() && !known.get().contains(set)) {
+      throw OperatorSession.refused(
+          "The set of locks '%s' has never been used in namespace '%s'.%s"
+              .formatted(set, operator.config().namespace(), Texts.closest(set, known.get())));
+    }
+    return view;
+  }
+}

@@ -1,0 +1,69 @@
+package io.primacy.election.node.operate;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.primacy.election.node.console.ExitCode;
+import io.primacy.election.node.console.Json;
+import java.time.Clock;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Shows the holders and waiters of a set of locks, or lists the sets. */
+@Command(
+    name = "locks",
+    description = {
+      "Show who holds the keys of a set of locks, and who waits for them.",
+      "For each claim: the node, the owner, the token, the time since the request, and whether the"
+          + " node's session is still alive."
+    },
+    mixinStandardHelpOptions = true)
+public final class LocksCommand implements Callable<Integer> {
+
+  @Mixin private final CommandOptions options = new CommandOptions();
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "SET",
+      description = "The set of locks. Default: list the names of all sets.")
+  private @Nullable String set;
+
+  @Override
+  public Integer call() {
+    try (OperatorSession operator = options.namespaces().openWithLocks()) {
+      if (set == null) {
+        listSets(operator);
+      } else {
+        LockReport report =
+            new LockReport(
+                operator.config().namespace(),
+                LockSets.read(operator, set),
+                Clock.systemUTC().millis());
+        options.print(() -> report.text(options.ansi()), report::json);
+      }
+      return ExitCode.OK;
+    }
+  }
+
+  private void listSets(OperatorSession operator) {
+    String namespace = operator.config().namespace();
+    List<String> sets =
+        operator
+            .lockSets()
+            .orElseThrow(
+                () ->
+                    OperatorSession.refused(
+                        "The store ("
+                            + operator.config().provider().name()
+                            + ") did not list its records. Name a SET."));
+    ObjectNode json = Json.object().put("namespace", namespace);
+    sets.forEach(json.putArray("sets")::add);
+    options.print(
+        sets.isEmpty()
+            ? "No lock has been requested in namespace '" + namespace + "'."
+            : String.join(System.lineSeparator(), sets),
+        json);
+  }
+}

@@ -1,0 +1,68 @@
+package io.primacy.election.service.metrics;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.primacy.election.Elections;
+import io.primacy.election.LockUsage;
+import io.primacy.election.spi.Registration;
+import java.time.Duration;
+
+/**
+ * Registers four meters for each set of locks when the node first uses it. Keys and owners are
+ * never labels, because there is no limit to their number.
+ */
+final class LockMeters {
+
+  private final MeterRegistry registry;
+  private final Tags labels;
+  private boolean closed; // Guarded by this.
+
+  private LockMeters(MeterRegistry registry, Tags labels) {
+    this.registry = registry;
+    this.labels = labels;
+  }
+
+  /** Once the result is closed, no further meter appears. The caller removes the existing ones. */
+  static Registration follow(Elections elections, MeterRegistry registry, Tags labels) {
+    LockMeters meters = new LockMeters(registry, labels);
+    Registration observing = elections.observeLocks(meters::register);
+    return () -> {
+      observing.close();
+      meters.close();
+    };
+  }
+
+  private synchronized void close() {
+    closed = true;
+  }
+
+  private synchronized void register(LockUsage usage) {
+    if (closed) {
+      return;
+    }
+    Tags tags = labels.and("set", usage.set());
+    Gauge.builder("primacy.locks.holders", usage::holders)
+        .tags(tags)
+        .description("How many locks of the set this node holds.")
+        .register(registry);
+    Gauge.builder("primacy.locks.waiters", usage::waiters)
+        .tags(tags)
+        .description("How many requests on this node wait for a lock of the set.")
+        .register(registry);
+    Gauge.builder("primacy.locks.oldest.holder", () -> seconds(usage.oldestHolder()))
+        .tags(tags)
+        .baseUnit("seconds")
+        .description("How long this node has held its oldest lock of the set.")
+        .register(registry);
+    Gauge.builder("primacy.locks.oldest.waiter", () -> seconds(usage.oldestWaiter()))
+        .tags(tags)
+        .baseUnit("seconds")
+        .description("How long the oldest request on this node has waited for a lock of the set.")
+        .register(registry);
+  }
+
+  private static double seconds(Duration time) {
+    return time.toNanos() / 1e9;
+  }
+}
