@@ -9,6 +9,7 @@ import io.primacy.election.node.console.EventSink;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.node.run.NodeProcess;
 import io.primacy.election.node.supervise.Supervisor;
+import io.primacy.election.service.NodeExtension;
 import io.primacy.election.tck.history.Event.Kind;
 import io.primacy.election.tck.history.HistoryFile;
 import java.io.IOException;
@@ -61,6 +62,9 @@ public final class LedgerNode implements Callable<Integer> {
 
   @Option(names = "--history")
   private @Nullable Path history;
+
+  @Option(names = "--lock-history")
+  private @Nullable Path lockHistory;
 
   @Spec private @Nullable CommandSpec spec;
 
@@ -144,8 +148,14 @@ public final class LedgerNode implements Callable<Integer> {
     }
     Ledger ledger = Ledger.open(requireNonNull(file));
     LedgerWriter writer = new LedgerWriter(name, ledger, interval, printer, recorder);
+    NodeExtension locks =
+        lockHistory == null
+            ? new NodeExtension() {}
+            : new LockWorkers(name + "#" + run(), lockHistory, printer);
     throw NodeProcess.run(
-        node, printer, service -> service.contender(election, writer).extension(writer));
+        node,
+        printer,
+        service -> service.contender(election, writer).extension(writer).extension(locks));
   }
 
   /* The supervised node's command line, which is this one without --supervised. */

@@ -12,6 +12,8 @@ import io.primacy.lab.cluster.ClusterProcess;
 import io.primacy.lab.cluster.ClusterStore;
 import io.primacy.lab.cluster.Ledger;
 import io.primacy.lab.cluster.LedgerNode;
+import io.primacy.lab.cluster.LockHistory;
+import io.primacy.lab.cluster.LockWorkers;
 import io.primacy.lab.cluster.Operator;
 import io.primacy.lab.cluster.Pause;
 import io.primacy.lab.cluster.Timeline;
@@ -112,6 +114,7 @@ final class Torture {
   private final List<ClusterProcess> nodes;
   private final Path historyFile;
   private final HistoryFile history;
+  private final Optional<Path> lockHistory; // Empty if the nodes take no locks.
   private final AppendCounter appends = new AppendCounter();
   private final Map<String, Effect> faults = new TreeMap<>();
   private final List<Duration> leases = new ArrayList<>(); // When each window began.
@@ -120,7 +123,12 @@ final class Torture {
   private Duration longestQuietGap = Duration.ZERO;
 
   /** Prepares a run in a cluster that the caller closes. */
-  Torture(ClusterStore store, FaultSchedule schedule, Cluster cluster, TortureOutput output)
+  Torture(
+      ClusterStore store,
+      FaultSchedule schedule,
+      boolean locks,
+      Cluster cluster,
+      TortureOutput output)
       throws IOException {
     this.store = store;
     this.schedule = schedule;
@@ -131,6 +139,8 @@ final class Torture {
     this.nodes = new ArrayList<>();
     this.historyFile = cluster.directory().resolve("history.jsonl");
     this.history = HistoryFile.open(historyFile);
+    this.lockHistory =
+        locks ? Optional.of(cluster.directory().resolve("locks.txt")) : Optional.empty();
     timeline.onEvent(appends::add);
   }
 
@@ -170,19 +180,13 @@ final class Torture {
   private void start() throws InterruptedException {
     cluster.followLedger();
     store.start(cluster, timing, STORE_LIMIT);
+    List<String> options =
+        new ArrayList<>(
+            List.of("--interval", APPEND_INTERVAL.toString(), "--history", historyFile.toString()));
+    lockHistory.ifPresent(file -> options.addAll(List.of("--lock-history", file.toString())));
     for (String name : List.of("n1", "n2")) {
-      String interval = APPEND_INTERVAL.toString();
       nodes.add(
-          LedgerNode.process(
-              cluster,
-              store,
-              name,
-              timing,
-              "",
-              "--interval",
-              interval,
-              "--history",
-              historyFile.toString()));
+          LedgerNode.process(cluster, store, name, timing, "", options.toArray(String[]::new)));
       if (schedule.isAdaptive()) {
         AdaptiveLease.configure(cluster.configFile(name), schedule.lease());
       }
@@ -263,6 +267,9 @@ final class Torture {
       awaitCandidate(node, window.text());
     }
     recordFault(Kind.FAULT_ENDED, "window " + window.number());
+    if (lockHistory.isPresent()) {
+      awaitAllKeys(window.text());
+    }
     awaitLeader("the leader continues to append", failoverLimit());
     appends.takeLongestGap(timeline.now());
     Pause.take(window.quiet());
@@ -341,6 +348,23 @@ final class Torture {
         events -> Timeline.isCandidate(events, node.name()));
   }
 
+  /* Finds a claim that a fault left behind. A node's first event may count keys from before. */
+  private void awaitAllKeys(String cause) throws InterruptedException {
+    int from = timeline.size();
+    for (ClusterProcess node : nodes) {
+      timeline.await(
+          from,
+          node.name() + " locks every key after " + cause,
+          PROCESS_LIMIT.plus(recoveryLimit()),
+          events ->
+              Timeline.only(events, Timeline.NodeEvent.class)
+                      .filter(event -> event.node().equals(node.name()))
+                      .filter(event -> event.name().equals(LockWorkers.LOCKED_ALL))
+                      .count()
+                  >= 2);
+    }
+  }
+
   private void awaitLeader(String condition, Duration limit) throws InterruptedException {
     timeline.awaitAppends(timeline.size(), condition, limit, entry -> true, STABLE_APPENDS);
   }
@@ -381,6 +405,9 @@ final class Torture {
             "without a fault, at most " + Timeline.text(failover) + " without a leader",
             longestQuietGap.compareTo(failover) <= 0,
             Timeline.text(longestQuietGap)));
+    if (lockHistory.isPresent()) {
+      checks.addAll(LockHistory.check(lockHistory.get()));
+    }
     if (schedule.isAdaptive()) {
       checks.add(ofShortLeases(schedule, leases));
     }

@@ -68,6 +68,13 @@ public final class TortureCommand implements Callable<Integer> {
   private boolean adaptive;
 
   @Option(
+      names = "--locks",
+      description =
+          "Let both nodes also compete for locks. Checks that no key has two holders, that its"
+              + " tokens rise, and that each node gets every key after each fault.")
+  private boolean locks;
+
+  @Option(
       names = "--containers",
       description =
           "Run each process in a container, so that it can be disconnected from the network."
@@ -121,7 +128,7 @@ public final class TortureCommand implements Callable<Integer> {
     try (Cluster cluster = containers ? Cluster.openInContainers() : Cluster.open()) {
       Duration length = Duration.ofSeconds(seconds);
       printer.started(store.title(), schedule, length);
-      TortureResult result = new Torture(store, schedule, cluster, printer).run(length);
+      TortureResult result = new Torture(store, schedule, locks, cluster, printer).run(length);
       printer.ended(result);
       if (keep || !result.held()) {
         PrintWriter err = command.commandLine().getErr();
