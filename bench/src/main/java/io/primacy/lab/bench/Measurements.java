@@ -24,6 +24,7 @@ final class Measurements {
         new ManyElections(),
         new FailoverOfMany(),
         new ManyShards(),
+        new LockThroughput(),
         new ApplicationStart(),
         new Jobs(),
         new CostOfCalls(),

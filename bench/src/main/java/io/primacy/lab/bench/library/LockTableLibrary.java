@@ -83,12 +83,26 @@ public record LockTableLibrary(Backend backend, String name, Recipe recipe)
     }
   }
 
+  static HikariDataSource pool(String url, int connections) {
+    HikariConfig config = new HikariConfig();
+    config.setJdbcUrl(url);
+    config.setMaximumPoolSize(connections);
+    return new HikariDataSource(config);
+  }
+
+  static JdbcLockRegistry registry(DataSource source, Duration timeToLive) {
+    DefaultLockRepository repository = new DefaultLockRepository(source);
+    repository.setTimeToLive((int) timeToLive.toMillis());
+    repository.setTransactionManager(new DataSourceTransactionManager(source));
+    repository.afterPropertiesSet();
+    repository.afterSingletonsInstantiated();
+    repository.start();
+    return new JdbcLockRegistry(repository);
+  }
+
   @Override
   public Client connect(String service, String node, Duration session) {
-    HikariConfig config = new HikariConfig();
-    config.setJdbcUrl(service);
-    config.setMaximumPoolSize(CONNECTIONS);
-    HikariDataSource source = new HikariDataSource(config);
+    HikariDataSource source = pool(service, CONNECTIONS);
     return new Client() {
       @Override
       public Candidate campaign(String election, LeaderTask task) {
@@ -189,12 +203,6 @@ public record LockTableLibrary(Backend backend, String name, Recipe recipe)
 
     Initiator(DataSource source, String node, Duration session, String election, LeaderTask task) {
       this.task = new LeaderTaskSwitch(task);
-      DefaultLockRepository repository = new DefaultLockRepository(source);
-      repository.setTimeToLive((int) session.toMillis());
-      repository.setTransactionManager(new DataSourceTransactionManager(source));
-      repository.afterPropertiesSet();
-      repository.afterSingletonsInstantiated();
-      repository.start();
       DefaultCandidate candidate =
           new DefaultCandidate(node, election) {
             @Override
@@ -207,7 +215,7 @@ public record LockTableLibrary(Backend backend, String name, Recipe recipe)
               Initiator.this.task.update(false);
             }
           };
-      initiator = new LockRegistryLeaderInitiator(new JdbcLockRegistry(repository), candidate);
+      initiator = new LockRegistryLeaderInitiator(registry(source, session), candidate);
       initiator.start();
     }
 
