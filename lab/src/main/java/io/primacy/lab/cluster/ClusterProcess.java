@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.tck.wire.TcpProxy;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,20 +20,13 @@ public final class ClusterProcess {
   /** Whether {@link #fillDisk} works here: it needs a resource limit of Linux. */
   public static final boolean CAN_FILL_DISKS = "Linux".equals(System.getProperty("os.name"));
 
-  /*
-   * A shell script that also resumes the process if this program is killed, which closes its
-   * stdin.
-   */
-  private static final String SUSPEND_UNTIL_END_OF_INPUT =
-      "eval \"$0\" || exit 1; echo suspended; read -r never; eval \"$1\"";
-
   private final Cluster cluster;
   private final String name;
   private final String purpose;
   private final Launcher launcher;
   private int runs;
   private @Nullable LaunchedProcess process;
-  private @Nullable Process suspension; // The shell that resumes the process when it exits.
+  private @Nullable Suspension suspension;
   private @Nullable SilentPorts silentPorts;
   private @Nullable ThreadLimit threadLimit;
 
@@ -150,21 +142,7 @@ public final class ClusterProcess {
   /** Sends SIGSTOP and waits until the process is suspended. */
   public void freeze() {
     LaunchedProcess running = running();
-    try {
-      suspension =
-          new ProcessBuilder(
-                  "/bin/sh",
-                  "-c",
-                  SUSPEND_UNTIL_END_OF_INPUT,
-                  running.suspendCommand(),
-                  running.resumeCommand())
-              .start();
-      if (!"suspended".equals(suspension.inputReader().readLine())) {
-        throw new ClusterException("Process " + running.pid() + " cannot be suspended.");
-      }
-    } catch (IOException e) {
-      throw new ClusterException("Cannot start /bin/sh: " + e.getMessage() + ".");
-    }
+    suspension = Suspension.begin(running.pid(), running.suspendCommand(), running.resumeCommand());
     record(Timeline.Action.FROZEN, "kill -STOP " + running.pid());
   }
 
@@ -175,14 +153,7 @@ public final class ClusterProcess {
     }
     // Recorded first, so that the events of the resumed process follow it.
     record(Timeline.Action.RESUMED, "kill -CONT " + running().pid());
-    try {
-      suspension.getOutputStream().close();
-      suspension.waitFor();
-    } catch (IOException e) {
-      suspension.destroy();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    suspension.end();
     suspension = null;
   }
 

@@ -6,6 +6,7 @@ import io.primacy.election.EndReason;
 import io.primacy.election.OwnedShard;
 import io.primacy.election.ShardGroup;
 import io.primacy.election.ShardWorker;
+import io.primacy.election.Shards;
 import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.fence.jdbc.FenceEntry;
 import io.primacy.fence.jdbc.JdbcFence;
@@ -16,7 +17,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A node of the active/active example. All nodes process the flows of customers at the same time.
- * Each customer is a shard, so only one node at a time processes its flows.
+ * Each customer is a shard, so only one node at a time processes its flows. {@link Transfers}
+ * involve two shards, and use locks.
  */
 public final class FlowNode {
 
@@ -49,10 +50,12 @@ public final class FlowNode {
             .mapToObj(i -> "customer-" + i)
             .collect(Collectors.toMap(Function.identity(), customer -> 1));
     Elections elections = Elections.open(config.build());
-    elections.shards(
-        ShardGroup.named("customers", customers).withRebalanceAfter(Duration.ofSeconds(5)),
-        customer -> new CustomerWorker(database, type.work(), node));
-    new CountDownLatch(1).await(); // SIGTERM closes the elections, which hands over all shards.
+    Shards shards =
+        elections.shards(
+            ShardGroup.named("customers", customers).withRebalanceAfter(Duration.ofSeconds(5)),
+            customer -> new CustomerWorker(database, type.work(), node));
+    // This never returns. SIGTERM closes the elections, which hands over all shards.
+    new Transfers(node, database, type.work(), elections.locks("accounts")).processAll(shards);
   }
 
   /** Processes the flows of one customer while this node owns its shard. */

@@ -6,7 +6,9 @@ import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.fence.jdbc.JdbcFence;
+import io.primacy.lab.cluster.Check;
 import io.primacy.lab.cluster.ParentWatch;
+import io.primacy.lab.cluster.Suspension;
 import io.primacy.mysql.MysqlServer;
 import io.primacy.postgres.PostgresServer;
 import io.primacy.testing.JavaCommand;
@@ -26,6 +28,7 @@ import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -35,13 +38,16 @@ import picocli.CommandLine.Spec;
     name = "flows",
     description = {
       "Run the active/active example: three nodes process 20 flows for each of 50 customers, and one"
-          + " node is killed.",
-      "Takes less than a minute. The exit code is 0 only if each flow was processed exactly once."
+          + " node is killed. Then they transfer money between customers under locks, while one node"
+          + " is killed and another is frozen.",
+      "Takes about a minute. The exit code is 0 only if each flow was processed exactly once, and no"
+          + " money was lost or spent twice."
     },
     mixinStandardHelpOptions = true)
 public final class FlowsCommand implements Callable<Integer> {
 
   private static final int FLOWS = 20 * FlowNode.CUSTOMERS;
+  private static final int TRANSFERS_PER_ROUND = 200;
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final Duration POLLING = Duration.ofMillis(20);
 
@@ -87,19 +93,55 @@ public final class FlowsCommand implements Callable<Integer> {
 
   private static int run(String url, Statement database, PrintWriter out)
       throws IOException, SQLException, InterruptedException {
+    Bank bank = Bank.open(database);
     List<Process> nodes = new ArrayList<>();
     try {
       for (String node : List.of("n1", "n2", "n3")) {
         nodes.add(start(node, url));
       }
-      await(database, FLOWS / 3);
+      await("flows", () -> processed(database), FLOWS / 3);
       nodes.get(1).destroyForcibly();
       println(out, "n2 was killed when " + processed(database) + " flows were processed.");
-      await(database, FLOWS);
-      return report(database, out);
+      await("flows", () -> processed(database), FLOWS);
+      boolean eachFlowOnce = report(database, out);
+      nodes.set(1, start("n2", url));
+      transfer(bank, nodes, url, out);
+      List<Check> checks = bank.audit();
+      checks.forEach(check -> println(out, check.text(Ansi.AUTO)));
+      return eachFlowOnce && checks.stream().allMatch(Check::held) ? ExitCode.OK : ExitCode.NO;
     } finally {
       nodes.forEach(Process::destroyForcibly);
     }
+  }
+
+  private static void transfer(Bank bank, List<Process> nodes, String url, PrintWriter out)
+      throws IOException, SQLException, InterruptedException {
+    beginRound(bank);
+    nodes.get(2).destroyForcibly().waitFor();
+    println(out, "n3 was killed when " + bank.decided() + " transfers were decided.");
+    nodes.set(2, start("n3", url));
+    await("transfers", bank::decided, bank.ordered());
+
+    beginRound(bank);
+    Suspension frozen = Suspension.of(nodes.get(0));
+    try {
+      println(out, "n1 was frozen when " + bank.decided() + " transfers were decided.");
+      await("transfers", bank::decided, bank.ordered());
+    } finally {
+      frozen.end();
+    }
+    println(out, "n1 was resumed after the others had taken over its work.");
+
+    // This round gives any stale transaction of n1 time to do harm.
+    beginRound(bank);
+    await("transfers", bank::decided, bank.ordered());
+  }
+
+  /** Orders transfers, and returns when the nodes are in the middle of them. */
+  private static void beginRound(Bank bank) throws SQLException, InterruptedException {
+    int before = bank.ordered();
+    bank.order(TRANSFERS_PER_ROUND);
+    await("transfers", bank::decided, before + TRANSFERS_PER_ROUND / 4);
   }
 
   private static Process start(String node, String url) throws IOException {
@@ -113,14 +155,18 @@ public final class FlowsCommand implements Callable<Integer> {
         .start();
   }
 
-  private static void await(Statement database, long count)
+  private interface Progress {
+    long done() throws SQLException;
+  }
+
+  private static void await(String what, Progress progress, long count)
       throws SQLException, InterruptedException {
     long deadline = System.nanoTime() + LIMIT.toNanos();
-    while (processed(database) < count) {
+    while (progress.done() < count) {
       if (System.nanoTime() - deadline > 0) {
         throw new CommandException(
             ExitCode.NO,
-            "Only " + processed(database) + " flows were processed within " + LIMIT + ".");
+            "Only " + progress.done() + " " + what + " were processed within " + LIMIT + ".");
       }
       Thread.sleep(POLLING.toMillis());
     }
@@ -137,7 +183,7 @@ public final class FlowsCommand implements Callable<Integer> {
     }
   }
 
-  private static int report(Statement database, PrintWriter out) throws SQLException {
+  private static boolean report(Statement database, PrintWriter out) throws SQLException {
     try (ResultSet rows =
         database.executeQuery("select node, count(*) from flow group by node order by node")) {
       while (rows.next()) {
@@ -146,7 +192,7 @@ public final class FlowsCommand implements Callable<Integer> {
     }
     long once = number(database, "select count(*) from flow where runs = 1");
     println(out, once + " of " + FLOWS + " flows were processed exactly once.");
-    return once == FLOWS ? ExitCode.OK : ExitCode.NO;
+    return once == FLOWS;
   }
 
   private static void println(PrintWriter out, String line) {

@@ -18,10 +18,11 @@ class FlowsCommandTest {
   @ParameterizedTest
   @ValueSource(strings = {"postgres", "mysql"})
   @Timeout(300)
-  void noFlowIsLostOrProcessedTwice(String backend) {
+  void noFlowOrTransferIsLostOrProcessedTwice(String backend) {
     StringWriter out = new StringWriter();
     CommandLine command = Main.commandLine("flows").setOut(new PrintWriter(out, true));
     assertEquals(0, command.execute("flows", "--backend", backend), out::toString);
-    assertThat(out.toString()).contains("1000 of 1000 flows");
+    assertThat(out.toString())
+        .contains("1000 of 1000 flows", "600 of 600", "5000 of 5000", "50 of 50");
   }
 }
