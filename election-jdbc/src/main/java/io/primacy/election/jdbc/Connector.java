@@ -42,7 +42,8 @@ public final class Connector<C extends SqlConnection> implements Callable<Record
   /**
    * Creates the recovery for this connector's backend.
    *
-   * @param source opens its connections
+   * @param source opens the recovery's own connections. It must not be this connector's instance,
+   *     because each one tracks the servers of its latest selection
    */
   public StoreRecovery recovery(Primary<C> source) {
     return new SqlRecovery<>(context, source, dialect, history);

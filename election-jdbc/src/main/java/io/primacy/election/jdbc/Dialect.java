@@ -32,7 +32,8 @@ public interface Dialect<C extends SqlConnection> {
 
   /**
    * Describes the database's error and its remedy. The result is a refusal if an operator must act
-   * first.
+   * first. If a password could help, its cause must be a {@link
+   * java.sql.SQLInvalidAuthorizationSpecException}, which makes commands prompt for one.
    */
   BackendException explain(SQLException failure);
 }
