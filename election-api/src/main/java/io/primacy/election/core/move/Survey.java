@@ -48,8 +48,9 @@ record Survey(Map<RecordKey, StoredRecord> records, String destination) {
   }
 
   Optional<RecordKey> tooLarge() {
-    return records.keySet().stream()
-        .filter(key -> records.get(key).value().length > MoveMark.LARGEST_CONTENT)
+    return records.entrySet().stream()
+        .filter(record -> record.getValue().value().length > MoveMark.LARGEST_CONTENT)
+        .map(Map.Entry::getKey)
         .findFirst();
   }
 

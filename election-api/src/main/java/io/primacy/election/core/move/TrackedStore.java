@@ -1,5 +1,7 @@
 package io.primacy.election.core.move;
 
+import static java.util.Objects.requireNonNull;
+
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -53,7 +55,7 @@ final class TrackedStore {
   // ---- The state
 
   StoreState state() {
-    return state.get();
+    return requireNonNull(state.get());
   }
 
   String originalNamespace() {
