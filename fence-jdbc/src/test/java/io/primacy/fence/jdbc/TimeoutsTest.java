@@ -3,6 +3,7 @@ package io.primacy.fence.jdbc;
 import static io.primacy.fence.jdbc.Ledger.token;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.primacy.postgres.PostgresServer;
 import java.sql.Connection;
@@ -46,6 +47,10 @@ class TimeoutsTest {
     PGSimpleDataSource source = new PGSimpleDataSource();
     source.setUrl(server.url() + setting);
     try (Connection suspended = server.dataSource().getConnection()) {
+      assumeTrue(
+          !setting.contains("transaction_timeout")
+              || suspended.getMetaData().getDatabaseMajorVersion() >= 17,
+          "transaction_timeout exists since PostgreSQL 17");
       suspended.setAutoCommit(false);
       first.guard(suspended);
       Ledger.write(suspended, token(41), "late");
