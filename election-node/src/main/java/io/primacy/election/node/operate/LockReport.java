@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.primacy.election.LockSetView;
 import io.primacy.election.LockSetView.Claim;
-import io.primacy.election.LockSetView.Key;
 import io.primacy.election.NodeView;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.node.console.StoredTime;
@@ -29,7 +28,7 @@ record LockReport(String namespace, LockSetView view, long now) {
       return view.name() + ": no key is locked.";
     }
     Table table = new Table("key", "claim", "node", "session", "age#", "token#", "owner").compact();
-    for (Key key : view.keys()) {
+    for (LockSetView.Key key : view.keys()) {
       addRow(table, key, "holds", key.holder());
       key.waiters().forEach(waiter -> addRow(table, key, "waits", waiter));
     }
@@ -40,7 +39,7 @@ record LockReport(String namespace, LockSetView view, long now) {
         .collect(Collectors.joining(System.lineSeparator()));
   }
 
-  private void addRow(Table table, Key key, String role, Claim claim) {
+  private void addRow(Table table, LockSetView.Key key, String role, Claim claim) {
     SessionState state = state(claim);
     table.row(
         visible(key.key()),
@@ -82,7 +81,7 @@ record LockReport(String namespace, LockSetView view, long now) {
   ObjectNode json() {
     ObjectNode json = Json.object().put("namespace", namespace).put("set", view.name());
     ArrayNode keys = json.putArray("keys");
-    for (Key key : view.keys()) {
+    for (LockSetView.Key key : view.keys()) {
       ObjectNode entry = keys.addObject().put("key", key.key());
       entry.set("holder", json(key.holder()));
       List<ObjectNode> waiters = key.waiters().stream().map(this::json).toList();
