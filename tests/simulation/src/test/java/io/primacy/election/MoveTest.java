@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.primacy.election.Directives.Directive;
 import io.primacy.election.core.record.MoveMark;
 import io.primacy.election.core.record.StoreState;
+import io.primacy.election.core.record.UnreadableRecordException;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.tck.sim.ManualStore;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** What users see of a move to another store. The simulation covers faults at random moments. */
@@ -217,6 +219,29 @@ class MoveTest {
     assertThat(token(campaign(config("n2", next)))).isGreaterThan(lifted);
   }
 
+  /* In MySQL, nodes raise the ceiling after every 68 new records, so often during a long survey. */
+  @Test
+  void nodesThatKeepRaisingTheCeilingDoNotHoldUpTheMove() {
+    close(prepared());
+    AtomicLong requests = new AtomicLong();
+    AtomicLong ceiling = new AtomicLong();
+    ManualStore.Connection toOld = old.connect();
+    toOld.beforeCall =
+        () -> {
+          StoreState state = stateOf(old);
+          if (requests.incrementAndGet() % 3 == 0 && !state.isAbandoned()) {
+            ceiling.set(state.ceiling() + (1L << 36));
+            old.putWithoutHint(
+                StoreState.KEY, new String(state.withCeiling(ceiling.get()).encode(), UTF_8));
+          }
+        };
+    ElectionsConfig busy = config("cli", next).moveFrom(new TestProvider(toOld)).build();
+
+    await(open(busy.asClientOnly()).operations().move(ANN, false, moved -> {}));
+
+    assertThat(stateOf(next).base()).isGreaterThanOrEqualTo(ceiling.get() + (1L << 40));
+  }
+
   @Test
   void aMoveThatWouldExhaustTheTokensIsRefused() {
     close(prepared());
@@ -335,6 +360,14 @@ class MoveTest {
   private void close(Elections node) {
     await(node.closeAsync());
     time.advance(LEASE);
+  }
+
+  private static StoreState stateOf(ManualStore store) {
+    try {
+      return StoreState.decode(store.get(StoreState.KEY));
+    } catch (UnreadableRecordException e) {
+      throw new AssertionError(e);
+    }
   }
 
   private static long token(Elections node) {

@@ -173,7 +173,10 @@ public final class Mover {
         .thenApply(written -> RawStore.version(written) + old.base());
   }
 
-  /* The write fails if a node has raised the ceiling since, so the base is above it. */
+  /*
+   * The write fails if a node has raised the ceiling since, so the base is above it. Then only this
+   * write is repeated: busy nodes can raise the ceiling again during every new survey.
+   */
   private CompletableFuture<Void> passPointOfNoReturn(Call call, long highest, Request request) {
     StoreState state = old.state();
     if (state.isAbandoned()) {
@@ -183,7 +186,11 @@ public final class Mover {
         MoveRules.base(state, highest)
             .orElseThrow(() -> BackendException.refused(MoveMessages.noTokensLeft(highest)));
     return old.change(call, state.leaving(next.state(), base, request.destination))
-        .thenRun(() -> {});
+        .thenCompose(
+            present ->
+                stores.stage() == Stage.PAIRED && old.state().ceiling() > state.ceiling()
+                    ? passPointOfNoReturn(call, highest, request)
+                    : Call.DONE);
   }
 
   /* What looks like an obstacle can be the work of a second command. */

@@ -77,12 +77,13 @@ public final class MoveRules {
   }
 
   /**
-   * The base of the new store; empty if tokens would no longer stay below 2^53.
+   * The base of the new store; empty if tokens would no longer stay below 2^53. The ceiling counts
+   * as a version, because it shows how far the versions have risen since they were read.
    *
    * @param highest the highest version, epoch or incarnation in the old store
    */
   public static OptionalLong base(StoreState old, long highest) {
-    long base = Math.max(old.ceiling(), highest + GAP);
+    long base = Math.max(old.ceiling(), highest) + GAP;
     return base <= HIGHEST_BASE ? OptionalLong.of(base) : OptionalLong.empty();
   }
 
