@@ -29,7 +29,8 @@ import java.util.TreeMap;
  * <p>In every fourth run, the only fault is that the command dies, after another write in each run,
  * and no leader may change. In the others, processes die or pause at every kind of step, messages
  * are lost, late or stale, commands compete, records are created and deleted, and nodes run with
- * old, wrong or premature configurations.
+ * old, wrong or premature configurations. In a third of those, the versions of the old store jump
+ * while the command runs.
  *
  * <p>Nodes of an earlier release campaign only in elections that existed before the move. In a new
  * one they would lead in the old store, which is a documented limit.
@@ -84,6 +85,11 @@ final class MoveSimulation {
       requireEverythingIn(last);
     }
     return checker.violation();
+  }
+
+  /** Whether the versions of the old store jump in the run with this seed. */
+  static boolean hasJump(long seed) {
+    return seed % 4 == 1;
   }
 
   int leaderships() {
@@ -147,6 +153,10 @@ final class MoveSimulation {
   }
 
   private void runCommands(MoveStore from, MoveStore to, RecordKey note) {
+    if (hasJump(seed)) {
+      // After the command has chosen the base, only the ceiling keeps the versions rising.
+      from.jumpAt(key -> from.state().isAbandoned() || scheduler.chance(0.002));
+    }
     startCommand(from, to, (int) (seed / 4 % WRITES_OF_COMMAND));
     for (int round = 0; to.state().phase() != Phase.HOME || !to.state().exists(); round++) {
       if (round == 300 || checker.violation().isPresent()) {

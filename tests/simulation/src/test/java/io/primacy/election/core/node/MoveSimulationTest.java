@@ -12,6 +12,7 @@ import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -120,9 +121,9 @@ class MoveSimulationTest {
   }
 
   @Test
-  @Tag("soak")
   void versionsAboveTheCeilingAreDetected() {
     requireDetected(
+        MoveSimulation::hasJump,
         new MoveSafety() {
           @Override
           public boolean isBelowCeiling(long version, StoreState old) {
@@ -132,8 +133,13 @@ class MoveSimulationTest {
   }
 
   private static void requireDetected(MoveSafety wrong) {
+    requireDetected(seed -> true, wrong);
+  }
+
+  private static void requireDetected(LongPredicate seeds, MoveSafety wrong) {
     Optional<String> found =
         LongStream.rangeClosed(1, SEEDS_FOR_A_MUTANT)
+            .filter(seeds)
             .mapToObj(
                 seed ->
                     new MoveSimulation(seed, wrong).run().map(what -> "seed " + seed + ": " + what))

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -32,11 +33,16 @@ final class MoveStore {
   private static final long[] FIRST_VERSIONS = {0, 0, 500, 7L << 32, 17_000_000_000_000L};
   private static final long[] LEAPS = {1, 1, 1_000_000_000, 1L << 33};
 
+  /** Further than the base of the new store is above the versions that the command has seen. */
+  private static final long JUMP = 1L << 42;
+
   final FaultyStore store;
   private final long first;
   private final long leap;
   private final boolean lists;
   private final Set<RecordKey> keys = new LinkedHashSet<>();
+  private Predicate<RecordKey> jumpsAt = key -> false;
+  private long lastBeforeJump = Long.MAX_VALUE;
 
   MoveStore(SeededScheduler scheduler) {
     this.store = new FaultyStore(scheduler);
@@ -44,6 +50,11 @@ final class MoveStore {
     this.first = FIRST_VERSIONS[scheduler.random.nextInt(FIRST_VERSIONS.length)];
     this.leap = LEAPS[scheduler.random.nextInt(LEAPS.length)];
     this.lists = scheduler.chance(0.3);
+  }
+
+  /** Lets the versions jump once, as in a recovery, at the first write that the test accepts. */
+  void jumpAt(Predicate<RecordKey> write) {
+    jumpsAt = write;
   }
 
   StoreState state() {
@@ -106,9 +117,10 @@ final class MoveStore {
     @Override
     public CompletionStage<WriteOutcome> write(RecordKey key, long expected, byte[] value) {
       keys.add(key);
-      boolean isPossible = expected > first && (expected - first) % leap == 0;
-      long own = expected == 0 ? 0 : isPossible ? (expected - first) / leap : Line.LARGEST_COUNT;
-      CompletionStage<WriteOutcome> answer = backend.write(visible(key), own, value);
+      if (lastBeforeJump == Long.MAX_VALUE && jumpsAt.test(key)) {
+        lastBeforeJump = store.lastVersion();
+      }
+      CompletionStage<WriteOutcome> answer = backend.write(visible(key), own(expected), value);
       sent.accept(key, value);
       return answer.thenApply(this::shown);
     }
@@ -141,7 +153,17 @@ final class MoveStore {
     }
 
     private long shown(long version) {
-      return first + version * leap;
+      return first + version * leap + (version > lastBeforeJump ? JUMP : 0);
+    }
+
+    /** The inverse of {@link #shown(long)}. A version that is never shown matches no record. */
+    private long own(long expected) {
+      if (expected == 0) {
+        return 0;
+      }
+      long afterJump = (expected - first - JUMP) / leap;
+      long version = afterJump > lastBeforeJump ? afterJump : (expected - first) / leap;
+      return version > 0 && shown(version) == expected ? version : Line.LARGEST_COUNT;
     }
 
     private Optional<StoredRecord> shown(Optional<StoredRecord> found) {
