@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** The blocking methods of locks, on real threads. */
+@SuppressWarnings("LockNotBeforeTry") // The tests check each call of lock and unlock by itself.
 class LockAdapterTest {
 
   private static final Timing TIMING = Timing.ofLease(Duration.ofMinutes(2));
@@ -74,7 +75,7 @@ class LockAdapterTest {
       for (int i = 0; i < 20; i++) {
         lock.lockInterruptibly();
         int before = counter;
-        Thread.yield();
+        Thread.sleep(1); // Lets another holder, if there were one, overwrite the counter.
         counter = before + 1;
         lock.unlock();
       }

@@ -85,11 +85,8 @@ class LocksTest {
             "$1",
             "\u20ac".repeat(Locks.LONGEST_TEXT));
     for (int i = 0; i < keys.size(); i++) {
-      result(
-              (i % 2 == 0 ? n1 : n2)
-                  .locks("coins")
-                  .tryLockAsync(Set.of(keys.get(i)), keys.get(i), ZERO))
-          .orElseThrow();
+      Locks coins = (i % 2 == 0 ? n1 : n2).locks("coins");
+      assertThat(result(coins.tryLockAsync(Set.of(keys.get(i)), keys.get(i), ZERO))).isPresent();
     }
 
     Elections n3 = store.elections("n3");

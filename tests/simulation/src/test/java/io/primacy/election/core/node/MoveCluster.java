@@ -53,7 +53,7 @@ final class MoveCluster {
 
   final SeededScheduler scheduler;
   final MoveChecker checker;
-  final List<Process> processes = new ArrayList<>();
+  final List<Instance> processes = new ArrayList<>();
   private final Safety safety;
 
   /** The probability that a process dies, or is paused, right after a write of a move. */
@@ -71,12 +71,12 @@ final class MoveCluster {
         };
   }
 
-  Process start(String name, Stores stores) {
-    return new Process(name, stores, false);
+  Instance start(String name, Stores stores) {
+    return new Instance(name, stores, false);
   }
 
-  Process startCommand(Stores stores) {
-    return new Process("command", stores, true);
+  Instance startCommand(Stores stores) {
+    return new Instance("command", stores, true);
   }
 
   void runFor(long time) {
@@ -102,7 +102,7 @@ final class MoveCluster {
   }
 
   /** A node, or a command of an operator. */
-  final class Process {
+  final class Instance {
 
     final String name;
     final FaultyMachine machine = new FaultyMachine(scheduler, 1);
@@ -113,7 +113,7 @@ final class MoveCluster {
     /** The process dies right after this many further writes; never if it is negative. */
     int writesLeft = -1;
 
-    private Process(String name, Stores stores, boolean isCommand) {
+    private Instance(String name, Stores stores, boolean isCommand) {
       this.name = name;
       ElectionsConfig.Builder builder =
           ElectionsConfig.builder()

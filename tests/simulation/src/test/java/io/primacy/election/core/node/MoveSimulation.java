@@ -8,7 +8,7 @@ import io.primacy.election.Actor;
 import io.primacy.election.Directives.Directive;
 import io.primacy.election.ElectionView;
 import io.primacy.election.Operations;
-import io.primacy.election.core.node.MoveCluster.Process;
+import io.primacy.election.core.node.MoveCluster.Instance;
 import io.primacy.election.core.node.MoveCluster.Stores;
 import io.primacy.election.core.record.StoreState.Phase;
 import io.primacy.election.core.rules.MoveSafety;
@@ -55,9 +55,9 @@ final class MoveSimulation {
   private final boolean hasShards;
   private final List<MoveStore> stores = new ArrayList<>();
   private final List<String> elections = new ArrayList<>(List.of("ledger", "mail", ERASED));
-  private final Map<String, Process> nodes = new TreeMap<>();
+  private final Map<String, Instance> nodes = new TreeMap<>();
   private final Map<String, Stores> configured = new TreeMap<>(); // Restarts use these.
-  private final List<Process> commands = new ArrayList<>();
+  private final List<Instance> commands = new ArrayList<>();
   private final List<RecordKey> deleted = new ArrayList<>();
   private List<RecordKey> counters = new ArrayList<>();
   private boolean hasFaults;
@@ -107,7 +107,7 @@ final class MoveSimulation {
   private void begin(MoveStore store) {
     byte[] list = ("primacy/1\nelection name=" + DORMANT + "\n").getBytes(UTF_8);
     store.store.apply(new RecordKey("lists", "elections"), 0, list);
-    Process early = cluster.start("early", new Stores(store));
+    Instance early = cluster.start("early", new Stores(store));
     early.campaign(DORMANT);
     restartAll(new Stores(store));
     Directive priority = Directive.priority("n2", PRIORITY, ANN, 1);
@@ -126,7 +126,7 @@ final class MoveSimulation {
     counters = new ArrayList<>(List.of(counter()));
     restartAll(new Stores(to, from));
     RecordKey note = writeNote(new Stores(to, from));
-    List<Process> strays = startStrays(from, to);
+    List<Instance> strays = startStrays(from, to);
     cluster.runFor(isCalm ? (hasShards ? 12 : 2) * LEASE : scheduler.delay(LEASE / 2));
 
     int leaderships = checker.grants();
@@ -147,8 +147,8 @@ final class MoveSimulation {
     deleteRecords(to, note);
     cluster.runFor(scheduler.delay(LEASE / 2));
     restartAll(new Stores(to));
-    strays.forEach(Process::kill);
-    List.copyOf(commands).forEach(Process::kill);
+    strays.forEach(Instance::kill);
+    List.copyOf(commands).forEach(Instance::kill);
     return to;
   }
 
@@ -180,7 +180,7 @@ final class MoveSimulation {
 
   /* An operator overrides the check of the nodes if they are dead or strays. */
   private void startCommand(MoveStore from, MoveStore to, int writes) {
-    Process command = cluster.startCommand(new Stores(to, from));
+    Instance command = cluster.startCommand(new Stores(to, from));
     command.writesLeft = writes;
     commands.add(command);
     command
@@ -197,7 +197,7 @@ final class MoveSimulation {
   private void restartAll(Stores next) {
     for (String name : NODES) {
       configured.remove(name);
-      Process before = nodes.get(name);
+      Instance before = nodes.get(name);
       if (before != null && fault(0.3)) {
         before.kill();
       } else if (before != null) {
@@ -210,7 +210,7 @@ final class MoveSimulation {
   }
 
   private void startNode(String name) {
-    Process process = cluster.start(name, configured.get(name));
+    Instance process = cluster.start(name, configured.get(name));
     nodes.put(name, process);
     elections.forEach(process::campaign);
     if (hasShards) {
@@ -227,7 +227,7 @@ final class MoveSimulation {
     return new RecordKey("counters", "c" + scheduler.random.nextInt(Integer.MAX_VALUE));
   }
 
-  private void count(Process process, CountingClient client, List<RecordKey> keys) {
+  private void count(Instance process, CountingClient client, List<RecordKey> keys) {
     process.machine.schedule(
         scheduler.delay(LEASE / 8),
         () -> {
@@ -240,7 +240,7 @@ final class MoveSimulation {
     String name = "late" + elections.size();
     elections.add(name);
     counters.add(counter());
-    for (Process process : nodes.values()) {
+    for (Instance process : nodes.values()) {
       process.machine.schedule(
           scheduler.delay(LEASE / 8),
           () -> {
@@ -254,7 +254,7 @@ final class MoveSimulation {
   /** A record that nobody writes again, so only a late copy could bring it back. */
   private RecordKey writeNote(Stores both) {
     RecordKey key = new RecordKey("notes", "n" + stores.size());
-    Process writer = cluster.start("writer", both);
+    Instance writer = cluster.start("writer", both);
     ElectionBackend backend = writer.openBackend();
     backend.write(key, 0, "once".getBytes(UTF_8)).thenRun(writer::kill);
     cluster.runUntil(writer.machine::isKilled, LEASE);
@@ -286,8 +286,8 @@ final class MoveSimulation {
     return store != stores.get(0) || scheduler.chance(0.5);
   }
 
-  private List<Process> startStrays(MoveStore from, MoveStore to) {
-    List<Process> strays = new ArrayList<>();
+  private List<Instance> startStrays(MoveStore from, MoveStore to) {
+    List<Instance> strays = new ArrayList<>();
     if (fault(0.3)) {
       strays.add(startStray("forgotten", new Stores(from, null, knowsMoves(from))));
     }
@@ -300,8 +300,8 @@ final class MoveSimulation {
     return strays;
   }
 
-  private Process startStray(String name, Stores wrong) {
-    Process stray = cluster.start(name, wrong);
+  private Instance startStray(String name, Stores wrong) {
+    Instance stray = cluster.start(name, wrong);
     FIRST_ELECTIONS.forEach(stray::campaign);
     return stray;
   }
@@ -329,7 +329,7 @@ final class MoveSimulation {
     scheduler.schedule(LEASE / 8, this::disturbRepeatedly);
   }
 
-  private void disturb(Process process, MoveStore store) {
+  private void disturb(Instance process, MoveStore store) {
     switch (scheduler.random.nextInt(6)) {
       case 0 -> process.kill();
       case 1 -> process.machine.pause(scheduler.delay(LEASE));
@@ -357,7 +357,7 @@ final class MoveSimulation {
     setFaults(false);
     cluster.runUntil(() -> !last.store.faults.stalled, 100 * LEASE);
     configured.clear();
-    List.copyOf(cluster.processes).forEach(Process::kill);
+    List.copyOf(cluster.processes).forEach(Instance::kill);
     cluster.runFor(2 * LEASE);
     last.store.delete(new RecordKey("elections", "mail"));
     configured.put("n1", new Stores(last));
