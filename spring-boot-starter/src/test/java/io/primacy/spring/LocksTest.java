@@ -82,7 +82,9 @@ final class LocksTest {
     }
   }
 
+  /* LockRegistry is generic only from Spring Integration 7. Each unlock is a step of the test. */
   @Test
+  @SuppressWarnings({"rawtypes", "LockNotBeforeTry"})
   void theRegistryUnlocksAfterTheTransactionAndKeepsALostLockFromCommitting() {
     try (Instance instance =
         Instance.start(store, "n1", Plain.class, LONG_LEASE, "primacy.lock-registry=true")) {
