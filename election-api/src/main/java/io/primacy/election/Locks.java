@@ -50,8 +50,11 @@ public interface Locks {
       throws InterruptedException;
 
   /**
-   * Like {@link #tryLock}, without blocking. The stage completes on a thread for user code. It
-   * cannot be cancelled: a caller that has lost interest must still close the lock that it gets.
+   * Like {@link #tryLock}, without blocking. The stage completes on a thread for user code.
+   *
+   * <p>If you complete its {@code toCompletableFuture()} first, as {@code cancel} and {@code
+   * orTimeout} do, the request is withdrawn. Cancelling a dependent stage, or giving up in {@code
+   * get}, does not withdraw it: you must still close the lock that it delivers.
    */
   CompletionStage<Optional<HeldLock>> tryLockAsync(Set<String> keys, String owner, Duration wait);
 

@@ -7,6 +7,7 @@ import io.primacy.election.Locks;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.Lock;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -23,7 +24,7 @@ final class TransactionalLocks implements Locks {
 
   TransactionalLocks(Locks locks) {
     this.locks = locks;
-    this.keys = new TransactionalKeys(locks);
+    this.keys = new TransactionalKeys(locks, TransactionalKeys.DEADLOCK_LIMIT);
   }
 
   static boolean isInTransaction() {
@@ -45,7 +46,20 @@ final class TransactionalLocks implements Locks {
   @Override
   public CompletionStage<Optional<HeldLock>> tryLockAsync(
       Set<String> wanted, String owner, Duration wait) {
-    return locks.tryLockAsync(wanted, owner, wait).thenApply(lock -> lock.map(Held::new));
+    CompletableFuture<Optional<HeldLock>> answer =
+        locks.tryLockAsync(wanted, owner, wait).toCompletableFuture();
+    // A stage made by thenApply would neither pass on a cancellation nor release a late lock.
+    CompletableFuture<Optional<HeldLock>> result = new CompletableFuture<>();
+    answer.whenComplete(
+        (lock, failure) -> {
+          if (failure != null) {
+            result.completeExceptionally(failure);
+          } else if (!result.complete(lock.map(Held::new))) {
+            lock.ifPresent(HeldLock::close);
+          }
+        });
+    result.whenComplete((lock, failure) -> answer.cancel(false));
+    return result;
   }
 
   @Override

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Level;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -198,6 +199,35 @@ class LocksTest {
     assertThatThrownBy(() -> result(lock.release())).hasMessageContaining("the release of a lock");
     store.reconnect("n1");
     assertThat(lock(n2, "a").holder().lost()).isEmpty();
+  }
+
+  @Test
+  void aCancelledRequestLeavesTheQueue() {
+    lock(n1, "a");
+    var cancelled = request(n2, Duration.ofDays(1), "a");
+    var timedOut = request(store.elections("n3"), Duration.ofDays(1), "a");
+    time.advance(ofSeconds(1));
+
+    cancelled.cancel(true);
+    timedOut.complete(Optional.empty());
+    time.advance(ofSeconds(1));
+
+    assertThat(result(n1.operations().locks("coins")).keys().get(0).waiters()).isEmpty();
+  }
+
+  @Test
+  void aRequestThatIsCancelledAtAnyStepLeavesNoLock() {
+    boolean wasCancelled = true;
+    for (int steps = 0; wasCancelled; steps++) {
+      var request = request(n1, LEASE, "a", "b");
+      AtomicInteger remaining = new AtomicInteger(steps);
+      time.runUntil(() -> request.isDone() || remaining.getAndDecrement() <= 0, LEASE);
+      wasCancelled = request.cancel(true);
+      if (wasCancelled) {
+        time.advance(ofSeconds(1));
+        result(lock(n2, "a", "b").release());
+      }
+    }
   }
 
   @Test

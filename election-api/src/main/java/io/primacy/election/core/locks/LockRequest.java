@@ -219,6 +219,13 @@ final class LockRequest {
     }
   }
 
+  /** The caller has lost interest. If the lock was granted already, its delivery releases it. */
+  void cancelIfWaiting() {
+    if (isWaiting()) {
+      cancel();
+    }
+  }
+
   /** The caller was interrupted, and has not received the lock even if it was granted. */
   void cancel() {
     if (reply != null) {

@@ -78,7 +78,27 @@ final class LockSet implements Locks {
   @Override
   public CompletionStage<Optional<HeldLock>> tryLockAsync(
       Set<String> keys, String owner, Duration wait) {
-    return submit(request(keys, owner, wait), scope.context().callbacks());
+    LockRequest request = request(keys, owner, wait);
+    CompletableFuture<Optional<HeldLock>> answer =
+        submit(request, scope.context().callbacks()).toCompletableFuture();
+    // The caller can complete this one first, for example by cancelling it. A lock has no
+    // time-to-live, so one that nobody receives would be held forever.
+    CompletableFuture<Optional<HeldLock>> result = new CompletableFuture<>();
+    answer.whenComplete(
+        (lock, failure) -> {
+          if (failure != null) {
+            result.completeExceptionally(failure);
+          } else if (!result.complete(lock)) {
+            lock.ifPresent(HeldLock::close);
+          }
+        });
+    result.whenComplete(
+        (lock, failure) -> {
+          if (!answer.isDone()) {
+            scope.context().loop().execute(request::cancelIfWaiting);
+          }
+        });
+    return result;
   }
 
   @Override
