@@ -9,7 +9,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
 import javax.sql.DataSource;
 
 /**
@@ -31,17 +30,21 @@ public final class LockFence {
   /** Forgetting a row only costs a query. */
   private static final int MOST_REMEMBERED = 10_000;
 
+  /** How much longer than the patience an entry may take before other threads stop waiting. */
+  private static final Duration SLOW_ENTRY = Duration.ofSeconds(2);
+
   private record Own(long generation, FenceEntry entry) {}
 
   private final LockRows rows;
-  private final ReentrantLock entering = new ReentrantLock();
+  private final EntryTurn turn;
 
-  /* Both by the name of the row, and changed under the lock above. */
+  /* Both by the name of the row, and changed only during a turn. */
   private final Map<String, Long> shutOut = new ConcurrentHashMap<>();
   private final Map<String, Own> entries = new ConcurrentHashMap<>();
 
   private LockFence(LockRows rows) {
     this.rows = rows;
+    this.turn = new EntryTurn(rows.patience().plus(SLOW_ENTRY));
   }
 
   /**
@@ -74,6 +77,8 @@ public final class LockFence {
    * open transactions of each such node as {@link JdbcFence#enter} does.
    *
    * @throws StaleTokenException if the lock has ended, or its holder has been shut out
+   * @throws java.sql.SQLTransientException if another thread has been entering for more than the
+   *     patience plus 2 s. Return your connection to the pool, if you hold one, and try again
    */
   public LockEntry enter(HeldLock lock) throws SQLException, StaleTokenException {
     LockHolder holder = lock.holder();
@@ -84,7 +89,7 @@ public final class LockFence {
     if (own != null && own.generation() == holder.generation() && hasShutOutAll(holder)) {
       return new LockEntry(lock, own.entry());
     }
-    entering.lock();
+    turn.take();
     try {
       shutOutFormerHolders(holder);
       return new LockEntry(lock, ownEntry(holder));
@@ -92,7 +97,7 @@ public final class LockFence {
       lock.pin().ifPresent(HeldLock.Pin::abandon); // So the node goes on with a new generation.
       throw LockEntry.refused(lock, e);
     } finally {
-      entering.unlock();
+      turn.end();
     }
   }
 

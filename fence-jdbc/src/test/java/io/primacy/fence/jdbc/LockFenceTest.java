@@ -4,6 +4,7 @@ import static io.primacy.fence.jdbc.Ledger.token;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.primacy.election.Elections;
 import io.primacy.election.HeldLock;
@@ -17,6 +18,7 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLTransientException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -27,6 +29,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AutoClose;
@@ -177,6 +180,41 @@ class LockFenceTest {
 
     assertThatThrownBy(() -> fence1.enter(unaware(old.holder())))
         .isInstanceOf(StaleTokenException.class);
+  }
+
+  @Test
+  void otherThreadsStopWaitingForAnEntryThatGetsNoConnection() throws Exception {
+    assumeTrue(isPostgres(), "The database plays no part in this.");
+    CompletableFuture<Void> asked = new CompletableFuture<>();
+    CompletableFuture<Void> returned = new CompletableFuture<>();
+    DataSource exhausted =
+        proxy(
+            DataSource.class,
+            (self, method, arguments) -> {
+              asked.complete(null);
+              returned.join();
+              return method.invoke(source(url()), arguments);
+            });
+    LockFence fence = LockFence.of(exhausted).withPatience(Duration.ofMillis(1));
+    HeldLock first = lock(n1, "a");
+    HeldLock second = lock(n1, "b");
+    FutureTask<LockEntry> entering = new FutureTask<>(() -> fence.enter(first));
+    new Thread(entering).start();
+    asked.join();
+
+    try {
+      assertThatThrownBy(() -> fence.enter(second)).isInstanceOf(SQLTransientException.class);
+      // A thread that comes later does not wait at all, so it cannot notice an interrupt.
+      Thread.currentThread().interrupt();
+      assertThatThrownBy(() -> fence.enter(second)).isInstanceOf(SQLTransientException.class);
+    } finally {
+      Thread.interrupted();
+      returned.complete(null);
+    }
+
+    entering.get().transact(writes("first"));
+    fence.enter(second).transact(writes("second"));
+    assertThat(ledger.lines()).containsExactly("1 first", "1 second");
   }
 
   @Test
