@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.dao.PessimisticLockingFailureException;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -112,6 +113,41 @@ final class LocksTest {
                       }))
           .hasMessageContaining("was lost");
       assertThatIllegalArgumentException().isThrownBy(() -> registry.obtain(17));
+    }
+  }
+
+  @Test
+  void aCancelledRequestLeavesNoLock() {
+    try (Instance instance = Instance.start(store, "n1", Plain.class, LONG_LEASE)) {
+      Locks coins = coins(instance);
+      HeldLock first = lock(coins);
+      coins.tryLockAsync(Set.of("a"), "flow", ofMinutes(1)).toCompletableFuture().cancel(true);
+      first.close();
+
+      lock(coins).close();
+    }
+  }
+
+  @Test
+  void aTransactionThatStillHoldsAnUnlockedKeyDoesNotWaitForever() {
+    try (Elections elections = store.elections("n1");
+        HeldLock other = lock(elections.locks("coins"))) {
+      TransactionalKeys keys =
+          new TransactionalKeys(elections.locks("coins"), Duration.ofMillis(1));
+      Lock busy = keys.of(other.keys().iterator().next());
+      Lock unlocked = keys.of("b");
+      inMemory.executeWithoutResult(
+          status -> {
+            unlocked.lock();
+            unlocked.unlock();
+
+            assertThatThrownBy(busy::lockInterruptibly)
+                .isInstanceOf(CannotAcquireLockException.class);
+            Thread.currentThread().interrupt();
+            assertThatThrownBy(busy::lock).hasMessageContaining("may be a deadlock");
+            assertThat(Thread.interrupted()).isTrue();
+          });
+      assertThat(isFreeForAnotherThread(unlocked)).isTrue();
     }
   }
 
