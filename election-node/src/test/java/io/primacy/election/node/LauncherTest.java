@@ -100,6 +100,7 @@ class LauncherTest {
   @CsvSource({
     "demo, -Donly.store=zookeeper -Dwith.server.zookeeper -pl lab",
     "demo --backend mysql, -Donly.store=mysql -Dwith.server.mysql -pl lab",
+    "demo --move-to postgres, -Dwith.server.postgres -Dwith.server.mysql -pl lab",
     "torture --backend=raft --json, -Donly.store=raft -Dwith.server.raft -pl lab",
     "demo --backend zokeeper, -Donly.store=zookeeper -Dwith.server.zookeeper -pl lab",
     "flows, -Donly.store=postgres -Dwith.server.postgres -pl lab",
