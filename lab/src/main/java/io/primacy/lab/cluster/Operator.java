@@ -85,13 +85,17 @@ public final class Operator {
     }
     int exitCode = result.path("exitCode").asInt();
     String output = result.path("output").asText().strip();
-    String lastLine = output.lines().reduce("", (a, b) -> b);
-    timeline.add(at -> new Timeline.CommandEnded(at, started, exitCode, lastLine));
+    timeline.add(at -> new Timeline.CommandEnded(at, started, exitCode, resultIn(output)));
     if (exitCode != ExitCode.OK) {
       throw new ClusterException(
           "'" + command + "' ended with exit code " + exitCode + ": " + output);
     }
     return output;
+  }
+
+  /** The last line, except after a move, whose result is followed by a paragraph of advice. */
+  private static String resultIn(String output) {
+    return output.lines().reduce("", (kept, line) -> kept.startsWith("Moved.") ? kept : line);
   }
 
   /**

@@ -46,7 +46,7 @@ public final class Timeline {
   /**
    * A command of the operator ended.
    *
-   * @param output its last line
+   * @param output the line with its result
    */
   public record CommandEnded(Duration at, CommandStarted command, int exitCode, String output)
       implements Event {}
