@@ -20,7 +20,9 @@ record DemoResult(
     Duration duration) {
 
   boolean held() {
-    return scenarios.stream().allMatch(ScenarioResult::held)
+    List<Scenario> played = scenarios.stream().map(ScenarioResult::scenario).toList();
+    return (played.equals(Scenario.FAULTS) || played.equals(Scenario.OF_A_MOVE))
+        && scenarios.stream().allMatch(ScenarioResult::held)
         && ledger.stream().allMatch(Check::held);
   }
 }
