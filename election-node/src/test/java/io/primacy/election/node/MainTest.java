@@ -120,7 +120,7 @@ class MainTest {
     String sentence =
         "The store (zookeeper) cannot be used: Request 'read /primacy/default/sessions/n1' failed: ";
     assertThat(answer.err()).startsWith(sentence);
-    String advice = "can be reached. Also check the settings election.zookeeper.*.\n";
+    String advice = "running and reachable. Also check the settings election.zookeeper.*.\n";
     assertThat(answer.err()).endsWith(advice);
     assertTrue(System.nanoTime() - before < 8_000_000_000L);
   }
