@@ -69,7 +69,10 @@ public record ExecConfig(
   /** Removes Primacy's passwords from a program's environment. */
   public void withholdSecrets(Map<String, String> environment) {
     if (!passSecrets) {
-      environment.keySet().removeAll(SECRETS);
+      // The same names with FROM_ hold the passwords for the old store of a move.
+      environment
+          .keySet()
+          .removeIf(name -> SECRETS.contains(name.replaceFirst("^PRIMACY_FROM_", "PRIMACY_")));
     }
   }
 

@@ -50,6 +50,10 @@ class ExecConfigTest {
             "PRIMACY_DATABASE_PASSWORD", "a",
             "PRIMACY_KEYSTORE_PASSWORD", "b",
             "PRIMACY_ZOOKEEPER_AUTH", "c",
+            "PRIMACY_FROM_PASSWORD", "f",
+            "PRIMACY_FROM_DATABASE_PASSWORD", "g",
+            "PRIMACY_FROM_KEYSTORE_PASSWORD", "h",
+            "PRIMACY_FROM_ZOOKEEPER_AUTH", "i",
             "PRIMACY_REGION", "d",
             "PGPASSWORD", "e");
     Map<String, String> some = new HashMap<>(all);
