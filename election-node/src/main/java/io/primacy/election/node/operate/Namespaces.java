@@ -50,13 +50,13 @@ record Namespaces(CommandConfig config, Duration limit, Optional<StoreContents> 
 
   /**
    * Opens the only namespace, or the default one if the store rejects all reads until it is
-   * recovered.
+   * recovered. A store of a move may reject them too, or may have lost all its elections.
    */
   static OperatorSession openForRecovery(CommandConfig config, Duration wait) {
     Optional<StoreContents> contents = Optional.empty();
     if (!config.hasNamespace()) {
       try (StoreListing listing = new StoreListing(config)) {
-        contents = listing.readUnlessSuspect(wait);
+        contents = listing.readUnlessSuspect(wait).filter(found -> !found.containsOnlyMove());
       }
     }
     return contents.isEmpty()

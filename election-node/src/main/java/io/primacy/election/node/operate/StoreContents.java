@@ -69,6 +69,11 @@ final class StoreContents {
     return !names(namespace, MOVES).isEmpty();
   }
 
+  /** Whether the store has taken part in a move, and has no elections besides those of the move. */
+  boolean containsOnlyMove() {
+    return !withRecords(MOVES).isEmpty() && namespaces().stream().allMatch(this::tookPartInMove);
+  }
+
   /** The namespaces in which a lock was ever requested, in alphabetical order. */
   List<String> namespacesWithLocks() {
     return withRecords(LOCKS);

@@ -142,6 +142,16 @@ class MoveCommandTest {
         .containsExactlyInAnyOrder("new/elections/a", "new/elections/b");
   }
 
+  @Test
+  void aStoreWithNothingButAMoveCanBeAcceptedWithoutANamespace() {
+    assertThat(new StoreContents(Set.of("new/moves/store")).containsOnlyMove()).isTrue();
+    assertThat(new StoreContents(Set.of("a/moves/store", "a/elections/x")).containsOnlyMove())
+        .isTrue();
+    assertThat(new StoreContents(Set.of("a/moves/store", "b/elections/x")).containsOnlyMove())
+        .isFalse();
+    assertThat(new StoreContents(Set.of()).containsOnlyMove()).isFalse();
+  }
+
   private void expect(int code, String text, String... command) {
     Answer answer = answer(command);
     assertThat(text(answer)).contains(text);
