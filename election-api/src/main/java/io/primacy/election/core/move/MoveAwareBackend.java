@@ -8,7 +8,6 @@ import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.EventLoop;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.function.Function;
 
 /** The one store that the core sees, wherever the records are at present. */
@@ -46,17 +45,8 @@ public sealed interface MoveAwareBackend extends ElectionBackend
       Function<ElectionsConfig, ElectionBackend> opener) {
     // Only a move names its stores, and a service that never moves should not pay for that.
     return new TrackedStore(
-        new RawStore(opener.apply(config), config.namespace(), () -> describe(config)), context);
-  }
-
-  private static String describe(ElectionsConfig config) {
-    String servers = String.join(",", new TreeSet<>(config.provider().servers(config.settings())));
-    return config.provider().name()
-        + " ("
-        + (servers.isEmpty() ? "" : servers + ", ")
-        + "namespace "
-        + config.namespace()
-        + ")";
+        new RawStore(opener.apply(config), config.namespace(), () -> StoreDescription.of(config)),
+        context);
   }
 
   /** See {@link io.primacy.election.Elections#originalNamespace}. */

@@ -1,0 +1,43 @@
+package io.primacy.election.core.move;
+
+import io.primacy.election.ElectionsConfig;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Names a store for people. The text goes to logs and into the other store, so it has no secret.
+ */
+final class StoreDescription {
+
+  /** Only plain hosts and a database name, because any other part of a URL can hold a secret. */
+  private static final Pattern PLAIN_URL =
+      Pattern.compile("[\\w:-]+//([\\w.:,\\[\\]-]+(?:/[\\w.-]*)?)(?:\\?[^@]*)?");
+
+  private StoreDescription() {}
+
+  static String of(ElectionsConfig config) {
+    String servers = String.join(",", new TreeSet<>(config.provider().servers(config.settings())));
+    Optional<String> address =
+        servers.isEmpty() ? url(config).flatMap(StoreDescription::addressIn) : Optional.of(servers);
+    return "%s (%snamespace %s)"
+        .formatted(
+            config.provider().name(),
+            address.map(text -> text + ", ").orElse(""),
+            config.namespace());
+  }
+
+  /* A database has no servers that vote, so only its URL tells it from another one. */
+  private static Optional<String> url(ElectionsConfig config) {
+    return config.provider().settings().stream()
+        .filter(setting -> setting.name().equals("url") && !setting.isSecret())
+        .findFirst()
+        .flatMap(setting -> config.settings().find(setting).map(String::valueOf));
+  }
+
+  static Optional<String> addressIn(String url) {
+    Matcher parts = PLAIN_URL.matcher(url);
+    return parts.matches() ? Optional.of(parts.group(1)) : Optional.empty();
+  }
+}
