@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.primacy.election.Directives.Directive;
 import io.primacy.election.core.record.MoveMark;
+import io.primacy.election.core.record.RecoveryRecord;
 import io.primacy.election.core.record.StoreState;
 import io.primacy.election.core.record.UnreadableRecordException;
 import io.primacy.election.spi.BackendException;
@@ -29,6 +30,8 @@ class MoveTest {
   private static final Actor ANN = new Actor("ann", "CHG-17");
   private static final RecordKey LEDGER = new RecordKey("elections", "ledger");
   private static final Duration LEASE = Duration.ofSeconds(4);
+  private static final String RECOVERED =
+      new String(RecoveryRecord.encode(new LastRecovery(1, "restored", "accepted", 1)), UTF_8);
 
   private final VirtualTime time = VirtualTime.seeded(1);
   private final ManualStore old = new ManualStore();
@@ -203,6 +206,57 @@ class MoveTest {
 
     assertThatThrownBy(() -> await(back.move(ANN, true, moved -> {})))
         .hasMessageContaining("is or was in use");
+  }
+
+  @Test
+  void aRestoredOldStoreDoesNotGetASecondLeader() {
+    Elections n1 = prepared();
+    move(false);
+    // Like a backup from before the first step, this store has elections and knows of no move.
+    ManualStore restored = new ManualStore();
+    close(campaign(config("n2", restored)));
+
+    Elections n2 = campaign(config("n2", next).moveFrom(provider(restored)));
+    time.advance(LEASE.multipliedBy(3));
+
+    assertThat(n1.election("ledger").leadership()).isPresent();
+    assertThat(n2.election("ledger").leadership()).isEmpty();
+    assertThat(n2.session().refusal().orElseThrow()).contains("remove election.move-from");
+  }
+
+  @Test
+  void recordsThatTheNewStoreHasLostAreCopiedAgainFromTheirMarks() {
+    loseLedgerAndEndOfMoveInNewStore();
+    assertThatThrownBy(() -> move(true)).hasMessageContaining("run 'primacy accept --force'");
+    next.put(RecoveryRecord.KEY, RECOVERED);
+
+    move(false);
+
+    assertThat(await(command().election("ledger")).directives().priority("n2", 0)).isEqualTo(7);
+  }
+
+  @Test
+  void aRecordThatWasDeletedInTheNewStoreStaysDeleted() {
+    // This recovery took place before the move, and only its record has come along.
+    old.put(RecoveryRecord.KEY, RECOVERED);
+    loseLedgerAndEndOfMoveInNewStore();
+    // Neither store has seen the end of the move, so nothing shows that writes were lost.
+    String left = new String(old.get(StoreState.KEY).value(), UTF_8);
+    old.put(StoreState.KEY, left.replace("phase=left", "phase=leaving"));
+
+    move(true);
+
+    assertThat(next.contains(LEDGER)).isFalse();
+  }
+
+  private void loseLedgerAndEndOfMoveInNewStore() {
+    Elections n1 = prepared();
+    await(n1.operations().set("ledger", Directive.priority("n2", 7, ANN, 1)));
+    close(n1);
+    String reserved = new String(next.get(StoreState.KEY).value(), UTF_8);
+    move(false);
+    next.deleteWithoutHint(LEDGER);
+    next.putWithoutHint(StoreState.KEY, reserved);
   }
 
   @Test

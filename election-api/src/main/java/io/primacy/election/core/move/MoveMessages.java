@@ -72,6 +72,14 @@ final class MoveMessages {
               + newStore
               + ", is or was in use, or is reserved for other elections. Check that the two stores"
               + " are not swapped, and move into an unused namespace.";
+      case CAME_FROM_ELSEWHERE ->
+          "The new store, "
+              + newStore
+              + ", has already received elections, but "
+              + oldStore
+              + " knows nothing of that move: it is another store, or was restored from an earlier"
+              + " backup. If the elections in the new store are the right ones, remove"
+              + " election.move-from. Otherwise, move into an unused namespace.";
       default ->
           "The state of the move from "
               + oldStore
@@ -88,11 +96,10 @@ final class MoveMessages {
         + " election.move-from if there is nothing to move.";
   }
 
-  static String oldStoreFails(
-      Throwable cause, String oldStore, boolean hasArrived, StoreState next) {
+  static String oldStoreFails(Throwable cause, String oldStore, StoreState next) {
     String why = RecordUpdate.withoutFullStop(StoreFailures.why(cause));
     return (why.contains(oldStore) ? why : "The old store, " + oldStore + ", fails: " + why)
-        + (hasArrived
+        + (next.hasReceivedElections()
             ? ". The new store has received the elections of "
                 + other(next)
                 + ": if these are the right ones, remove election.move-from."
@@ -157,6 +164,14 @@ final class MoveMessages {
         + key
         + ". Stop the process that uses this store without election.move-from, and move into an"
         + " unused namespace.";
+  }
+
+  static String newStoreLostWrites(String newStore) {
+    return "The move was already complete, but "
+        + newStore
+        + " no longer knows that, so it has lost writes. Stop all nodes, run 'primacy accept"
+        + " --force' for that store, and run this command again. If that kind of store has no"
+        + " recovery, treat it as lost.";
   }
 
   static String noTokensLeft(long highest) {

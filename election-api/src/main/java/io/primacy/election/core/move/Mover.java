@@ -9,6 +9,7 @@ import io.primacy.election.Operations;
 import io.primacy.election.StoreMove;
 import io.primacy.election.core.record.KeyList;
 import io.primacy.election.core.record.MoveMark;
+import io.primacy.election.core.record.RecoveryRecord;
 import io.primacy.election.core.record.StoreState;
 import io.primacy.election.core.rules.MoveRules;
 import io.primacy.election.core.rules.MoveRules.Stage;
@@ -17,6 +18,7 @@ import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -209,11 +211,55 @@ public final class Mover {
     return listedKeys(this::close)
         .thenCompose(
             listed ->
-                withAllOthers(listed)
-                    .thenCompose(
-                        all -> walk(all, progress, (call, key) -> move(call, key, listed))))
+                attempt(this::wasNewStoreRecovered)
+                    .thenCompose(hasLostWrites -> moveAll(listed, hasLostWrites, progress)))
         .thenCompose(
             moved -> attempt(call -> next.change(call, reserved.home(old.state().ceiling()))));
+  }
+
+  /* The lost writes can include placeholders, and then no mark has anything left to fill. */
+  private CompletableFuture<?> moveAll(
+      Set<RecordKey> listed, boolean hasLostWrites, IntConsumer progress) {
+    Step<Optional<StoredRecord>> step =
+        (call, key) ->
+            move(call, key, listed)
+                .thenCompose(
+                    moved ->
+                        moved.isEmpty() && hasLostWrites
+                            ? stores.transfer().copyAgain(call, key)
+                            : completedFuture(moved));
+    return withAllOthers(listed).thenCompose(all -> walk(all, progress, step));
+  }
+
+  /*
+   * The old store is marked as left only after the new one has become the home. If the new one says
+   * otherwise later, it has lost writes, and would grant tokens again unless it was recovered.
+   */
+  private CompletableFuture<Boolean> wasNewStoreRecovered(Call call) {
+    boolean wasComplete = old.state().phase() == StoreState.Phase.LEFT;
+    return next.confirm(call)
+        .thenCombine(
+            hasNewStoreOwnRecovery(call),
+            (state, wasRecovered) -> {
+              if (wasComplete && state.phase() == StoreState.Phase.ARRIVING && !wasRecovered) {
+                throw BackendException.refused(MoveMessages.newStoreLostWrites(stores.nextStore()));
+              }
+              return wasRecovered;
+            });
+  }
+
+  /** Whether the new store has a record of a recovery that did not come from the old store. */
+  private CompletableFuture<Boolean> hasNewStoreOwnRecovery(Call call) {
+    return next.raw()
+        .readLatest(call, RecoveryRecord.KEY)
+        .thenCombine(
+            old.raw().readLatest(call, RecoveryRecord.KEY),
+            (inNext, inOld) -> {
+              byte[] ofOld = last(inOld).map(StoredRecord::value).orElse(new byte[0]);
+              return MoveMark.recordIn(inNext)
+                  .filter(recovery -> !Arrays.equals(recovery.value(), ofOld))
+                  .isPresent();
+            });
   }
 
   private CompletableFuture<KeyList> close(Call call, RecordKey list) {

@@ -7,7 +7,6 @@ import io.primacy.election.StoreStatus;
 import io.primacy.election.core.record.KeyList;
 import io.primacy.election.core.record.MoveMark;
 import io.primacy.election.core.record.StoreState;
-import io.primacy.election.core.record.StoreState.Phase;
 import io.primacy.election.core.rules.MoveRules;
 import io.primacy.election.core.rules.MoveRules.Stage;
 import io.primacy.election.spi.BackendException;
@@ -240,8 +239,9 @@ final class MovingBackend implements MoveAwareBackend {
       return call.join(starting.run(() -> readStates(writes)))
           .thenCompose(read -> start(call, writes));
     }
-    return old.state().phase() == Phase.ARRIVING
-        ? failedFuture(stores.refusal(Stage.OLD_STORE_IS_RESERVED))
+    Stage stage = stores.stage();
+    return stage == Stage.OLD_STORE_IS_RESERVED || stage == Stage.CAME_FROM_ELSEWHERE
+        ? failedFuture(stores.refusal(stage))
         : Call.DONE;
   }
 
@@ -268,10 +268,8 @@ final class MovingBackend implements MoveAwareBackend {
 
   /* Only the old store can prove that the elections in the new one came from there. */
   private void failToStart(Throwable failure) {
-    StoreState state = next.state();
-    boolean hasArrived = state.phase() == Phase.HOME && !state.from().isEmpty();
     String message =
-        MoveMessages.oldStoreFails(Call.cause(failure), stores.oldStore(), hasArrived, state);
+        MoveMessages.oldStoreFails(Call.cause(failure), stores.oldStore(), next.state());
     throw Call.isRefusal(failure)
         ? BackendException.refused(message)
         : new BackendException(message);

@@ -66,6 +66,30 @@ record RecordTransfer(RawStore old, RawStore next, MoveContext context) {
         .thenCompose(found -> fill(call, key, mark, found));
   }
 
+  /**
+   * Copies the content of a forwarding mark again, unless the new store has the record. This is
+   * only for a new store that has lost writes, because it would also revive a deleted record.
+   */
+  CompletableFuture<Optional<StoredRecord>> copyAgain(Call call, RecordKey key) {
+    return old.readLatest(call, key)
+        .thenApply(found -> MoveMark.forwardingIn(found).filter(mark -> mark.content().length > 0))
+        .thenCompose(
+            mark ->
+                mark.isPresent()
+                    ? create(call, key, 0, mark.get().content())
+                    : completedFuture(Optional.empty()));
+  }
+
+  private CompletableFuture<Optional<StoredRecord>> create(
+      Call call, RecordKey key, long version, byte[] content) {
+    return next.put(call, key, version, content)
+        .thenCompose(
+            present ->
+                MoveMark.recordIn(present).isPresent()
+                    ? completedFuture(present)
+                    : create(call, key, RawStore.version(present), content));
+  }
+
   /* A recovery of the store changes the version of the placeholder, so this may take two writes. */
   private CompletableFuture<Optional<StoredRecord>> fill(
       Call call, RecordKey key, MoveMark mark, Optional<StoredRecord> found) {

@@ -1,7 +1,6 @@
 package io.primacy.election.core.move;
 
 import static java.util.Objects.requireNonNull;
-
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 

@@ -69,6 +69,11 @@ public record StoreState(
     return phase == Phase.LEAVING || phase == Phase.LEFT;
   }
 
+  /** Whether a move into this store is complete, and the elections are still here. */
+  public boolean hasReceivedElections() {
+    return phase == Phase.HOME && !from.isEmpty();
+  }
+
   public StoreState withCeiling(long higher) {
     return new StoreState(version, id, phase, origin, base, higher, from, to, otherStore);
   }

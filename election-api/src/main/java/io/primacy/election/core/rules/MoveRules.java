@@ -40,7 +40,12 @@ public final class MoveRules {
     /** The elections have left the old store for a third one. */
     WENT_ELSEWHERE,
     /** The new store has or had other elections, or is reserved for them. */
-    NEW_STORE_IS_TAKEN
+    NEW_STORE_IS_TAKEN,
+    /**
+     * The new store has received elections, but the old one knows nothing of that move. It may have
+     * been restored from an earlier backup, so nobody may lead there.
+     */
+    CAME_FROM_ELSEWHERE
   }
 
   public static Stage stage(StoreState old, StoreState next, MoveSafety safety) {
@@ -54,7 +59,7 @@ public final class MoveRules {
       return Stage.UNPAIRED;
     }
     if (!old.exists() || !next.from().equals(old.id())) {
-      return Stage.NEW_STORE_IS_TAKEN;
+      return next.hasReceivedElections() ? Stage.CAME_FROM_ELSEWHERE : Stage.NEW_STORE_IS_TAKEN;
     }
     if (next.phase() != Phase.ARRIVING) {
       return Stage.ARRIVED;
