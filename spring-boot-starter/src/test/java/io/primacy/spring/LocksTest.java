@@ -34,6 +34,8 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.support.TransactionTemplate;
 
+// LockRegistry is generic only from Spring Integration 7, and each unlock is a step of a test.
+@SuppressWarnings({"rawtypes", "LockNotBeforeTry"})
 final class LocksTest {
 
   private static final String LONG_LEASE = "primacy.election.timing.lease=2m";
@@ -83,9 +85,7 @@ final class LocksTest {
     }
   }
 
-  /* LockRegistry is generic only from Spring Integration 7. Each unlock is a step of the test. */
   @Test
-  @SuppressWarnings({"rawtypes", "LockNotBeforeTry"})
   void theRegistryUnlocksAfterTheTransactionAndKeepsALostLockFromCommitting() {
     try (Instance instance =
         Instance.start(store, "n1", Plain.class, LONG_LEASE, "primacy.lock-registry=true")) {

@@ -146,7 +146,8 @@ class KitTest {
     assertThat(json).contains("Complete history: " + kept);
     assertThat(json).contains("both led for");
     assertTrue(
-        Pattern.compile("answered \\d+ of \\d+ calls .* \\d+ ms at most").matcher(json).find(), json);
+        Pattern.compile("answered \\d+ of \\d+ calls .* \\d+ ms at most").matcher(json).find(),
+        json);
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.primacy.voters;
 
-
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.tck.wire.PowerLoss;
