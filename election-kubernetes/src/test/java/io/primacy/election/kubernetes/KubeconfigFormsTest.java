@@ -24,7 +24,9 @@ import java.util.Map;
 import java.util.concurrent.CompletionException;
 import javax.net.ServerSocketFactory;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -114,16 +116,25 @@ final class KubeconfigFormsTest {
       String leases = "/apis/coordination.k8s.io/v1/namespaces/" + namespace + "/leases";
       server.require("POST", leases, new String(lease, UTF_8));
     }
+  }
+
+  /* Stores with the same proxy share an HTTP client, which could reuse an earlier test's tunnel. */
+  @BeforeEach
+  void startProxies() throws Exception {
     proxy = new ForwardProxy(ServerSocketFactory.getDefault(), server.port());
     KubernetesTls own = new KubernetesTls("", content("ca.crt"), content("tls.key"));
     tlsProxy = new ForwardProxy(own.context().getServerSocketFactory(), server.port());
   }
 
+  @AfterEach
+  void stopProxies() throws IOException {
+    proxy.close();
+    tlsProxy.close();
+  }
+
   @AfterAll
   static void stop() throws IOException {
     processes.close();
-    proxy.close();
-    tlsProxy.close();
   }
 
   private static String content(String file) throws IOException {
