@@ -55,7 +55,7 @@ record RawStore(ElectionBackend backend, String namespace, Supplier<String> desc
                     : CompletableFuture.completedFuture(answered(outcome)));
   }
 
-  /** Writes, and completes with what the store contains afterwards, whoever wrote that. */
+  /** Writes, and completes with the resulting record, even if another process wrote it. */
   CompletableFuture<Optional<StoredRecord>> put(
       Call call, RecordKey key, long expected, byte[] value) {
     return write(call, key, expected, value)

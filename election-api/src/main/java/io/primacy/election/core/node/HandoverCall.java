@@ -54,7 +54,7 @@ final class HandoverCall implements RecordClient.Listener<ElectionRecord> {
   /**
    * Starts a call. One of the two consumers is called.
    *
-   * @param leader the only node that may be asked; empty to ask whoever leads
+   * @param leader the only node that may be asked; empty to ask the current leader
    */
   static void start(
       RecordKey key,
