@@ -72,6 +72,15 @@ final class AdvisoryLock {
   /** Takes the lock exclusively. */
   static final String TAKE = "pg_advisory_xact_lock" + KEY;
 
+  /* A second lock, which a new leader holds from terminating connections until it has entered. */
+  private static final String FORCE_KEY = "(f.tableoid::int4, -f.lock_id)";
+
+  /** Shows that a new leader is terminating connections, unless a stranger has taken that lock. */
+  static final String ANNOUNCE_FORCE = "pg_try_advisory_xact_lock" + FORCE_KEY;
+
+  /** Waits for the end of the transaction that has executed {@link #ANNOUNCE_FORCE}. */
+  static final String AWAIT_FORCE = "pg_advisory_xact_lock_shared" + FORCE_KEY;
+
   /** The processes that hold the lock and take part in the election. */
   static final String HOLDERS = PROCESSES + " and l.granted and " + TAKES_PART;
 

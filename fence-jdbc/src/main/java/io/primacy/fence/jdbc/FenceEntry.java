@@ -297,11 +297,12 @@ public final class FenceEntry {
 
   /*
    * Runs a query, on a new connection only if the failed one is closed. Otherwise an exhausted pool
-   * would block until its timeout.
+   * would block until its timeout. A new leader may have closed it, and still be entering.
    */
   private <T> T ask(Connection failed, Query<T> query) throws SQLException {
     if (failed.isClosed()) {
       try (Connection another = source.getConnection()) {
+        FenceTables.of(another).awaitForcedEntry(another, election, row, JdbcFence.SETTLING);
         return query.ask(another);
       }
     }

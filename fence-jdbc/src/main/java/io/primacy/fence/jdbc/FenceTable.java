@@ -132,6 +132,14 @@ interface FenceTable {
       throws SQLException, StaleTokenException;
 
   /**
+   * Waits at most about this long for an {@link #enterByForce} that is under way. It terminates
+   * connections before it changes the row, so until it ends, the row does not show why they are
+   * gone.
+   */
+  void awaitForcedEntry(Connection connection, String election, Row mine, Duration wait)
+      throws SQLException;
+
+  /**
    * After the row is written, waits for the work of former leaders that has {@linkplain
    * #canLoseGuard lost its guard}, and then terminates its connections.
    *

@@ -40,7 +40,7 @@ public final class JdbcFence {
   public static final Duration PATIENCE = Duration.ofSeconds(1);
 
   /* Terminated transactions release their locks immediately; this is a margin for a busy server. */
-  private static final Duration SETTLING = Duration.ofSeconds(4);
+  static final Duration SETTLING = Duration.ofSeconds(4);
 
   private final DataSource source;
   private final String election;

@@ -56,11 +56,7 @@ final class MysqlHolders {
 
   /** Waits until a connection has released its lock or is gone, at most about this long. */
   void await(Holder holder, Duration wait) throws SQLException {
-    session.run(
-        "do if(get_lock(?, ?), release_lock(?), 0)",
-        holder.lock,
-        MysqlSession.seconds(wait),
-        holder.lock);
+    MysqlSession.awaitLock(session.connection(), holder.lock, wait);
   }
 
   /**

@@ -45,6 +45,14 @@ enum MysqlMark {
     this.separator = separator;
   }
 
+  /**
+   * The name of another lock, which a new leader holds from killing connections until it has
+   * written the row. It is the same for all leaders of an election.
+   */
+  static String ofForcedEntry(UUID process) {
+    return process.toString().substring(0, INHERITED) + "f";
+  }
+
   /** The name of the lock without the id of the connection. */
   String prefix(UUID process) {
     return process.toString().substring(0, length) + separator;

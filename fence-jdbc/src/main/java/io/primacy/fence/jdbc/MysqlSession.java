@@ -89,6 +89,24 @@ final class MysqlSession implements AutoCloseable {
     }
   }
 
+  /** Waits until nobody holds a named lock, at most about this long. */
+  static void awaitLock(Connection connection, String name, Duration wait) throws SQLException {
+    String sql = "do if(get_lock(?, ?), release_lock(?), 0)";
+    try (PreparedStatement statement = prepared(connection, sql, name, seconds(wait), name)) {
+      statement.setQueryTimeout(0);
+      statement.execute();
+    }
+  }
+
+  /** Releases a named lock, if necessary by closing the connection. */
+  void releaseLock(String name) {
+    try {
+      run("do release_lock(?)", name);
+    } catch (SQLException e) {
+      Jdbc.discard(connection);
+    }
+  }
+
   /** The first column of all rows of a query. */
   List<Long> numbers(String sql, Object... arguments) throws SQLException {
     List<Long> numbers = new ArrayList<>();

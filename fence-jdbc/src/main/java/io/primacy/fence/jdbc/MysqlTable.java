@@ -196,25 +196,44 @@ final class MysqlTable implements FenceTable {
         requireNotStale(connection, election, mine);
         return write(session, election, mine);
       }
-      MysqlHolders holders = new MysqlHolders(session, last.get().process());
-      List<Holder> working = holders.working();
-      // The suspected connections may be doing unrelated work, so first try without killing them.
-      if (ended.isEmpty() && !working.isEmpty()) {
-        requireNotStale(connection, election, mine);
-        holders.end(working, ended);
-        try {
-          return write(session, election, mine);
-        } catch (SQLException e) {
-          if (!isBlocked(e)) {
-            throw e;
-          }
+      String announcement = MysqlMark.ofForcedEntry(last.get().process());
+      session.run("do get_lock(?, 0)", announcement);
+      try {
+        return endHoldersAndWrite(session, election, mine, last.get(), ended);
+      } finally {
+        session.releaseLock(announcement);
+      }
+    }
+  }
+
+  private Row endHoldersAndWrite(
+      MysqlSession session, String election, Row mine, Row last, Set<Long> ended)
+      throws SQLException, StaleTokenException {
+    Connection connection = session.connection();
+    MysqlHolders holders = new MysqlHolders(session, last.process());
+    List<Holder> working = holders.working();
+    // The suspected connections may be doing unrelated work, so first try without killing them.
+    if (ended.isEmpty() && !working.isEmpty()) {
+      requireNotStale(connection, election, mine);
+      holders.end(working, ended);
+      try {
+        return write(session, election, mine);
+      } catch (SQLException e) {
+        if (!isBlocked(e)) {
+          throw e;
         }
       }
-      List<Holder> suspected = holders.suspected();
-      requireNotStale(connection, election, mine);
-      holders.end(suspected, ended);
-      return write(session, election, mine);
     }
+    List<Holder> suspected = holders.suspected();
+    requireNotStale(connection, election, mine);
+    holders.end(suspected, ended);
+    return write(session, election, mine);
+  }
+
+  @Override
+  public void awaitForcedEntry(Connection connection, String election, Row mine, Duration wait)
+      throws SQLException {
+    MysqlSession.awaitLock(connection, MysqlMark.ofForcedEntry(mine.process()), wait);
   }
 
   @Override

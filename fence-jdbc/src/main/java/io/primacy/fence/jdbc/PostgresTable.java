@@ -100,6 +100,12 @@ final class PostgresTable implements FenceTable {
   private static final String LOCK =
       "select " + AdvisoryLock.TAKE + " from primacy_fence f where election = ?";
 
+  private static final String ANNOUNCE_FORCE =
+      "select " + AdvisoryLock.ANNOUNCE_FORCE + " from primacy_fence f where election = ?";
+
+  private static final String AWAIT_FORCE =
+      "select " + AdvisoryLock.AWAIT_FORCE + " from primacy_fence f where election = ?";
+
   private static final String LOCK_TIMEOUT = "select set_config('lock_timeout', ?, true)";
 
   private static final String STATEMENT_TIMEOUT = "select set_config('statement_timeout', ?, true)";
@@ -235,7 +241,28 @@ final class PostgresTable implements FenceTable {
         election,
         mine,
         ROUND,
-        () -> ended.addAll(endHolders(connection, election, mine.token())));
+        () -> {
+          run(connection, ANNOUNCE_FORCE, election);
+          ended.addAll(endHolders(connection, election, mine.token()));
+        });
+  }
+
+  @Override
+  public void awaitForcedEntry(Connection connection, String election, Row mine, Duration wait)
+      throws SQLException {
+    boolean autoCommit = connection.getAutoCommit();
+    connection.setAutoCommit(false);
+    try {
+      run(connection, LOCK_TIMEOUT, Long.toString(wait.toMillis()));
+      run(connection, STATEMENT_TIMEOUT, "0");
+      run(connection, AWAIT_FORCE, election);
+    } catch (SQLException e) {
+      if (!isBlocked(e)) {
+        throw explained(e);
+      }
+    } finally {
+      Jdbc.restore(connection, autoCommit); // The next query needs a new snapshot.
+    }
   }
 
   private Row enter(
