@@ -120,8 +120,9 @@ public final class BlockingBackend implements ElectionBackend {
   private static final Duration LOCKED_PAUSE = Duration.ofMillis(5);
   private static final Duration RECOVERY_POLL = Duration.ofMillis(100);
 
-  private static final int CHECKS_PER_TIMEOUT =
-      4; // How often the worker is checked per call timeout.
+  /* How often the worker is checked per call timeout. */
+  private static final int CHECKS_PER_TIMEOUT = 4;
+
   private static final int MAX_ABANDONED = 20; // Threads that are stuck in the client library.
 
   private final BackendContext context;
