@@ -143,6 +143,24 @@ final class MonitoringTest {
     }
   }
 
+  @Test
+  void aSetOfLocksGetsItsMetricsWhenItIsFirstUsed() throws Exception {
+    MeterRegistry registry = instance.bean(MeterRegistry.class);
+    instance
+        .bean(Elections.class)
+        .locks("coins")
+        .tryLock(Set.of("a"), "flow", Duration.ofMinutes(1))
+        .orElseThrow();
+
+    await("a holder")
+        .until(
+            () -> {
+              Gauge holders =
+                  registry.find("primacy.locks.holders").tags("set", "coins", "node", "n1").gauge();
+              return holders != null && holders.value() == 1;
+            });
+  }
+
   @Configuration
   @Import(Application.class)
   static class WithOwnMeter {
