@@ -253,6 +253,9 @@ abstract class RecoveryScenarios {
     Path backup = directory.resolve("backup");
     primary.backUp(backup);
     HeldLock old = lock(first);
+    // The server keeps its identity, so only a node that has seen a lost write can notice.
+    assertThat(second.elections.locks("coins").tryLock(Set.of("coin"), "flow", Duration.ZERO))
+        .isEmpty();
 
     primary.restore(backup);
 
