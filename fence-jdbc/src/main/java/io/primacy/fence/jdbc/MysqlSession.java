@@ -91,7 +91,10 @@ final class MysqlSession implements AutoCloseable {
 
   /** Waits until nobody holds a named lock, at most about this long. */
   static void awaitLock(Connection connection, String name, Duration wait) throws SQLException {
-    String sql = "do if(get_lock(?, ?), release_lock(?), 0)";
+    // Only MariaDB executes the comment. MySQL's statement timeout applies only to queries.
+    String sql =
+        "/*M! set statement max_statement_time = 0 for */"
+            + " do if(get_lock(?, ?), release_lock(?), 0)";
     try (PreparedStatement statement = prepared(connection, sql, name, seconds(wait), name)) {
       statement.setQueryTimeout(0);
       statement.execute();

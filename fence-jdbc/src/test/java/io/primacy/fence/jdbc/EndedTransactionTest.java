@@ -17,13 +17,16 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * A new leader terminates connections before it commits its entry, so their owners notice the loss
- * while the table still shows their own token. Triggers make that moment last a second.
+ * while the table still shows their own token. Triggers make that moment last a second or two.
  */
 @Timeout(300)
 @Tag("service")
 class EndedTransactionTest {
 
   private static final Duration IMPATIENT = Duration.ofMillis(100);
+  private static final String SLEEP = "select sleep(200)";
+  private static final String SLOW_TRIGGER =
+      "create trigger slowly after update on primacy_fence for each row do sleep(2)";
 
   @Test
   void transactNamesTheLeaderThatIsStillEnteringOnPostgres() throws Exception {
@@ -45,9 +48,21 @@ class EndedTransactionTest {
     try (MysqlServer server = MysqlServer.start()) {
       Ledger ledger = Ledger.on(server.url());
       FenceEntry first = ledger.fence().enter(token(41), "n1");
-      new Ledger(MysqlServer.dataSource(server.administratorUrl()))
-          .run("create trigger slowly after update on primacy_fence for each row do sleep(1)");
-      requireStale(ledger, first, "select sleep(200)");
+      new Ledger(MysqlServer.dataSource(server.administratorUrl())).run(SLOW_TRIGGER);
+      requireStale(ledger, first, SLEEP);
+    }
+  }
+
+  @Test
+  void theStatementTimeoutOfMariaDbDoesNotShortenTheWait() throws Exception {
+    try (MysqlServer server = MysqlServer.start()) {
+      Ledger ledger = Ledger.on(server.url());
+      FenceEntry first = ledger.fence().enter(token(41), "n1");
+      Ledger administrator = new Ledger(MysqlServer.dataSource(server.administratorUrl()));
+      administrator.run(SLOW_TRIGGER);
+      // Only MariaDB executes these comments. MySQL's timeout does not apply to the wait.
+      administrator.run("set @unused = 0 /*M! , global max_statement_time = 0.5 */");
+      requireStale(ledger, first, "/*M! set statement max_statement_time = 0 for */ " + SLEEP);
     }
   }
 
