@@ -127,13 +127,17 @@ class SimulatedHarness implements BackendHarness {
     return stopOneServer();
   }
 
+  /** How long held requests are delayed. It must exceed the call timeout. */
+  Duration holdTime() {
+    return lease().dividedBy(2);
+  }
+
   @Override
   public Outage disturb(String node, Fault fault) {
     switch (fault) {
       case LOSE_REQUESTS -> store.loseRequests(node);
       case LOSE_ANSWERS -> store.loseAnswers(node);
-      case HOLD_REQUESTS ->
-          store.delay(node, lease().dividedBy(2)); // Longer than the call timeout.
+      case HOLD_REQUESTS -> store.delay(node, holdTime());
       case DELAY, DRIP -> store.delay(node, fault.delay(lease()));
       case RESET_CONNECTIONS -> {
         return flap(node);

@@ -29,6 +29,12 @@ class SimulatedTckTest extends ElectionTck {
         return Duration.ofMinutes(1);
       }
 
+      /* On a busy machine, the kit stretches a call timeout of a quarter lease up to five times. */
+      @Override
+      Duration holdTime() {
+        return lease().multipliedBy(3).dividedBy(2);
+      }
+
       @Override
       public int rulesAtOnce() {
         return 8;
