@@ -14,6 +14,7 @@ import io.primacy.election.ConfigurationException;
 import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.EndReason;
+import io.primacy.election.Locks;
 import io.primacy.election.OwnedShard;
 import io.primacy.election.ShardGroup;
 import io.primacy.election.ShardWorker;
@@ -146,11 +147,8 @@ final class MonitoringTest {
   @Test
   void aSetOfLocksGetsItsMetricsWhenItIsFirstUsed() throws Exception {
     MeterRegistry registry = instance.bean(MeterRegistry.class);
-    instance
-        .bean(Elections.class)
-        .locks("coins")
-        .tryLock(Set.of("a"), "flow", Duration.ofMinutes(1))
-        .orElseThrow();
+    Locks coins = instance.bean(Elections.class).locks("coins");
+    assertThat(coins.tryLock(Set.of("a"), "flow", Duration.ofMinutes(1))).isPresent();
 
     await("a holder")
         .until(
