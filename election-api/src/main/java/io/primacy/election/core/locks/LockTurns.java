@@ -11,7 +11,6 @@ import io.primacy.election.core.store.RecordClient;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * A node that is far from the store loses every conditional write to a busy node that is near it.
@@ -25,11 +24,16 @@ final class LockTurns implements RecordClient.Listener<TurnRecord> {
   private final CoreContext context;
   private final RecordClient<TurnRecord> record;
   private final Map<Integer, Long> quietUntil = new HashMap<>(); // By bucket.
+  private final Map<Integer, TurnRecord> unheard = new HashMap<>(); // Own requests, by bucket.
   private long version = UNSEEN;
+  private long runBegan;
+  private long lastRequest; // Of any node.
 
   LockTurns(String set, CoreContext context) {
     this.context = context;
     this.record = new RecordClient<>(TurnRecord.key(set), TurnRecord.FORMAT, context, false, this);
+    this.runBegan = context.now();
+    this.lastRequest = runBegan - context.timing().callTimeout().toNanos();
   }
 
   void follow() {
@@ -40,9 +44,21 @@ final class LockTurns implements RecordClient.Listener<TurnRecord> {
 
   /** A write of a bucket has ended, after this many conflicts in a row. */
   void wrote(int bucket, int conflicts, long roundTripNanos) {
-    OptionalLong pause = LockPace.turnNanos(conflicts, roundTripNanos);
-    if (pause.isPresent() && version != UNSEEN && !record.isWriting()) {
-      record.write(version, new TurnRecord(bucket, NANOSECONDS.toMicros(pause.getAsLong())));
+    if (!LockPace.isStarving(conflicts)) {
+      unheard.remove(bucket);
+      return;
+    }
+    LockPace.turnNanos(conflicts, roundTripNanos)
+        .ifPresent(
+            pause -> unheard.put(bucket, new TurnRecord(bucket, NANOSECONDS.toMicros(pause))));
+    TurnRecord request = unheard.get(bucket);
+    long now = context.now();
+    if (request != null
+        && version != UNSEEN
+        && !record.isWriting()
+        && LockPace.mayAsk(
+            context.timing(), conflicts * roundTripNanos, now - runBegan, now - lastRequest)) {
+      record.write(version, request);
     }
   }
 
@@ -59,14 +75,26 @@ final class LockTurns implements RecordClient.Listener<TurnRecord> {
   @Override
   public void recordSeen(long newVersion, Optional<TurnRecord> content) {
     if (version != UNSEEN && newVersion != version) {
+      if (LockPace.endsRun(context.timing(), context.now() - lastRequest)) {
+        runBegan = context.now();
+      }
+      lastRequest = context.now();
       content.filter(turn -> turn.bucket() < LockRecord.BUCKETS).ifPresent(this::pause);
     }
     version = newVersion;
   }
 
+  /*
+   * The distant node needs more than two of its round trips: one to learn the last version, and one
+   * to write. The limit leaves a request of this node half of its time for the store.
+   */
   private void pause(TurnRecord turn) {
-    long nanos = Math.min(MICROSECONDS.toNanos(turn.micros()), context.retryNanos());
-    quietUntil.put((int) turn.bucket(), context.now() + nanos);
+    long longest = context.timing().callTimeout().toNanos();
+    long nanos = Math.min(MICROSECONDS.toNanos(turn.micros()), longest);
+    unheard.remove((int) turn.bucket(), turn);
+    // A near node's short pause must not end the long one of a distant node.
+    quietUntil.merge(
+        (int) turn.bucket(), context.now() + nanos, (old, next) -> next - old > 0 ? next : old);
   }
 
   @Override

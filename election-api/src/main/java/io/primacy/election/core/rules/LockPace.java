@@ -70,6 +70,25 @@ public record LockPace(Timing timing, long leaseNanos) {
   }
 
   /**
+   * Whether a node may ask for its turn now. Asking is a conditional write too, which a distant
+   * node loses as long as near ones keep asking. So after a run of requests that has lasted a call
+   * timeout, those who have only just begun to lose leave a {@linkplain #endsRun gap}.
+   *
+   * @param losingNanos how long this node has lost all writes
+   * @param runNanos from the first request of the present run until now
+   * @param silentNanos since its last request
+   */
+  public static boolean mayAsk(Timing timing, long losingNanos, long runNanos, long silentNanos) {
+    return runNanos < timing.callTimeout().toNanos()
+        || endsRun(timing, Math.max(losingNanos, silentNanos));
+  }
+
+  /** Whether a gap between two requests for a turn is long enough for a distant node to ask. */
+  public static boolean endsRun(Timing timing, long gapNanos) {
+    return gapNanos >= timing.callTimeout().toNanos() / 2;
+  }
+
+  /**
    * The pause that a node asks of the others now, if any. It begins with four round trips, and
    * doubles while it does not help, because a hint can be much slower than a write.
    *
