@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.Names;
 import io.primacy.election.StoreStatus;
+import io.primacy.election.VoterStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -85,6 +86,20 @@ public interface ElectionBackend extends AutoCloseable {
   /** What this process knows about its part of the store. Must not wait: metrics read it often. */
   default StoreStatus status() {
     return StoreStatus.UNKNOWN;
+  }
+
+  /**
+   * Optional: finds out which of the store's voters are alive and up to date. No election depends
+   * on the result. It writes nothing, and should also work without a majority. A voter that does
+   * not answer is part of the result, so the backend must give up on it before the call timeout.
+   *
+   * <p>{@code doctor} asks every store. {@code status} and {@code stop-check} ask an {@link
+   * EmbeddedBackend}, and so does each of its nodes, about once per lease.
+   *
+   * @return all voters, including the dead ones; empty if the store has none or cannot name them
+   */
+  default CompletionStage<List<VoterStatus>> voters() {
+    return CompletableFuture.completedFuture(List.of());
   }
 
   /**
