@@ -32,6 +32,9 @@ final class Declarations {
 
   static List<String> of(Class<?> type) throws IllegalAccessException {
     List<String> lines = new ArrayList<>(List.of(kind(type)));
+    if (type.isRecord()) {
+      lines.add(components(type));
+    }
     parents(type).forEach(parent -> lines.add("is " + name(parent)));
     for (Field field : type.getDeclaredFields()) {
       if (isVisible(field.getModifiers())) {
@@ -67,6 +70,13 @@ final class Declarations {
       return "interface";
     }
     return modifiers(type.getModifiers(), Modifier.ABSTRACT, Modifier.FINAL) + "class";
+  }
+
+  /* One line for all, because a record pattern breaks if any is added, removed or moved. */
+  private static String components(Class<?> record) {
+    return Stream.of(record.getRecordComponents())
+        .map(component -> name(component.getGenericType()) + " " + component.getName())
+        .collect(Collectors.joining(",", "components (", ")"));
   }
 
   private static Stream<Type> parents(Class<?> type) {
