@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
@@ -85,6 +86,12 @@ public final class MysqlServer implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** What this platform lacks to start a server. An attempt then skips the running test. */
+  public static Optional<String> missing() {
+    boolean isFromMaven = System.getProperty(Programs.CHOICE, "mariadb").equals("mariadb");
+    return isFromMaven ? MariadbPrograms.missing() : Optional.empty();
   }
 
   /** Whether {@code .ci/database-servers} has unpacked Galera. */

@@ -1,6 +1,7 @@
 package io.primacy.postgres;
 
 import io.primacy.testing.Await;
+import io.primacy.testing.Platform;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -327,10 +328,8 @@ public final class PostgresServer implements AutoCloseable {
     String archive = "/postgres-" + system() + ".txz";
     try (InputStream packed = PostgresServer.class.getResourceAsStream(archive)) {
       if (packed == null) {
-        throw new IOException(
-            archive
-                + " is not on the class path. Set -Dpostgres.system to your system, for example"
-                + " darwin-arm64v8.");
+        throw Platform.lacks(
+            "PostgreSQL, which this build has only for Linux and macOS on x86-64 and Arm");
       }
       Process tar = new ProcessBuilder("tar", "-xf", "-", "-C", directory.toString()).start();
       try (InputStream unpacked = new XZInputStream(packed);
@@ -358,7 +357,7 @@ public final class PostgresServer implements AutoCloseable {
    * such as its home.
    */
   public static List<String> asOwnerOf(Path directory) throws IOException {
-    if (!System.getProperty("user.name").equals("root")) {
+    if (!Platform.isRoot()) {
       return List.of();
     }
     int owner = Integer.parseInt(NOBODY);

@@ -31,7 +31,10 @@ class DeclarationsTest {
   @ParameterizedTest
   @ValueSource(classes = {WithComponent.class, Reordered.class})
   void otherComponentsAreALossAlthoughAllCallsStillCompile(Class<?> changed) throws Exception {
-    assertThat(losses(changed)).singleElement().asString().contains("components (long start,long end)");
+    assertThat(losses(changed))
+        .singleElement()
+        .asString()
+        .contains("components (long start,long end)");
   }
 
   @Test
@@ -40,10 +43,14 @@ class DeclarationsTest {
   }
 
   private static List<String> losses(Class<?> changed) throws Exception {
-    return InventoryFile.parse("").release(entries(Released.class)).losses(entries(changed), Inventory.API);
+    return InventoryFile.parse("")
+        .release(entries(Released.class))
+        .losses(entries(changed), Inventory.API);
   }
 
   private static Set<Entry> entries(Class<?> type) throws Exception {
-    return Declarations.of(type).stream().map(line -> new Entry("Run", line)).collect(Collectors.toSet());
+    return Declarations.of(type).stream()
+        .map(line -> new Entry("Run", line))
+        .collect(Collectors.toSet());
   }
 }
