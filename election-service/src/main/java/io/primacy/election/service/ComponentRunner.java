@@ -134,7 +134,9 @@ final class ComponentRunner implements LeaderWork {
       call = begin("stop", component, activation, () -> component.stop(activation, reason));
     } catch (OutOfMemoryError e) { // This is how Java reports that it cannot create a thread.
       if (mustHalt()) {
-        halt.now("no thread can be created to stop " + component.name() + " in " + activation);
+        halt.now(
+            "no thread can be created to stop " + component.name() + " in " + activation,
+            timeLeft(activation));
       }
       // Without a thread, only the drain limit bounds the call.
       stopHere(component, activation, reason);
@@ -171,6 +173,13 @@ final class ComponentRunner implements LeaderWork {
     Duration together = wasLost(activation) ? timing.margin() : nineTenths(timing.drainLimit());
     Duration left = together.minus(activation.sinceCancelled());
     return left.isNegative() ? Duration.ZERO : left.compareTo(each) < 0 ? left : each;
+  }
+
+  /* Until the lease or the drain limit expires, and another node may take over. */
+  private Duration timeLeft(Activation activation) {
+    Duration lease = activation.leadership().remaining();
+    Duration drain = timing.drainLimit().minus(activation.sinceCancelled());
+    return lease.compareTo(drain) < 0 ? lease : drain;
   }
 
   private static Duration nineTenths(Duration all) {
@@ -216,7 +225,7 @@ final class ComponentRunner implements LeaderWork {
     stuck.put(component.name(), activation.token().value());
     reports.stuck(component.name(), what);
     if (mustHalt()) {
-      halt.now(message + " in " + activation);
+      halt.now(message + " in " + activation, timeLeft(activation));
     }
     call.whenReturned(
         thrown -> {

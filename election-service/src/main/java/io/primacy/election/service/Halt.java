@@ -2,6 +2,7 @@ package io.primacy.election.service;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 
 /** Halts the JVM because a component did not stop in time. */
 @FunctionalInterface
@@ -10,16 +11,29 @@ interface Halt {
   /** The exit code if a component does not stop. */
   int EXIT_CODE = 76;
 
-  /** How long the halt waits for its log message. */
-  int REPORT_MILLIS = 100;
+  /** How long the halt waits for its log message, if the leadership is ending. */
+  long SHORTEST_WAIT_MILLIS = 100;
 
-  void now(String why);
+  /** How long it waits at most, because the failover is delayed meanwhile. */
+  long LONGEST_WAIT_MILLIS = 5_000;
+
+  /**
+   * Logs the reason, and halts.
+   *
+   * @param timeLeft how long it is still certain that no other node leads
+   */
+  void now(String why, Duration timeLeft);
+
+  /** On a busy machine, the log needs time. It gets half of what is left. */
+  static long waitMillis(Duration timeLeft) {
+    return Math.max(SHORTEST_WAIT_MILLIS, Math.min(timeLeft.toMillis() / 2, LONGEST_WAIT_MILLIS));
+  }
 
   /**
    * Halts without running shutdown hooks, because a hook might wait for the stuck component. A
    * supervisor then closes the session; without one, the session expires with its lease.
    */
-  static void process(String why) {
+  static void process(String why, Duration timeLeft) {
     Thread report =
         ServiceThreads.daemon(
             "halt",
@@ -31,7 +45,7 @@ interface Halt {
             });
     try {
       report.start();
-      report.join(REPORT_MILLIS); // Logging blocks if nobody reads the output.
+      report.join(waitMillis(timeLeft)); // Logging blocks if nobody reads the output.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {

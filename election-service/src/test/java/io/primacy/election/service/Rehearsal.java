@@ -57,13 +57,22 @@ final class Rehearsal implements AutoCloseable {
 
   Lifecycle lifecycle(FakeComponent... components) {
     return heard(
-        Lifecycle.of(elections, "ledger", List.of(components), () -> settings, halts::add));
+        Lifecycle.of(
+            elections,
+            "ledger",
+            List.of(components),
+            () -> settings,
+            (why, timeLeft) -> halts.add(why)));
   }
 
   Lifecycle lifecycle(ThreadFactory threads, FakeComponent... components) {
     ComponentRunner work =
         new ComponentRunner(
-            List.of(components), () -> settings, elections.config().timing(), halts::add, threads);
+            List.of(components),
+            () -> settings,
+            elections.config().timing(),
+            (why, timeLeft) -> halts.add(why),
+            threads);
     return heard(new Lifecycle(elections, "ledger", work, InstantSource.system()));
   }
 

@@ -136,6 +136,13 @@ class StuckComponentTest {
   }
 
   @Test
+  void aBlockedLogDelaysTheHaltByHalfOfTheTimeThatIsLeft() {
+    assertEquals(1_000, Halt.waitMillis(Duration.ofSeconds(2)));
+    assertEquals(100, Halt.waitMillis(Duration.ofSeconds(-1)));
+    assertEquals(5_000, Halt.waitMillis(Duration.ofHours(1)));
+  }
+
+  @Test
   void byPolicyTheProcessEndsWhenSomethingDoesNotStop() throws Exception {
     play.with(Rehearsal.LONG, Rehearsal.SHORT, WhenStuck.HALT);
     play.listener.stops(FakeComponent.deafUntil(play.release));

@@ -19,7 +19,11 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -141,7 +145,9 @@ class StuckNodeTest {
       // It hangs, as hooks do that wait for what is stuck. The main thread would, too.
       Runtime.getRuntime().addShutdownHook(new Thread(() -> waitForEver()));
       SimulatedStore store = SimulatedStore.in(Environment.system());
-      Elections elections = store.elections("n1", TIMING);
+      // The log may take only a part of the lease, and here it is as slow as on a busy machine.
+      Elections elections = store.elections("n1", Timing.ofLease(Duration.ofSeconds(20)));
+      Logger.getLogger("").getHandlers()[0].setFilter(StuckNode::delayErrors);
       FakeComponent journal =
           new FakeComponent("journal", new CopyOnWriteArrayList<>())
               .stops(
@@ -156,6 +162,13 @@ class StuckNodeTest {
       Rehearsal.campaign(elections, lifecycle);
       await().until(() -> lifecycle.state().phase() == LifecycleState.Phase.ACTIVE);
       System.exit(closed(elections));
+    }
+
+    private static boolean delayErrors(LogRecord entry) {
+      if (entry.getLevel().equals(Level.SEVERE)) {
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(300));
+      }
+      return true;
     }
 
     private static int closed(Elections elections) {
