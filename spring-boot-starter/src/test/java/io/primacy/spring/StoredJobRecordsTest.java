@@ -2,6 +2,7 @@ package io.primacy.spring;
 
 import static io.primacy.spring.LeaderJobsTest.recorded;
 import static io.primacy.testing.Await.await;
+import static java.util.Objects.requireNonNullElse;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -28,8 +29,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -37,17 +38,16 @@ import org.springframework.stereotype.Component;
 
 /**
  * An application continues with the jobs that it ran with a released version, which was killed
- * while {@code pay} ran. The script {@code stored/write} in {@code lab} wrote the records.
+ * while {@code pay} ran. The script {@code stored/write} in {@code tests/system} wrote the records.
  */
 final class StoredJobRecordsTest {
 
-  private static final Path RECORDS =
-      Path.of("../tests/system/src/test/resources/stored/6e0bcf04/jobs/records");
+  private static final Path STORED = Path.of("../tests/system/src/test/resources/stored");
 
   private static final Pattern JOB =
       Pattern.compile(
           "job name=(\\S+) node=(\\S+) token=(\\d+) at=(\\d+) result=(\\w+) took=(\\d+)ms"
-              + " missed=(\\d+) settled=(\\d+)");
+              + " missed=(\\d+) settled=(\\d+)(?: schedule=(\\S+) next=(\\d+))?");
 
   @AutoClose private final SimulatedStore store = SimulatedStore.in(Environment.system());
   private final Map<String, JobRun> stored = new TreeMap<>();
@@ -101,12 +101,12 @@ final class StoredJobRecordsTest {
   @Import({LeaderJobsTest.Scheduling.class, Payments.class})
   static class Application {}
 
-  @BeforeEach
-  void restore() throws Exception {
+  private void restore(String release) throws Exception {
+    Path records = STORED.resolve(release).resolve("jobs/records");
     ElectionsConfig config =
         ElectionsConfig.builder().node("tool").namespace("payments").provider(store).build();
     try (ElectionBackend tool = store.open(config.backendContext(Environment.system()));
-        Stream<Path> files = Files.walk(RECORDS)) {
+        Stream<Path> files = Files.walk(records)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
         RecordKey key =
             new RecordKey(file.getParent().getFileName().toString(), file.getFileName().toString());
@@ -115,7 +115,7 @@ final class StoredJobRecordsTest {
             tool.write(key, 0, Files.readAllBytes(file)).toCompletableFuture().get());
       }
     }
-    Matcher job = JOB.matcher(Files.readString(RECORDS.resolve("jobs/payments")));
+    Matcher job = JOB.matcher(Files.readString(records.resolve("jobs/payments")));
     while (job.find()) {
       stored.put(
           job.group(1),
@@ -126,15 +126,20 @@ final class StoredJobRecordsTest {
               Result.valueOf(job.group(5).toUpperCase(Locale.ROOT)),
               Long.parseLong(job.group(6)),
               Long.parseLong(job.group(7)),
-              Long.parseLong(job.group(8))));
+              Long.parseLong(job.group(8)),
+              requireNonNullElse(job.group(9), ""),
+              Long.parseLong(requireNonNullElse(job.group(10), "0")),
+              false));
     }
     assertEquals(
         Set.of("payments.clean", "payments.export", "payments.pay", "payments.report"),
         stored.keySet());
   }
 
-  @Test
-  void onTheSameDayNoJobRunsAgainAndTheInterruptedRunIsUnfinished() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"6e0bcf04", "98c6c141"})
+  void onTheSameDayNoJobRunsAgainAndTheInterruptedRunIsUnfinished(String release) throws Exception {
+    restore(release);
     try (Instance next = startAfter(Duration.ofHours(1))) {
       Payments payments = next.bean(Payments.class);
       await("the result").until(() -> has(next, "payments.pay", Result.UNFINISHED));
@@ -147,13 +152,25 @@ final class StoredJobRecordsTest {
       Map<String, JobRun> expected = new TreeMap<>(stored);
       expected.put(
           "payments.pay",
-          new JobRun("n1", pay.token(), pay.startedAt(), Result.UNFINISHED, 0, 0, pay.settledAt()));
+          new JobRun(
+              "n1",
+              pay.token(),
+              pay.startedAt(),
+              Result.UNFINISHED,
+              0,
+              0,
+              pay.settledAt(),
+              pay.schedule(),
+              pay.nextAt(),
+              false));
       assertEquals(expected, recorded(next));
     }
   }
 
-  @Test
-  void twoDaysLaterEachJobRunsOnceAndHasMissedOneRun() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"6e0bcf04", "98c6c141"})
+  void twoDaysLaterEachJobRunsOnceAndHasMissedOneRun(String release) throws Exception {
+    restore(release);
     try (Instance next = startAfter(Duration.ofHours(49))) {
       for (Map.Entry<String, JobRun> before : stored.entrySet()) {
         String job = before.getKey();

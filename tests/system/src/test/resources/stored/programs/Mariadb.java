@@ -60,7 +60,8 @@ class Mariadb {
   }
 
   private static void records(Connection database, Path directory) throws Exception {
-    for (List<Object> row : rows(database, "SELECT path, value FROM primacy_record")) {
+    for (List<Object> row :
+        rows(database, "SELECT path, value FROM primacy_record WHERE path LIKE '%/%'")) {
       String withoutNamespace = ((String) row.get(0)).split("/", 2)[1];
       Path file = directory.resolve(withoutNamespace);
       Files.createDirectories(file.getParent());

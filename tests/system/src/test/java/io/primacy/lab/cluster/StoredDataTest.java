@@ -120,12 +120,6 @@ class StoredDataTest {
         source.setUrl(server.url());
 
         assertFenceContinues(source);
-
-        try (Connection connection = source.getConnection();
-            Statement statement = connection.createStatement()) {
-          statement.execute("drop schema public cascade; create schema public");
-          statement.execute("drop schema primacy cascade");
-        }
       }
     }
   }
@@ -155,7 +149,8 @@ class StoredDataTest {
     JdbcFence fence = JdbcFence.of(source, "ledger");
     assertEquals(Optional.of(new FencingToken(9)), fence.floor());
     assertThrows(StaleTokenException.class, () -> fence.enter(new FencingToken(8), "n1"));
-    fence.enter(new FencingToken(10), "n1");
+    assertEquals(
+        "committed", fence.enter(new FencingToken(10), "n1").transact(connection -> "committed"));
     assertEquals(Optional.of(new FencingToken(10)), fence.floor());
   }
 
@@ -209,16 +204,19 @@ class StoredDataTest {
     restore(PostgresServer.url(store.ports("postgres").get(0)), dump);
   }
 
-  private static void restore(String url, Path dump) throws IOException, SQLException {
+  /** Replaces the contents of a PostgreSQL database. */
+  static void restore(String url, Path dump) throws IOException, SQLException {
     try (Connection connection = DriverManager.getConnection(url);
         Statement statement = connection.createStatement()) {
+      statement.execute("drop schema if exists public, primacy cascade; create schema public");
       statement.execute(Files.readString(dump));
       // Each server has its own identifier, and an administrator accepts another one in this way.
-      statement.execute("update primacy.server set system = 0");
+      // A negative one marks a recovery.
+      statement.execute("update primacy.server set system = 0 where system > 0");
     }
   }
 
-  private static void restoreMysql(int port, Path dump) throws IOException, SQLException {
+  static void restoreMysql(int port, Path dump) throws IOException, SQLException {
     String url = MysqlServer.administratorUrl(port) + "&allowMultiQueries=true";
     try (Connection connection = DriverManager.getConnection(url);
         Statement statement = connection.createStatement()) {
