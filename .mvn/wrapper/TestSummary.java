@@ -1,3 +1,4 @@
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -9,28 +10,30 @@ import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 
 /**
- * Prints the ten slowest tests of the given Surefire reports, why tests were skipped, and all
- * failed tests.
+ * Sums up the Surefire reports that a file lists: why tests were skipped, which ones failed, and in
+ * CI, the ten slowest.
  */
 class TestSummary {
 
   private record Result(String test, double seconds, String skipped, String failure) {}
 
-  public static void main(String[] reports) throws Exception {
+  public static void main(String[] arguments) throws Exception {
     List<Result> results = new ArrayList<>();
     var parser = DocumentBuilderFactory.newInstance().newDocumentBuilder();
-    for (String report : reports) {
+    for (String report : Files.readAllLines(Path.of(arguments[0]))) {
       String module = Path.of(report.replaceFirst("/target/.*", "")).getFileName().toString();
       NodeList cases = parser.parse(Path.of(report).toFile()).getElementsByTagName("testcase");
       for (int i = 0; i < cases.getLength(); i++) {
         results.add(result(module, (Element) cases.item(i)));
       }
     }
-    System.out.println("\nSlowest tests:");
-    results.stream()
-        .sorted(Comparator.comparingDouble(Result::seconds).reversed())
-        .limit(10)
-        .forEach(result -> System.out.printf("%7.1f s  %s%n", result.seconds(), result.test()));
+    if (System.getenv("CI") != null) {
+      System.out.println("\nSlowest tests:");
+      results.stream()
+          .sorted(Comparator.comparingDouble(Result::seconds).reversed())
+          .limit(10)
+          .forEach(result -> System.out.printf("%7.1f s  %s%n", result.seconds(), result.test()));
+    }
 
     var reasons =
         results.stream()
@@ -42,9 +45,15 @@ class TestSummary {
     }
 
     List<Result> failed = results.stream().filter(result -> result.failure() != null).toList();
-    System.out.printf("%nFailed tests: %d of %d%n", failed.size(), results.size());
+    if (!failed.isEmpty()) {
+      System.out.printf("%nFailed tests: %d of %d%n", failed.size(), results.size());
+    }
     failed.forEach(
         result -> System.out.printf("  %s%n      %s%n", result.test(), result.failure()));
+    long skipped = results.stream().filter(result -> result.skipped() != null).count();
+    System.out.printf(
+        "%n%d passed, %d failed, %d skipped%n",
+        results.size() - failed.size() - skipped, failed.size(), skipped);
   }
 
   private static Result result(String module, Element test) {
@@ -67,6 +76,9 @@ class TestSummary {
     }
     String message = ((Element) found.item(0)).getAttribute("message");
     String text = (message.isBlank() ? found.item(0).getTextContent() : message).strip();
-    return text.lines().findFirst().orElse(kind);
+    return text.lines()
+        .findFirst()
+        .orElse(kind)
+        .replace("org.opentest4j.TestAbortedException: ", "");
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.primacy.testing.NeedsLinux;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LauncherTest {
 
   private static final String STATES = "-Dprimacy.log.transitions=";
+  private static final Path SHARED = Path.of("../packaging/launcher.sh");
 
   @TempDir Path directory;
   private Path launcher;
@@ -29,6 +31,7 @@ class LauncherTest {
   void install() throws Exception {
     launcher = directory.resolve("primacy");
     Files.copy(Path.of("../packaging/primacy"), launcher);
+    Files.copy(SHARED, directory.resolve("launcher.sh"));
     options = directory.resolve("options");
     Path java = Files.createDirectories(directory.resolve("java/bin")).resolve("java");
     Files.writeString(
@@ -37,10 +40,14 @@ class LauncherTest {
         #!/bin/sh
         case " $* " in
           *' -version '*) echo 'openjdk version "17.0.1"' >&2 ;;
+          *' -Xshare:dump '*) touch "${3#*=}" ;;
           *' io.primacy.election.node.Main '*) printf '%s\\n' "$@" >"${0%/java/bin/java}/options" ;;
         esac
         """);
     assertTrue(java.toFile().setExecutable(true));
+    Files.createFile(Files.createDirectory(directory.resolve("lib")).resolve("a.jar"));
+    // Otherwise the launcher writes it in the background, while the directory is being deleted.
+    assertThat(createArchive()).isEmpty();
   }
 
   private String run(String... command) throws Exception {
@@ -60,6 +67,7 @@ class LauncherTest {
   }
 
   @Test
+  @NeedsLinux("the options of script")
   void onlyProgramsGetTheStatesOfTheWorkByDefault() throws Exception {
     String run = "bash " + launcher + " run";
     assertEquals(List.of(STATES + "INFO"), statesOptions("bash", "-c", run));
@@ -67,6 +75,33 @@ class LauncherTest {
     assertEquals(
         List.of(STATES + "WARN", STATES + "INFO"),
         statesOptions("script", "--quiet", "--return", "--command", run, "/dev/null"));
+  }
+
+  @Test
+  void bothLaunchersFilterDeserializationEvenWithoutArguments() throws Exception {
+    for (String script : List.of(launcher.toString(), launcherOfASourceTree())) {
+      run("bash", script);
+
+      assertThat(Files.readAllLines(options))
+          .contains("-Djdk.serialFilter=java.management/*;java.rmi/*;java.lang.*;!*")
+          .endsWith("io.primacy.election.node.Main");
+      Files.delete(options);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"java/bin/java, -60", "java/bin/java, 60", "lib/a.jar, 60"})
+  void theClassDataArchiveIsWrittenAgainAfterAnUpdate(String file, int seconds) throws Exception {
+    assertThat(createArchive()).contains("is up to date");
+
+    Files.setLastModifiedTime(
+        directory.resolve(file), FileTime.from(Instant.now().plusSeconds(seconds)));
+
+    assertThat(createArchive()).isEmpty();
+  }
+
+  private String createArchive() throws Exception {
+    return run("bash", launcher.toString(), "--create-archive");
   }
 
   /* Otherwise a measurement or a test of faults would run the code from before a change. */
@@ -157,6 +192,7 @@ class LauncherTest {
     Path maven = tree().resolve("mvnw");
     Files.writeString(maven, "#!/bin/sh\necho \"$*\" >\"${0%/*}/arguments\"\n");
     assertTrue(maven.toFile().setExecutable(true));
+    Files.copy(SHARED, Files.createDirectory(tree().resolve("packaging")).resolve("launcher.sh"));
     return Files.copy(Path.of("../primacy"), tree().resolve("primacy")).toString();
   }
 }

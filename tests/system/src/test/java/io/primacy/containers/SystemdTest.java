@@ -66,6 +66,7 @@ class SystemdTest {
   @Test
   void systemdRestartsACrashedNodeAndStopsItInOrder() throws Exception {
     copy("packaging/primacy", "opt/primacy/primacy");
+    copy("packaging/launcher.sh", "opt/primacy/launcher.sh");
     copy("election-node/target/dist/lib", "opt/primacy/lib");
     copy("election-node/target/dist/backends/raft", "opt/primacy/backends/raft");
     write("etc/primacy/n1.conf", NODE.formatted(FreePorts.one()));

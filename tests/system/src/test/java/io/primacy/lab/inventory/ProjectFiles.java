@@ -142,7 +142,8 @@ final class ProjectFiles {
   Set<Entry> variables() throws IOException {
     Set<Entry> entries = new TreeSet<>();
     for (String file : List.of("primacy", "packaging/primacy")) {
-      variables(file).forEach(name -> entries.add(new Entry("environment of " + file, name)));
+      Stream.concat(variables(file), variables("packaging/launcher.sh"))
+          .forEach(name -> entries.add(new Entry("environment of " + file, name)));
     }
     for (String example : names(root.resolve("docs/examples"))) {
       if (example.endsWith(".conf")) {

@@ -1,0 +1,76 @@
+package io.primacy.election.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Which Maven {@code ./mvnw} runs, and what it shows. Scripts replace Maven. */
+class MavenWrapperTest {
+
+  private static final String DOWNLOADED = "wrapper/dists/apache-maven-3.9.9-0123456789ab/bin/mvn";
+
+  @TempDir Path directory;
+
+  @BeforeEach
+  void copyTheWrapper() throws IOException {
+    Files.writeString(
+        Files.createDirectories(directory.resolve(".mvn/wrapper"))
+            .resolve("maven-wrapper.properties"),
+        "mavenVersion=3.9.9\ndistributionSha512Sum=0123456789abcdef\n");
+    for (String file : List.of("mvnw", ".mvn/wrapper/with-summary")) {
+      Files.copy(Path.of("..", file), directory.resolve(file));
+    }
+  }
+
+  @Test
+  void theInstalledMavenComesFirst() throws Exception {
+    script("bin/mvn", "echo Apache Maven 3.8.7");
+    script(DOWNLOADED, "echo Apache Maven 3.9.9");
+
+    assertEquals("Apache Maven 3.8.7\n", mvnw(0, "package"));
+  }
+
+  @Test
+  void oneThatIsTooOldGivesWayToAnEarlierDownload() throws Exception {
+    script("bin/mvn", "echo Apache Maven 3.6.3");
+    assertThat(mvnw(1, "package")).contains("is too old. Install Maven 3.8", "MVNW_REPOURL");
+
+    script(DOWNLOADED, "echo Apache Maven 3.9.9");
+    assertEquals("Apache Maven 3.9.9\n", mvnw(0, "package"));
+  }
+
+  @Test
+  void aTestRunShowsOnlyProblemsAndKeepsTheExitCode() throws Exception {
+    script("bin/mvn", "echo '[INFO] Compiling'; echo '[ERROR] broken'; exit 3");
+
+    assertThat(mvnw(3, "verify")).contains("[ERROR] broken").doesNotContain("Compiling");
+    assertThat(directory.resolve("target/maven.log")).content().contains("Compiling");
+  }
+
+  private void script(String name, String commands) throws IOException {
+    Path file = directory.resolve(name);
+    Files.createDirectories(file.getParent());
+    assertTrue(
+        Files.writeString(file, "#!/bin/sh\n" + commands + "\n").toFile().setExecutable(true));
+  }
+
+  private String mvnw(int expectedCode, String goal) throws Exception {
+    ProcessBuilder start = new ProcessBuilder("bash", directory.resolve("mvnw").toString(), goal);
+    start.environment().put("PATH", directory.resolve("bin") + ":" + System.getenv("PATH"));
+    start.environment().put("MAVEN_USER_HOME", directory.toString());
+    start.environment().remove("MVNW_REPOURL");
+    Process process = start.redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertEquals(expectedCode, process.waitFor(), output);
+    return output;
+  }
+}

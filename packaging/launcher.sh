@@ -1,0 +1,84 @@
+# shellcheck shell=bash
+# What the launchers of an installation and of the source tree share. Like them, it must work on macOS, with bash 3.2
+# and the BSD tools. Their users can set:
+#   JAVA_HOME      the Java to use, 17 or newer; otherwise the one on the PATH
+#   PRIMACY_OPTS   extra JVM options; with a supervisor, they apply to the node
+#   PRIMACY_SUPERVISOR_OPTS  JVM options for the supervisor; by default, a small heap
+#   PRIMACY_BACKENDS  more backends, one subfolder each, in addition to backends/ next to the launcher
+
+fail() { printf 'primacy: %s\n' "$*" >&2; exit 70; }
+
+# Without a locale, as in containers and services, Java reads arguments, variables and file names as ASCII.
+# This test detects ASCII: ü counts as two characters in both ASCII and Latin-1, but the byte fc is a letter
+# only in Latin-1.
+letter=$'\xc3\xbc'
+if ((${#letter} > 1)) && [[ $'\xfc' != [[:alpha:]] ]]; then
+  { export LC_ALL=C.UTF-8; } 2>/dev/null
+fi
+
+# Without /proc, a node takes the name of its host from this variable, which bash sets but does not export.
+[[ -r /proc/sys/kernel/hostname ]] || export HOSTNAME
+
+if [[ ${JAVA_HOME:-} ]]; then
+  java=$JAVA_HOME/bin/java
+  [[ -x $java ]] || fail "JAVA_HOME is $JAVA_HOME, which does not contain bin/java: correct it, or unset it"
+else
+  java=$(type -P java) || fail 'no java found: install Java 17 or newer, or set JAVA_HOME'
+fi
+
+require_java_17() {
+  local version
+  # macOS has a program called java even without a JDK, which then fails.
+  version=$("$java" -version 2>&1 | sed -n 's/.*version "\([0-9][0-9]*\).*/\1/p' | head -n 1) || true
+  ((${version:-0} >= 17)) ||
+    fail "Java 17 or newer is needed, '$java' is Java ${version:-of an unknown version}: install one, or set JAVA_HOME"
+}
+
+# try_lock: locks the file that is open as descriptor 9 until it is closed, or fails if another process has locked it.
+try_lock() {
+  if command -v flock >/dev/null; then # Optional.
+    flock -n 9 # Optional.
+  elif command -v perl >/dev/null; then
+    LC_ALL=C perl -MFcntl=:flock -e 'exit !flock STDIN, LOCK_EX | LOCK_NB' <&9
+  fi
+}
+
+# The JVM options, to which a launcher adds its own. A process that has run out of memory cannot be trusted to lead, so
+# it exits and its service manager restarts it.
+jvm=(-XX:+ExitOnOutOfMemoryError -Xshare:auto)
+
+# Blocks Java deserialization of anything from the network, except for the classes that JMX (jconsole) needs.
+jvm+=('-Djdk.serialFilter=java.management/*;java.rmi/*;java.lang.*;!*')
+
+# In a terminal, one message per leader change is enough. Programs that read the output also get the state
+# transitions of the components (docs/develop/components.md).
+[[ ! -t 2 ]] || jvm+=(-Dprimacy.log.transitions=WARN)
+
+# Atomix reads private fields in these packages (docs/stores/atomix.md). The options slow down the start of Java.
+open_packages_for_atomix() {
+  jvm+=(--add-opens java.base/java.util=ALL-UNNAMED --add-opens java.base/java.util.concurrent.atomic=ALL-UNNAMED)
+}
+
+is_long_running() { # command
+  case $1 in run | exec | witness | watch | serve | torture | bench) ;; *) return 1 ;; esac
+}
+
+# read_user_options SUPERVISOR_DEFAULT ARGUMENT...: sets user_options to the user's JVM options for this command.
+read_user_options() {
+  user_options=${PRIMACY_OPTS:-}
+  if [[ ${2:-} == exec || ${2:-} == run && " $* " == *' --supervised '* ]]; then
+    export PRIMACY_SUPERVISOR_OPTS="${PRIMACY_SUPERVISOR_OPTS:-$1}"
+    user_options=$PRIMACY_SUPERVISOR_OPTS
+  fi
+}
+
+# exec_java BACKENDS CLASS_PATH MAIN_CLASS ARGUMENT...
+exec_java() {
+  local backends="$1${PRIMACY_BACKENDS:+:$PRIMACY_BACKENDS}" class_path="$2" main="$3" compiler=1
+  shift 3
+  # JIT level 1 compiles quickly, which suits short commands. Level 4 is the optimizing compiler.
+  ! is_long_running "${1:-}" || compiler=4
+  # shellcheck disable=SC2086 # The options must be split into words.
+  exec "$java" "${jvm[@]}" -XX:TieredStopAtLevel=$compiler $user_options \
+    -Dprimacy.backends="$backends" -cp "$class_path" "$main" "$@"
+}
