@@ -51,7 +51,6 @@
     <module>election-service</module>
     <module>election-node</module>
     <module>spring-boot-starter</module>
-    <module>tests/spring-boot-4</module>
     <module>tests/spring-application</module>
     <module>lab</module>
     <module>tests/system</module>
@@ -82,10 +81,10 @@
     <tests.processes>1</tests.processes>
     <!-- Which tests run in which phase, see CONTRIBUTING.md. The profiles 'service', 'soak' and 'one-test' change it. -->
     <tests.unit.phase>test</tests.unit.phase>
-    <tests.not.in.unit.phase>smoke | service | soak | containers</tests.not.in.unit.phase>
+    <tests.not.in.unit.phase>smoke | slow | service | soak | containers</tests.not.in.unit.phase>
     <tests.smoke.phase>integration-test</tests.smoke.phase>
     <tests.service.phase>none</tests.service.phase>
-    <tests.in.service.phase>service &amp; !soak</tests.in.service.phase>
+    <tests.in.service.phase>(slow | service) &amp; !soak</tests.in.service.phase>
     <!-- What tests print goes to target/surefire-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -783,6 +782,23 @@
         </executions>
       </plugin>
 
+      <!-- Installs the sources, so that IDEs show the Javadoc. The launcher stops before this phase. -->
+      <plugin>
+        <artifactId>maven-source-plugin</artifactId>
+        <version>${source-plugin.version}</version>
+        <executions>
+          <execution>
+            <phase>verify</phase>
+            <goals>
+              <goal>jar-no-fork</goal>
+            </goals>
+            <configuration>
+              <skipSource>${not.published}</skipSource>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
@@ -879,7 +895,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- -Dservice runs the tests that start servers or processes, instead of those that "mvnw verify" runs. -->
+    <!-- -Dservice runs what "mvn verify" leaves out: the tests that are slow or start servers, and Spring Boot 4. -->
     <profile>
       <id>service</id>
       <activation>
@@ -887,6 +903,9 @@
           <name>service</name>
         </property>
       </activation>
+      <modules>
+        <module>tests/spring-boot-4</module>
+      </modules>
       <properties>
         <tests.unit.phase>none</tests.unit.phase>
         <tests.smoke.phase>none</tests.smoke.phase>
@@ -901,9 +920,12 @@
           <name>soak</name>
         </property>
       </activation>
+      <modules>
+        <module>tests/spring-boot-4</module>
+      </modules>
       <properties>
         <tests.service.phase>integration-test</tests.service.phase>
-        <tests.in.service.phase>service | soak</tests.in.service.phase>
+        <tests.in.service.phase>slow | service | soak</tests.in.service.phase>
       </properties>
     </profile>
     <!-- -Dtest=... runs the named tests whatever their tags are, once, in the test phase, and shows their output. -->
@@ -914,6 +936,9 @@
           <name>test</name>
         </property>
       </activation>
+      <modules>
+        <module>tests/spring-boot-4</module>
+      </modules>
       <properties>
         <tests.not.in.unit.phase />
         <tests.unit.phase>test</tests.unit.phase>
@@ -1066,20 +1091,6 @@
                   <outputDirectory>${project.build.directory}</outputDirectory>
                   <flattenedPomFilename>published-pom.xml</flattenedPomFilename>
                   <updatePomFile>true</updatePomFile>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-source-plugin</artifactId>
-            <version>${source-plugin.version}</version>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>jar-no-fork</goal>
-                </goals>
-                <configuration>
-                  <skipSource>${not.published}</skipSource>
                 </configuration>
               </execution>
             </executions>

@@ -18,8 +18,6 @@
     <not.published>true</not.published>
     <!-- It has only tests, so there is no jar to install. -->
     <maven.install.skip>true</maven.install.skip>
-    <!-- The simulations run long enough for the optimizing compiler to pay off. -->
-    <tests.jvm />
     <tests.processes>2</tests.processes>
   </properties>
 
@@ -57,7 +55,31 @@
             <java.util.logging.config.file>src/test/resources/logging.properties</java.util.logging.config.file>
           </systemPropertyVariables>
         </configuration>
+        <executions>
+          <execution>
+            <id>service-tests</id>
+            <configuration>
+              <!-- Unlike the samples, these simulations run long enough for the optimizing compiler to pay off. -->
+              <argLine>-XX:+UseParallelGC</argLine>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- A named simulation may have many seeds too. -->
+    <profile>
+      <id>one-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <tests.jvm>-XX:+UseParallelGC</tests.jvm>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -10,10 +10,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node far from the store competes for a key with two near ones that never rest. */
+@Tag("slow")
 class DistantNodeTest {
 
   private static final Duration LEASE = SimulatedStore.LEASE;

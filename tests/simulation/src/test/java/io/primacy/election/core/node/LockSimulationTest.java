@@ -75,6 +75,7 @@ class LockSimulationTest {
 
   @ParameterizedTest
   @MethodSource
+  @Tag("slow")
   void eachWrongPremiseIsFound(Mutant mutant) {
     Optional<Long> found =
         LongStream.range(mutant.seed(), mutant.seed() + SEARCHED_SEEDS)

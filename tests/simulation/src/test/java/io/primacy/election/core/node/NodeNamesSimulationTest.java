@@ -15,12 +15,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Processes of one application come, go, crash, stop for a while and lose their connection, in
  * virtual time. Two of them never have a valid session with the same name, and at most one leads.
  */
+@Tag("slow")
 class NodeNamesSimulationTest {
 
   private static final long RUNS = Long.getLong("simulation.seeds", 100);

@@ -38,6 +38,12 @@ class RecoverySimulationTest {
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
 
   @Test
+  void aSampleOfSeedsStaysSafe() {
+    simulate(2, RecoverySafety.CHECKS);
+  }
+
+  @Test
+  @Tag("slow")
   void storesThatLoseWritesStaySafeAndGetALeaderAgain() {
     simulate(20, RecoverySafety.CHECKS);
   }
@@ -50,6 +56,7 @@ class RecoverySimulationTest {
 
   @ParameterizedTest
   @MethodSource
+  @Tag("slow")
   void eachWrongStepIsFound(RecoverySafety wrong) {
     assertThrows(
         RecoveryCluster.Unsafe.class,

@@ -371,6 +371,7 @@ class ShardsSimulationTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource
+  @Tag("slow")
   void eachWrongDecisionBreaksAPromise(ShardRules wrong, Set<String> promises) {
     boolean detected =
         PROMISE_SEEDS.stream()

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /**
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.TestFactory;
  * <p>Each mutant names a seed that is known to detect it. That only saves time: if the core or the
  * simulation changes and the seed no longer does, the test searches for another one and prints it.
  */
+@Tag("slow")
 class SimulationMutantsTest {
 
   private static final long SEARCHED_SEEDS = 20_000;

@@ -10,6 +10,8 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Runs a {@link Simulation} of the core for many seeds.
@@ -20,17 +22,26 @@ import org.junit.jupiter.api.Test;
 class SimulationTest {
 
   /** A few seconds: enough to notice a broken rule while developing. */
-  private static final long FEW = 1_000;
+  private static final long SAMPLE = 25;
 
+  private static final long FEW = 1_000;
   private static final long MANY = 5_000;
 
+  @ParameterizedTest
+  @EnumSource
+  void aSampleOfSeedsBreaksNoProperty(Scenario scenario) {
+    requireSound(scenario, 1, SAMPLE);
+  }
+
   @Test
+  @Tag("slow")
   void noSeedBreaksAPropertyOfTheElection() {
     requireSound(
         Scenario.PLAIN, Long.getLong("simulation.first", 1), Long.getLong("simulation.seeds", FEW));
   }
 
   @Test
+  @Tag("slow")
   void noSeedBreaksAPropertyIfLeasesChange() {
     requireSound(
         Scenario.CHANGING_LEASES,
@@ -39,6 +50,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void noSeedBreaksAPropertyIfOldRecordsAreWrittenBack() {
     requireSound(
         Scenario.OLD_RECORDS,
@@ -47,6 +59,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void noSeedBreaksAPropertyIfWritesAreSlow() {
     requireSound(
         Scenario.SLOW_WRITES,

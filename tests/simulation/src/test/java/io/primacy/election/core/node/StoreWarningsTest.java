@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.logging.Level;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The log and the operator get the warnings of a store about its configuration. */
@@ -60,6 +61,7 @@ class StoreWarningsTest extends ManualNodeFixture {
   }
 
   @Test
+  @Tag("slow")
   void theStoreIsAskedOnceADayAndNewWarningsAreLogged() {
     store.warnings = () -> CompletableFuture.completedFuture(List.of(OPEN, "30 days are left."));
     campaign();

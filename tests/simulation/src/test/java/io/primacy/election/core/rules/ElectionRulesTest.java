@@ -52,6 +52,7 @@ class ElectionRulesTest {
   private long givenWay;
 
   @Test
+  @Tag("slow")
   void everyDecisionInASmallWorldIsAllowed() {
     walk(Safety.CHECKS);
     assertThat(decisions)
@@ -72,7 +73,7 @@ class ElectionRulesTest {
   }
 
   @Test
-  @Tag("service")
+  @Tag("slow")
   void aWrongJudgementIsNoticedOnTheWalk() {
     List<Safety> wrong =
         List.of(
