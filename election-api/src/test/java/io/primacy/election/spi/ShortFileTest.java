@@ -4,12 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.primacy.testing.NeedsLinux;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 final class ShortFileTest {
@@ -28,7 +27,7 @@ final class ShortFileTest {
   }
 
   @Test
-  @EnabledOnOs(OS.LINUX)
+  @NeedsLinux("/dev/zero")
   void aDeviceWithoutAnEndIsNotReadForEver() {
     assertThrows(IOException.class, () -> ShortFile.read(Path.of("/dev/zero"), 100));
   }

@@ -16,6 +16,7 @@ import io.primacy.election.spi.jdbc.ConnectionName;
 import io.primacy.election.spi.jdbc.JdbcLogin;
 import io.primacy.election.spi.jdbc.MysqlDurability;
 import io.primacy.mysql.MysqlServer;
+import io.primacy.mysql.NeedsMysql;
 import java.io.Closeable;
 import java.io.IOException;
 import java.sql.Connection;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Logs in with a real password, with each form of URL that the manual names. */
 @Tag("service")
+@NeedsMysql
 final class LoginTest {
 
   @AutoClose private static final MysqlServer server = MysqlServer.start();

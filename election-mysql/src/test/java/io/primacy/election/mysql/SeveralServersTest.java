@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.mysql.MysqlServer;
+import io.primacy.mysql.NeedsMysql;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.sql.SQLException;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** URLs with several servers that accept writes, as a replica does by default. */
 @Tag("service")
 @Execution(ExecutionMode.SAME_THREAD) // The tests share the servers.
+@NeedsMysql
 final class SeveralServersTest {
 
   private static final String SEVERAL = "several servers that accept writes";

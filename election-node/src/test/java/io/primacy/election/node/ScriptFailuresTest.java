@@ -3,8 +3,10 @@ package io.primacy.election.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.primacy.testing.Platform;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,7 +23,6 @@ class ScriptFailuresTest {
           """
           grep -q x /dev/null # 1 # line 3 failed with exit code 1: grep -q x /dev/null
           f() { false; :; }; f # 1 # line 3 failed with exit code 1: false
-          (exit 7) # 7 # line 3 failed with exit code 7: ( exit 7 )
           x=$(false) # 1 # line 3 failed with exit code 1: x=$(false)
           false || fail no leader # 1 # no leader
           (false) || true; : "$(false)" # 0 #
@@ -37,5 +38,14 @@ class ScriptFailuresTest {
     String output = new String(bash.getInputStream().readAllBytes(), UTF_8);
     assertEquals(message == null ? "" : "error: scripts/build: " + message + "\n", output);
     assertEquals(code, bash.waitFor());
+  }
+
+  @Test
+  void aFailedSubshellIsReportedToo() throws Exception {
+    Process check = new ProcessBuilder("bash", "-c", "((BASH_VERSINFO[0] > 3))").start();
+    Platform.require(check.waitFor() == 0, "bash 4, because earlier ones ignore a failed subshell");
+
+    aFailureIsReportedOnceAndKeepsItsExitCode(
+        "(exit 7)", 7, "line 3 failed with exit code 7: ( exit 7 )");
   }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.tck.wire.TcpProxy;
+import io.primacy.testing.Platform;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterProcess {
 
   /** Whether {@link #fillDisk} works here: it needs a resource limit of Linux. */
-  public static final boolean CAN_FILL_DISKS = "Linux".equals(System.getProperty("os.name"));
+  public static final boolean CAN_FILL_DISKS = Platform.isLinux();
 
   private final Cluster cluster;
   private final String name;

@@ -1,6 +1,7 @@
 package io.primacy.lab.cluster;
 
 import io.primacy.mysql.MysqlServer;
+import io.primacy.testing.Platform;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -8,6 +9,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** One MariaDB server. */
 final class MysqlStore extends SingleServerStore {
@@ -16,6 +18,11 @@ final class MysqlStore extends SingleServerStore {
 
   MysqlStore() {
     super("mysql");
+  }
+
+  @Override
+  public Optional<String> missing() {
+    return MysqlServer.missing().map(Platform::reason);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.primacy.lab.cluster;
 
+import io.primacy.testing.Platform;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -34,8 +35,11 @@ final class SilentPorts implements AutoCloseable {
       for (int port : ports) {
         silent.sockets.add(listen(port));
       }
-      for (ServerSocket socket : silent.sockets) {
-        fillQueue(socket);
+      // Other kernels may refuse connections to a full queue. There, the ports just never answer.
+      if (Platform.isLinux()) {
+        for (ServerSocket socket : silent.sockets) {
+          fillQueue(socket);
+        }
       }
       return silent;
     } catch (IOException e) {

@@ -1,5 +1,6 @@
 package io.primacy.lab.cluster;
 
+import io.primacy.testing.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ final class ThreadLimit implements AutoCloseable {
 
   /** Whether this works here: on Linux, and for root only with control groups for threads. */
   static boolean isSupported() {
-    return "Linux".equals(System.getProperty("os.name")) && (!IS_ROOT || GROUPS.isPresent());
+    return Platform.isLinux() && (!IS_ROOT || GROUPS.isPresent());
   }
 
   static ThreadLimit of(long pid) {

@@ -12,6 +12,7 @@ import io.primacy.lab.cluster.Suspension;
 import io.primacy.mysql.MysqlServer;
 import io.primacy.postgres.PostgresServer;
 import io.primacy.testing.JavaCommand;
+import io.primacy.testing.Platform;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.lang.ProcessBuilder.Redirect;
@@ -22,6 +23,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -31,6 +33,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The command {@code flows}: runs the active/active example. */
@@ -66,6 +69,10 @@ public final class FlowsCommand implements Callable<Integer> {
   public Integer call() throws IOException, SQLException, InterruptedException {
     PrintWriter out = requireNonNull(spec).commandLine().getOut();
     if (backend == FlowDatabase.MYSQL) {
+      Optional<String> missing = MysqlServer.missing();
+      if (missing.isPresent()) {
+        throw new ParameterException(spec.commandLine(), Platform.reason(missing.get()));
+      }
       try (MysqlServer server = MysqlServer.start()) {
         return run(server.url(), server.dataSource(), out);
       }

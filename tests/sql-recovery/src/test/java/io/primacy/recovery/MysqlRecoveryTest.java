@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.primacy.mysql.MysqlServer;
+import io.primacy.mysql.NeedsMysql;
 import io.primacy.recovery.Cluster.Node;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@NeedsMysql
 final class MysqlRecoveryTest extends RecoveryScenarios {
 
   @Override

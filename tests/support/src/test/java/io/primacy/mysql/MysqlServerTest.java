@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 @Tag("service")
+@NeedsMysql
 class MysqlServerTest {
 
   @Test

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.EndReason;
@@ -20,6 +19,8 @@ import io.primacy.election.service.health.HealthCheck;
 import io.primacy.election.service.health.HealthMonitor;
 import io.primacy.election.service.health.NamedCheck;
 import io.primacy.election.tck.sim.VirtualTime;
+import io.primacy.testing.NeedsLinux;
+import io.primacy.testing.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,6 +50,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** How the program of a leader starts and ends. */
 @Timeout(300)
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
+@NeedsLinux("/proc and setsid")
 class ProgramRunnerTest {
 
   private static final String PAUSE = "while :; do sleep 0.1; done";
@@ -152,7 +154,7 @@ class ProgramRunnerTest {
 
   private static void assumeNamespaces() throws Exception {
     int code = new ProcessBuilder("unshare", "-u", "true").inheritIO().start().waitFor();
-    assumeTrue(code == 0, "requires root and the right to create namespaces");
+    Platform.require(code == 0, "root and the right to create namespaces");
   }
 
   @Test

@@ -11,6 +11,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.primacy.election.node.config.HttpConfig;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.testing.NeedsLinux;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -69,6 +70,7 @@ class HostileHttpClientsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"127.0.0.1", "127.0.0.2"})
+  @NeedsLinux("loopback addresses besides 127.0.0.1")
   void probesAreAnsweredWhileSlowClientsTakeAllConnections(String attacker) throws Exception {
     Web web = new Web(config.port());
     assertEquals(200, web.ask("GET", "/live").status()); // The first request loads the client.
@@ -91,6 +93,7 @@ class HostileHttpClientsTest {
   }
 
   @Test
+  @NeedsLinux("loopback addresses besides 127.0.0.1")
   void clientsThatSendOrReadSlowlyAreDisconnected() throws Exception {
     Map<String, Socket> connected = new LinkedHashMap<>();
     for (String start :

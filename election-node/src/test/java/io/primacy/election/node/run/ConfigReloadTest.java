@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.primacy.election.node.console.Json;
 import io.primacy.testing.JavaCommand;
+import io.primacy.testing.NeedsLinux;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,15 +16,13 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code run} as a process that is sent SIGHUP. */
 @Timeout(300)
-@EnabledOnOs({OS.LINUX, OS.MAC})
 @Tag("service")
 @Tag("jdk")
+@NeedsLinux("env --default-signal")
 class ConfigReloadTest {
 
   /* Nothing listens there; to be reloaded a node needs no store. */

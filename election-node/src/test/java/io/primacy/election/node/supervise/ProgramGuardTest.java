@@ -2,13 +2,13 @@ package io.primacy.election.node.supervise;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.console.NodeEvent;
 import io.primacy.election.node.exec.ProcessGroup;
 import io.primacy.election.service.health.ProcessTree;
 import io.primacy.election.spi.Environment;
+import io.primacy.testing.NeedsLinux;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** When the supervisor kills the program of a node that says nothing more. */
 @Timeout(300)
+@NeedsLinux("/proc")
 class ProgramGuardTest {
 
   private static final Duration LEASE = Duration.ofMinutes(10);
@@ -107,7 +108,6 @@ class ProgramGuardTest {
 
   @Test
   void aWallClockThatIsSetForwardDoesNotCountIfTheUptimeIsKnown() throws Exception {
-    assumeTrue(uptime().isPresent(), "no uptime on this operating system");
     lease(LEASE, LEASE);
     guard.handleMessage("program " + program.pid());
     guard.handleMessage("lease-by-uptime " + (uptime().getAsLong() + LEASE.toNanos()));

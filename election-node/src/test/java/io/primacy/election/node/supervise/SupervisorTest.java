@@ -13,6 +13,7 @@ import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.NodeEvent;
 import io.primacy.election.node.run.SupervisorConnection;
+import io.primacy.testing.NeedsLinux;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.UnixDomainSocketAddress;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What a supervisor does when its process ends, with scripts instead of nodes. */
 @Tag("service")
 @Tag("jdk")
+@NeedsLinux("/proc")
 class SupervisorTest {
 
   @TempDir Path directory;

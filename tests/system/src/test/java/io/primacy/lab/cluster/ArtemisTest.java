@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.primacy.election.Timing;
 import io.primacy.election.node.Main;
 import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.testing.NeedsLinux;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>The first run downloads Artemis (47 MB) from Maven Central.
  */
+@NeedsLinux("/proc and control groups")
 class ArtemisTest {
 
   private static final String VERSION = "2.40.0";

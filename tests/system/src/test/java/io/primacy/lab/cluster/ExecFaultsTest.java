@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.primacy.election.Timing;
 import io.primacy.election.tck.wire.TcpProxy;
 import io.primacy.lab.cluster.SupervisedNode.Line;
+import io.primacy.testing.NeedsLinux;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
  * share them, {@code -Dexec.lease} the lease in milliseconds, and {@code -Dexec.seed} the faults.
  * {@code -Dexec.cgroup=false} hides the control groups from the nodes, which requires root.
  */
+@NeedsLinux("/proc and control groups")
 class ExecFaultsTest {
 
   private static final int ROUNDS = Integer.getInteger("exec.rounds", 50);

@@ -9,6 +9,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.primacy.election.Timing;
 import io.primacy.election.tck.wire.FreePorts;
 import io.primacy.lab.cluster.SupervisedNode.Line;
+import io.primacy.testing.NeedsLinux;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two nodes that run a program while they lead, with a ZooKeeper server. */
+@NeedsLinux("/proc and control groups")
 class ExecTest {
 
   private static final Timing TIMING = Timing.ofLease(Duration.ofSeconds(4));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.primacy.election.Timing;
+import io.primacy.testing.NeedsLinux;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(value = 400, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("soak")
+@NeedsLinux("loopback addresses besides 127.0.0.1")
 class HostileNetworkTest {
 
   private static final Duration DURATION = Duration.ofMinutes(2);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.Timing;
 import io.primacy.lab.cluster.Timeline.Accepted;
+import io.primacy.testing.NeedsLinux;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("soak")
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@NeedsLinux(value = "network namespaces", root = true)
 class PowerLossTest {
 
   private static final Timing TIMING = Timing.ofLease(Duration.ofSeconds(3));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Timing;
 import io.primacy.lab.cluster.SupervisedNode.Line;
+import io.primacy.testing.NeedsLinux;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two supervised nodes with a ZooKeeper server. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@NeedsLinux("env --default-signal")
 class SupervisedNodesTest {
 
   private static final Timing TIMING = Timing.ofLease(Duration.ofSeconds(4));

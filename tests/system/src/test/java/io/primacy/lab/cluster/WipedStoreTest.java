@@ -8,6 +8,7 @@ import io.primacy.election.Elections;
 import io.primacy.election.Timing;
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.lab.cluster.SupervisedNode.Line;
+import io.primacy.testing.NeedsLinux;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** A supervised node whose ZooKeeper server loses all data while the node runs. */
 @Tag("soak")
+@NeedsLinux("env --default-signal")
 class WipedStoreTest {
 
   private static final Timing TIMING = Timing.ofLease(Duration.ofSeconds(2));
