@@ -177,6 +177,18 @@ public interface Elections extends AutoCloseable {
   CompletionStage<ElectionException> failed();
 
   /**
+   * Takes only the first step of {@link #close}: leaves all elections and shard groups for good,
+   * and waits for the handovers. Leaderships end with {@link EndReason#CLOSED}, but locks keep
+   * working. A server calls this when its shutdown begins, and {@code close} after its last
+   * request. Idempotent. Inside a callback it returns immediately.
+   *
+   * <p>The default implementation, which has no locks either, closes the elections.
+   */
+  default void leaveElections() {
+    close();
+  }
+
+  /**
    * Leaves all elections, hands over leadership, and closes the session and the store's client.
    * Idempotent.
    *

@@ -323,6 +323,15 @@ public final class Node implements Elections, NodeScope {
   }
 
   @Override
+  public void leaveElections() {
+    CompletionStage<Void> left = calls.callUntilClosed(shutdown::whenLeft);
+    Duration limit = shutdownLimit();
+    shardGroups.leaveAll(shutdown::leaveElections);
+    // A node that is closed or has failed leads nothing either.
+    NodeShutdown.await(left.exceptionally(ended -> null), limit);
+  }
+
+  @Override
   public CompletionStage<Void> closeAsync() {
     lifecycle.markCloseRequested();
     shardGroups.leaveAll(shutdown::begin);
@@ -334,8 +343,12 @@ public final class Node implements Elections, NodeScope {
 
   @Override
   public void close() {
-    Duration leaving = shardGroups.isEmpty() ? Duration.ZERO : shardGroups.leaveLimit();
-    NodeShutdown.await(closeAsync(), leaving.plus(shutdown.limit()));
+    Duration limit = shutdownLimit();
+    NodeShutdown.await(closeAsync(), limit);
+  }
+
+  private Duration shutdownLimit() {
+    return shutdown.limit().plus(shardGroups.isEmpty() ? Duration.ZERO : shardGroups.leaveLimit());
   }
 
   @Override
@@ -371,7 +384,7 @@ public final class Node implements Elections, NodeScope {
         context.safety(),
         peers::peer,
         session.self(),
-        lifecycle.isClosing(),
+        lifecycle.isLeaving(),
         context.now(),
         context.time().wallMillis());
   }

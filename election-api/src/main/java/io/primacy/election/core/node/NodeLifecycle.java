@@ -13,6 +13,7 @@ final class NodeLifecycle {
 
   private final Supplier<String> node;
   private volatile boolean closeRequested;
+  private volatile boolean leaving;
   private volatile boolean closing;
   private volatile boolean closed;
   private volatile @Nullable ElectionException failure;
@@ -31,6 +32,15 @@ final class NodeLifecycle {
   }
 
   /** The node has started to leave its elections. This stays true once it is closed. */
+  boolean isLeaving() {
+    return leaving || closing;
+  }
+
+  void markLeaving() {
+    leaving = true;
+  }
+
+  /** The node accepts no more calls, not even for locks. This stays true once it is closed. */
   boolean isClosing() {
     return closing;
   }

@@ -22,8 +22,8 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * Closes a node in order, with a time limit for each step: it leaves the elections, waits for held
- * locks, and then closes the session, the backend and the event loop. Confined to the event loop,
- * unless a method says otherwise.
+ * locks, and then closes the session, the backend and the event loop. The application can take the
+ * first step ahead of the others. Confined to the event loop, unless a method says otherwise.
  */
 final class NodeShutdown {
 
@@ -45,8 +45,9 @@ final class NodeShutdown {
   private final CoreContext context;
   private final Timer stepTimeout;
   private final CompletableFuture<Void> done = new CompletableFuture<>();
+  private final CompletableFuture<Void> left = new CompletableFuture<>();
   private final Set<NodeScope.Part> notYetLeft = new HashSet<>();
-  private List<Participation> participations = List.of(); // When closing began.
+  private List<Participation> participations = List.of(); // When the last step began.
   private volatile Registration shutdownHook = () -> {};
   private boolean sessionClosing;
   private boolean awaitsStoreAnswer;
@@ -108,39 +109,64 @@ final class NodeShutdown {
 
   // ---- The steps
 
+  /** Leaves the elections, but keeps the session and the locks. */
+  void leaveElections() {
+    if (!lifecycle.isLeaving()) {
+      lifecycle.markLeaving();
+      awaitParts();
+    }
+  }
+
+  void whenLeft(CompletableFuture<Void> result) {
+    left.thenRun(() -> result.complete(null));
+  }
+
   void begin() {
     if (lifecycle.isClosing()) {
       return;
     }
     lifecycle.markClosing();
     resources.list().close();
-    participations = elections.participations();
-    notYetLeft.addAll(participations);
     lockHost.locks().beginClosing(lifecycle.closedException());
     if (!lockHost.isIdle()) {
       notYetLeft.add(lockHost);
     }
+    awaitParts();
+  }
+
+  private void awaitParts() {
+    participations = elections.participations();
+    if (!left.isDone()) { // Otherwise the elections have had their time.
+      notYetLeft.addAll(participations);
+    }
     long stopping = context.timing().drainLimit().plus(context.timing().callTimeout()).toNanos();
     stepTimeout.set(context.now() + context.renewalWaitNanos() + stopping);
     Decider.decideAll(participations);
-    closeSessionIfAllLeft();
+    continueIfAllLeft();
   }
 
   /** An election has made its decisions, so the node may have left it. */
   void settled(NodeScope.Part participation) {
-    if (lifecycle.isClosing() && !sessionClosing && participation.isIdle()) {
+    if (lifecycle.isLeaving() && !sessionClosing && participation.isIdle()) {
       notYetLeft.remove(participation);
-      closeSessionIfAllLeft();
+      continueIfAllLeft();
     }
   }
 
-  private void closeSessionIfAllLeft() {
-    if (notYetLeft.isEmpty() && !sessionClosing) {
+  private void continueIfAllLeft() {
+    if (!notYetLeft.isEmpty() || sessionClosing) {
+      return;
+    }
+    if (lifecycle.isClosing()) {
       sessionClosing = true;
       stepTimeout.set(context.now() + context.timing().callTimeout().multipliedBy(2).toNanos());
       lockHost.locks().close();
       session.close();
       awaitsStoreAnswer = true;
+    } else if (!left.isDone()) {
+      stepTimeout.set(Timer.NEVER);
+      participations.forEach(each -> each.leftForGood(lifecycle.closedException()));
+      left.complete(null);
     }
   }
 
@@ -165,7 +191,7 @@ final class NodeShutdown {
     }
     participations.forEach(Participation::cutShort);
     notYetLeft.clear();
-    closeSessionIfAllLeft();
+    continueIfAllLeft();
   }
 
   /** The last step after the session is closed, and the only one if the event loop has failed. */

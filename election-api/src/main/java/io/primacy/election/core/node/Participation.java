@@ -107,6 +107,10 @@ final class Participation
   void campaign(Candidacy wanted, Contender leads, CompletableFuture<Void> recorded) {
     pending.fail(Result.OUT, "This node is a candidate in '" + name + "' again; it did not leave.");
     pending.add(Result.CANDIDATE, this::isRecorded, recorded);
+    if (node.rules().closing()) {
+      pending.fail(Result.CANDIDATE, "This node is shutting down, and cannot join '" + name + "'.");
+      return;
+    }
     candidacy = Optional.of(wanted);
     contender = leads;
     node.campaigns(name);
@@ -171,6 +175,12 @@ final class Participation
   void cutShort() {
     end(EndReason.CLOSED);
     handovers.cancel();
+  }
+
+  /** Releases everybody who waits for this election. Its record is still followed. */
+  void leftForGood(ElectionException why) {
+    candidacy = Optional.empty();
+    cancelAll(why);
   }
 
   void close(ElectionException why) {
