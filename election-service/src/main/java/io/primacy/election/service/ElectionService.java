@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -52,15 +53,16 @@ public final class ElectionService implements AutoCloseable {
   private final Map<String, List<Component>> components;
   private final HealthMonitor health;
   private final Optional<DatabaseAffinity> database;
-  private final List<NodeExtension> extensions;
+  private final Extensions extensions;
   private final EventLoop loop;
   private final NodeStatus status;
+  private final AtomicBoolean partsClosed = new AtomicBoolean();
   private volatile LifecycleSettings settings;
 
   private ElectionService(Builder builder) {
     this.elections = builder.elections;
     this.components = Map.copyOf(builder.components);
-    this.extensions = List.copyOf(builder.extensions);
+    this.extensions = new Extensions(builder.extensions);
     this.settings = builder.settings;
     requireTimeToStop(settings);
     builder.candidacies.forEach(
@@ -111,7 +113,8 @@ public final class ElectionService implements AutoCloseable {
                 elections, election, components.getOrDefault(election, List.of()), () -> settings)
             : Lifecycle.of(elections, election, contender);
     lifecycle.onChange(new TransitionLog(elections::node));
-    extensions.forEach(extension -> lifecycle.onChange(extension::phaseChanged));
+    lifecycle.onChange(
+        (name, before, now) -> extensions.report(each -> each.phaseChanged(name, before, now)));
     return lifecycle;
   }
 
@@ -131,10 +134,7 @@ public final class ElectionService implements AutoCloseable {
 
   private void campaign(String election, CandidacyController candidacy) {
     Lifecycle lifecycle = lifecycle(election);
-    Contender contender = lifecycle;
-    for (NodeExtension extension : extensions) {
-      contender = extension.wrap(election, contender);
-    }
+    Contender contender = extensions.wrap(election, lifecycle);
     elections.election(election).observe(lifecycle);
     // The views of the election and Elections.failed() report how the campaign ends.
     candidacy.campaign(contender);
@@ -194,15 +194,26 @@ public final class ElectionService implements AutoCloseable {
   @Override
   public void close() {
     elections.close();
-    notifyExtensions(NodeExtension::close);
+    closeParts();
+  }
+
+  /**
+   * Like {@link #close}, but only {@linkplain Elections#leaveElections leaves} the elections, so
+   * that locks keep working. Close this service or the elections afterwards.
+   */
+  public void leave() {
+    elections.leaveElections();
+    closeParts();
+  }
+
+  private void closeParts() {
+    if (partsClosed.getAndSet(true)) {
+      return;
+    }
+    extensions.close();
     health.close();
     database.ifPresent(DatabaseAffinity::close);
     loop.execute(loop::close);
-  }
-
-  /* An exception in one extension must not affect the others or this node. */
-  private void notifyExtensions(Consumer<NodeExtension> call) {
-    extensions.forEach(extension -> Callbacks.runSafely(() -> call.accept(extension)));
   }
 
   private Stream<CandidacyController> affected(Predicate<String> elections) {
@@ -213,12 +224,12 @@ public final class ElectionService implements AutoCloseable {
 
   private void reject(String check, Predicate<String> elections, String reason) {
     affected(elections).forEach(candidacy -> candidacy.reject(check, reason));
-    notifyExtensions(extension -> extension.healthChanged(check, false, reason));
+    extensions.report(extension -> extension.healthChanged(check, false, reason));
   }
 
   private void accept(String check, Predicate<String> elections) {
     affected(elections).forEach(candidacy -> candidacy.accept(check));
-    notifyExtensions(extension -> extension.healthChanged(check, true, ""));
+    extensions.report(extension -> extension.healthChanged(check, true, ""));
   }
 
   /** A failed health check keeps this node from leading. */
@@ -262,7 +273,7 @@ public final class ElectionService implements AutoCloseable {
       int boost = local ? config.boost() : 0;
       affected(config::concerns)
           .forEach(candidacy -> candidacy.boost(DatabaseAffinity.NAME, boost));
-      notifyExtensions(extension -> extension.databaseMoved(local, boost));
+      extensions.report(extension -> extension.databaseMoved(local, boost));
     }
   }
 
@@ -371,7 +382,7 @@ public final class ElectionService implements AutoCloseable {
       try {
         extensions.forEach(extension -> extension.open(service.status));
       } catch (RuntimeException e) {
-        service.notifyExtensions(NodeExtension::close);
+        service.extensions.close();
         service.health.close();
         service.database.ifPresent(DatabaseAffinity::close);
         service.loop.close();

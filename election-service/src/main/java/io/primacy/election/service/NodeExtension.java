@@ -46,7 +46,8 @@ public interface NodeExtension extends AutoCloseable {
   default void databaseMoved(boolean local, int boost) {}
 
   /**
-   * Releases everything. Called after the elections are closed, and also if {@code open} failed.
+   * Releases everything. Called after this node has left its elections, and also if {@code open}
+   * failed. No callback follows.
    */
   @Override
   default void close() {}
