@@ -126,7 +126,7 @@ final class Job {
   private void attempt() {
     if (busy.compareAndSet(false, true)) {
       try {
-        methods.runIfLeading(this::attempt);
+        methods.runIfAdmitted("job " + name, Admission.Source.SCHEDULE, this::attempt);
       } finally {
         busy.set(false);
       }
@@ -159,7 +159,7 @@ final class Job {
     if (decision.runs()) {
       Run run = new Run(leadership, job.rules(), next);
       lastRun = run;
-      methods.include(name, run.call);
+      methods.call().include(name, run.call);
       run.call.run(() -> run.invoke(job.task().method()));
     }
   }

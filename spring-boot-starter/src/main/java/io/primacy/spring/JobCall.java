@@ -9,8 +9,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -108,18 +106,12 @@ final class JobCall {
   }
 
   /**
-   * Waits until the run has ended and its outcome has been written, or the write has failed. Once
-   * the leadership is over, it no longer waits for the write, because the store may be down.
+   * Whether the run has ended and its outcome has been written, or the write has failed. Once the
+   * leadership is over, the write no longer counts, because the store may be down.
    */
-  void await() throws InterruptedException {
-    while (!recorded.isDone() && (!hasEnded() || leadership.isHeld())) {
-      poll();
-      try {
-        recorded.get(JobHost.CHECK_EVERY, TimeUnit.MILLISECONDS);
-      } catch (ExecutionException | TimeoutException e) {
-        // The loop condition handles both cases, and the job logs a failure.
-      }
-    }
+  boolean isSettled() {
+    poll();
+    return recorded.isDone() || (hasEnded() && !leadership.isHeld());
   }
 
   private static boolean hasSucceeded(Future<?> done) {

@@ -12,6 +12,9 @@ interface LeaderCalls {
 
   /** Runs an annotated method, inside the fence if it asks for one. */
   @Nullable Object run(
-      Method method, LeaderOnly annotation, @Nullable JobCall job, Callable<@Nullable Object> body)
+      Method method,
+      LeaderOnly annotation,
+      LeaderMethods.Origin origin,
+      Callable<@Nullable Object> body)
       throws Exception;
 }

@@ -266,7 +266,11 @@ final class LeaderJobs implements SchedulingConfigurer, Ordered, DisposableBean 
           .map(method -> lifecycle.methods(method.annotation().value()))
           .map(
               methods ->
-                  SpringTask.like(task, () -> methods.runIfLeading(leadership -> task.run())))
+                  SpringTask.like(
+                      task,
+                      () ->
+                          methods.runIfAdmitted(
+                              task, Admission.Source.SCHEDULE, leadership -> task.run())))
           .orElse(task);
     }
   }

@@ -2,146 +2,64 @@ package io.primacy.spring;
 
 import static java.util.Objects.requireNonNull;
 
-import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
 import io.primacy.election.NotLeadingException;
-import io.primacy.election.service.Activation;
-import io.primacy.election.service.Component;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
+import io.primacy.spring.Admission.Source;
+import io.primacy.spring.RunningWork.Call;
+import io.primacy.spring.RunningWork.Ticket;
 import java.lang.reflect.Method;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
+import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.springframework.context.ApplicationEventPublisher;
 
-/**
- * Runs an election's {@link LeaderOnly} methods while this instance leads, and lets them finish
- * before a handover.
- */
-final class LeaderMethods implements Component {
+/** Runs, skips or rejects the calls of an election's {@link LeaderOnly} methods. */
+final class LeaderMethods {
 
-  private static final Logger LOG = System.getLogger(LeaderMethods.class.getName());
+  private static final Duration REDELIVERY_DELAY = Duration.ofSeconds(2);
 
   private final String election;
-  private final ApplicationEventPublisher events;
-  private final StartupWork startupWork = new StartupWork();
-  private final UnfinishedWork unfinished;
-  // The latest run of each job.
-  private final Map<String, JobCall> jobs = new ConcurrentHashMap<>();
+  private final LeaderListeners listeners;
+  private final SkippedCalls skipped;
+  private volatile @Nullable RunningWork work; // Null on a plain standby.
+  private volatile @Nullable Thread revoking;
 
-  /* All guarded by this. */
-  private @Nullable Leadership leadership; // Null while no method may start.
-  private final Map<Thread, Call> running = new HashMap<>();
-
-  /** A running method. Nested calls on the same thread count as part of it. */
-  private static final class Call {
-
-    private final Leadership leadership;
-    private boolean interrupted;
-
-    Call(Leadership leadership) {
-      this.leadership = leadership;
-    }
-  }
-
-  LeaderMethods(String election, ApplicationEventPublisher events) {
+  LeaderMethods(String election) {
     this.election = election;
-    this.events = events;
-    this.unfinished = new UnfinishedWork(election);
+    this.listeners = new LeaderListeners(election);
+    this.skipped = new SkippedCalls(election);
   }
 
   String election() {
     return election;
   }
 
-  @Override
-  public String name() {
-    return "methods";
+  LeaderListeners listeners() {
+    return listeners;
   }
 
-  @Override
-  public void start(Activation activation) {
-    Leadership granted = activation.leadership();
+  /** Begins to admit calls. */
+  RunningWork lead(Leadership leadership) {
+    RunningWork begun = new RunningWork(leadership);
+    work = begun;
+    return begun;
+  }
+
+  /** Call this when all work of the leadership has ended. */
+  void standBy() {
+    work = null;
+  }
+
+  /**
+   * Runs the listeners of {@link LeadershipEvent.Revoked}. Their refused void calls are skipped,
+   * because an exception would keep them from stopping their work.
+   */
+  void revoke(Runnable publish) {
+    revoking = Thread.currentThread();
     try {
-      events.publishEvent(new LeadershipEvent.Granted(granted));
-    } catch (RuntimeException | Error e) {
-      // Other listeners may have started their work.
-      events.publishEvent(new LeadershipEvent.Revoked(granted, EndReason.CONTENDER_FAILED));
-      throw e;
+      publish.run();
+    } finally {
+      revoking = null;
     }
-    synchronized (this) {
-      leadership = granted;
-    }
-  }
-
-  @Override
-  public void stop(Activation activation, EndReason reason) {
-    synchronized (this) {
-      leadership = null;
-    }
-    LeadershipEvent revoked = new LeadershipEvent.Revoked(activation.leadership(), reason);
-    if (reason.isOrderly()) {
-      awaitRunning(reason);
-      events.publishEvent(revoked);
-    } else {
-      interruptRunning(reason); // Another instance may already be leading.
-      try {
-        events.publishEvent(revoked);
-      } finally {
-        awaitRunning(reason);
-      }
-    }
-  }
-
-  /* This thread is interrupted shortly before the drain limit expires. */
-  private void awaitRunning(EndReason reason) {
-    while (true) {
-      try {
-        awaitThreads(); // Wait for the threads first, because they can add unfinished work.
-        for (JobCall job : jobs.values()) {
-          job.await();
-        }
-        awaitThreads(); // A job with @Async may have begun meanwhile.
-        unfinished.await();
-        jobs.clear();
-        return;
-      } catch (InterruptedException e) {
-        interruptRunning(reason);
-      }
-    }
-  }
-
-  private synchronized void awaitThreads() throws InterruptedException {
-    while (!running.isEmpty()) {
-      wait();
-    }
-  }
-
-  private void interruptRunning(EndReason reason) {
-    // Mark the jobs first, so that an exception caused by the interrupt does not count as a failure
-    // of the job.
-    jobs.values().forEach(JobCall::interrupt);
-    interruptThreads(reason);
-    unfinished.cancel();
-  }
-
-  private synchronized void interruptThreads(EndReason reason) {
-    running.forEach(
-        (thread, call) -> {
-          LOG.log(
-              Level.WARNING,
-              "Interrupted {0}, which runs a method with @LeaderOnly, because the leadership of"
-                  + " {1} ends: {2}",
-              thread.getName(),
-              election,
-              reason);
-          call.interrupted = true;
-          thread.interrupt();
-        });
   }
 
   /** The body of a method. */
@@ -150,108 +68,145 @@ final class LeaderMethods implements Component {
   }
 
   /**
-   * Runs a method. On a standby, a void method is skipped, unless a controller called it: the
-   * client would mistake that for success.
+   * What was decided about a call before it reached its method.
    *
-   * @param job the job run that the call belongs to. It may start during a handover, because the
-   *     store has already recorded its start.
+   * @param job the job run that it belongs to
+   * @param ticket its admission, if {@code @Async} has queued it
    */
-  @Nullable Object run(Method method, @Nullable JobCall job, Body body) throws Exception {
-    Call outer = call();
+  record Origin(@Nullable JobCall job, @Nullable Ticket ticket) {}
+
+  @Nullable Object run(Method method, Origin origin, Body body) throws Exception {
+    Call outer = current();
     if (outer != null) {
-      return outer.leadership.whileHeld(() -> body.run(outer.leadership));
+      return outer.leadership().whileHeld(() -> body.run(outer.leadership()));
     }
-    Call call = begin(job);
+    RunningWork present = work;
+    JobCall job = origin.job();
+    Call call =
+        present == null || (job != null && job.hasEnded())
+            ? null
+            : present.begin(method, () -> source(present), origin.ticket());
     if (call == null) {
-      if (job != null) {
-        job.interrupt();
+      refuse(method, origin);
+      return null;
+    }
+    Leadership leadership = call.leadership();
+    try {
+      ControllerDetector.markAdmitted(leadership);
+      Object result = leadership.whileHeld(() -> body.run(leadership));
+      if (call.wasInterrupted() && CallStack.hasListenerContainer()) {
+        // It may have returned early, so its message must not be acknowledged.
+        throw NotLeadingException.during(election, leadership.token());
       }
-      if (method.getReturnType() == void.class && !ControllerDetector.isInController()) {
-        startupWork.skipped(method);
-        return null;
+      return result;
+    } finally {
+      call.end();
+      if (!leadership.isHeld() && listeners.isDelivering(method)) {
+        listeners.stopUnlessLeading();
       }
+    }
+  }
+
+  private static Source source(RunningWork present) {
+    if (ControllerDetector.isInController()) {
+      return ControllerDetector.wasAdmitted(present.leadership()) ? Source.OTHER : Source.REQUEST;
+    }
+    return CallStack.hasScheduler() ? Source.OTHER_TASK : Source.OTHER;
+  }
+
+  /* Returns normally only if nobody would mistake that for work that was done. */
+  private void refuse(Method method, Origin origin) {
+    if (origin.job() != null) {
+      origin.job().interrupt();
+    }
+    if (listeners.isDelivering(method)) {
+      // Otherwise redeliveries could use up the message's attempts within milliseconds.
+      listeners.stopUnlessLeading();
       throw NotLeadingException.without(election);
     }
+    boolean maySkip =
+        method.getReturnType() == void.class
+            && origin.ticket() == null
+            && !ControllerDetector.isInController();
+    refuse(method, maySkip);
+  }
+
+  /**
+   * Handles a call that was not admitted.
+   *
+   * @param maySkip whether a plain standby skips it
+   * @throws NotLeadingException unless it is skipped
+   */
+  void refuse(Method method, boolean maySkip) {
+    RunningWork present = work;
+    boolean isEnding = present != null && present.isOver();
+    if (present != null && isEnding) {
+      present.abandonJobs(); // The call may come from a job's worker, which may hide the exception.
+      if (CallStack.hasListenerContainer()) {
+        delayRedelivery(present);
+      }
+    }
+    if (!maySkip
+        || (isEnding && !Thread.currentThread().equals(revoking))
+        || listeners.isDeliveringLate()) {
+      throw NotLeadingException.without(election);
+    }
+    skipped.report(method);
+  }
+
+  /*
+   * Brokers and error handlers give up after about ten immediate attempts. These must last until a
+   * listener of Revoked has stopped the container.
+   */
+  private void delayRedelivery(RunningWork ending) {
+    long deadline = System.nanoTime() + REDELIVERY_DELAY.toNanos();
     try {
-      return call.leadership.whileHeld(() -> body.run(call.leadership));
-    } finally {
-      end();
+      ending.await(() -> !ending.equals(work) || System.nanoTime() - deadline > 0);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 
   /**
-   * Runs a task as if it were a {@link LeaderOnly} method, if this instance leads. Methods that it
-   * calls count as part of it.
+   * Runs a task as if it were a {@link LeaderOnly} method. Methods that it calls count as part of
+   * it.
    *
+   * @param name the method or task, for the log
    * @return whether it ran
    */
-  boolean runIfLeading(Consumer<Leadership> task) {
-    Call outer = call();
-    Call call = outer != null ? outer : begin(null);
+  boolean runIfAdmitted(Object name, Source source, Consumer<Leadership> task) {
+    RunningWork present = work;
+    if (present == null || !present.leadership().isHeld()) {
+      return false;
+    }
+    Call outer = present.current();
+    Call call = outer != null ? outer : present.begin(name, () -> source, null);
     if (call == null) {
       return false;
     }
     try {
-      if (!call.leadership.isHeld()) {
-        return false;
-      }
-      task.accept(call.leadership);
+      task.accept(call.leadership());
       return true;
     } finally {
       if (outer == null) {
-        end();
+        call.end();
       }
     }
   }
 
-  /** The leadership of the method that this thread runs. */
-  Leadership leadershipOfCall() {
-    return requireNonNull(call()).leadership;
+  /** Makes a handover wait for a call that is about to be queued. Null on a plain standby. */
+  @Nullable Ticket enqueue() {
+    RunningWork present = work;
+    return present == null ? null : present.enqueue();
   }
 
-  /** Treats asynchronous work as part of the current thread's method until it completes. */
-  void include(Method method, Future<?> work) {
-    unfinished.add(method, work);
-    if (isInterrupted()) {
-      unfinished.cancel(); // The cancellation happened before this work was added.
-    }
+  /** The call that this thread runs. */
+  Call call() {
+    return requireNonNull(current());
   }
 
-  /**
-   * Makes a handover wait until the outcome of the job that this thread is starting has been
-   * stored.
-   */
-  void include(String name, JobCall job) {
-    jobs.put(name, job);
-    if (isInterrupted()) {
-      job.interrupt();
-    }
-  }
-
-  private synchronized boolean isInterrupted() {
-    return requireNonNull(call()).interrupted;
-  }
-
-  private synchronized @Nullable Call call() {
-    return running.get(Thread.currentThread());
-  }
-
-  private synchronized @Nullable Call begin(@Nullable JobCall job) {
-    Leadership under = job == null ? leadership : job.hasEnded() ? null : job.leadership();
-    if (under == null || !under.isHeld()) {
-      return null;
-    }
-    Call call = new Call(under);
-    running.put(Thread.currentThread(), call);
-    return call;
-  }
-
-  private synchronized void end() {
-    Call call = running.remove(Thread.currentThread());
-    if (call != null && call.interrupted) {
-      // Clear the interrupt, so that it does not affect a pool thread's next task.
-      Thread.interrupted();
-    }
-    notifyAll();
+  private @Nullable Call current() {
+    RunningWork present = work;
+    return present == null ? null : present.current();
   }
 }

@@ -13,9 +13,13 @@ import java.lang.annotation.Target;
  * throws {@link io.primacy.election.NotLeadingException}. So does a {@code void} method that a
  * controller of Spring MVC or WebFlux calls, whose client then receives the status 503. Before this
  * instance hands over, it waits until running methods have returned, at most for the drain limit.
- * If the leadership ends without a handover, for example because the database is down, the threads
- * that run such methods are interrupted, and the method throws {@code NotLeadingException} when it
- * returns.
+ * Their worker threads can keep calling annotated methods meanwhile. If the leadership ends without
+ * a handover, for example because the database is down, the threads that run such methods are
+ * interrupted, and the method throws {@code NotLeadingException} when it returns. Until that work
+ * has ended, a refused call throws even if its method is {@code void}.
+ *
+ * <p>On a {@code @JmsListener} or {@code @KafkaListener}, the annotation starts and stops the
+ * listener's container with the leadership, so that standbys receive no messages.
  *
  * <p>A returned {@code Future} or {@code CompletionStage}, and each subscription to a returned
  * {@code Mono} or {@code Flux}, count as a running method until they are done, and are cancelled

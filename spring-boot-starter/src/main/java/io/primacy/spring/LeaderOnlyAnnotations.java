@@ -104,7 +104,7 @@ final class LeaderOnlyAnnotations {
     EventListener listener =
         AnnotatedElementUtils.findMergedAnnotation(method, EventListener.class);
     if (listener != null) {
-      // These events are published before the first and after the last leader-only method may run.
+      // These listeners must also run for other elections, and after a lost leadership.
       return Stream.of(listener.classes(), method.getParameterTypes())
           .flatMap(Arrays::stream)
           .noneMatch(LeadershipEvent.class::isAssignableFrom);

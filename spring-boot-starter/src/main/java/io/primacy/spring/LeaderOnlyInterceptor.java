@@ -1,12 +1,12 @@
 package io.primacy.spring;
 
-import static java.util.Objects.requireNonNull;
-
+import io.primacy.spring.LeaderMethods.Origin;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +17,7 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.framework.Advised;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.ObjectProvider;
@@ -38,7 +39,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
 
   private final ObjectProvider<? extends LeaderCalls> lifecycle;
   private final ConfigurableBeanFactory properties;
-  private final Map<MethodClassKey, LeaderOnly> annotations = new ConcurrentHashMap<>();
+  private final Map<MethodClassKey, Optional<LeaderOnly>> annotations = new ConcurrentHashMap<>();
   private final Set<Method> reported = ConcurrentHashMap.newKeySet();
 
   /**
@@ -64,18 +65,39 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
     return HAS_REACTOR && ReactiveWork.supports(method.getReturnType());
   }
 
+  /** Lets handovers wait for the queued {@code @Async} calls of a guarded bean. */
+  static void followAsyncCalls(Object bean) {
+    if (bean instanceof Advised proxy) {
+      for (var advisor : Proxies.advisors(proxy, LeaderOnlyInterceptor.class)) {
+        new AsyncCalls(((LeaderOnlyInterceptor) advisor.getAdvice())::electionOf).addTo(bean);
+      }
+    }
+  }
+
+  private Optional<LeaderMethods> electionOf(MethodInvocation call) {
+    return annotationOf(call, methodOf(call))
+        .map(annotation -> lifecycle.getObject().methods(annotation.value()));
+  }
+
+  private static Method methodOf(MethodInvocation call) {
+    Object target = call.getThis();
+    return target == null
+        ? call.getMethod()
+        : AopUtils.getMostSpecificMethod(call.getMethod(), target.getClass());
+  }
+
+  private Optional<LeaderOnly> annotationOf(MethodInvocation call, Method method) {
+    Object target = call.getThis();
+    Class<?> type = target == null ? method.getDeclaringClass() : target.getClass();
+    return annotations.computeIfAbsent(
+        new MethodClassKey(method, type),
+        key -> Optional.ofNullable(LeaderOnlyAnnotations.of(method, type, properties)));
+  }
+
   @Override
   public @Nullable Object invoke(MethodInvocation call) throws Exception {
-    Object target = call.getThis();
-    Method method =
-        target == null
-            ? call.getMethod()
-            : AopUtils.getMostSpecificMethod(call.getMethod(), target.getClass());
-    Class<?> type = target == null ? method.getDeclaringClass() : target.getClass();
-    LeaderOnly annotation =
-        annotations.computeIfAbsent(
-            new MethodClassKey(method, type),
-            key -> requireNonNull(LeaderOnlyAnnotations.of(method, type, properties)));
+    Method method = methodOf(call);
+    LeaderOnly annotation = annotationOf(call, method).orElseThrow();
     LeaderCalls instance = lifecycle.getObject();
     LeaderMethods methods = instance.methods(annotation.value());
     if (isReactive(method) && LeaderOnlyAnnotations.isScheduled(method)) {
@@ -83,15 +105,15 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
       return ReactiveWork.deferred(
           methods, method, () -> proceed(((ProxyMethodInvocation) call).invocableClone()));
     }
-    AsyncJobs.Moved moved = AsyncJobs.movedWith(call);
-    JobCall job = moved != null ? moved.job() : JobCall.take();
+    AsyncCalls.Moved moved = AsyncCalls.movedWith(call);
+    Origin origin = moved != null ? moved.origin() : new Origin(JobCall.take(), null);
     Callable<@Nullable Object> work =
         () ->
             instance.run(
                 method,
                 annotation,
-                job,
-                () -> follow(proceed(call), methods, method, annotation, job));
+                origin,
+                () -> follow(proceed(call), methods, method, annotation, origin.job()));
     return moved != null ? moved.run(work) : work.call();
   }
 
@@ -112,7 +134,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
     }
     if (work != null && !work.isDone()) {
       warnIfFenced(method, annotation);
-      methods.include(method, work);
+      methods.call().include(method, work);
     }
     return result;
   }

@@ -51,7 +51,8 @@ final class OneTimeRun {
   }
 
   private void run() {
-    if (!methods.runIfLeading(leadership -> runOnce()) && postponed.compareAndSet(false, true)) {
+    if (!methods.runIfAdmitted(task.method(), Admission.Source.SCHEDULE, leadership -> runOnce())
+        && postponed.compareAndSet(false, true)) {
       LOG.log(
           Level.INFO,
           "The one-time task {0} is due, but this instance does not lead {1}. It runs as soon as this instance leads.",

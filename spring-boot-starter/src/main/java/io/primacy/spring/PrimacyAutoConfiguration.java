@@ -29,6 +29,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClas
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -57,7 +58,13 @@ public class PrimacyAutoConfiguration {
   private static final String HEALTH = "management.health.primacy.enabled";
 
   @Bean
+  PrimacyNode primacyNode(ConfigurableApplicationContext context) {
+    return new PrimacyNode(context);
+  }
+
+  @Bean
   Elections primacyElections(
+      PrimacyNode node,
       Environment environment,
       ObjectProvider<ElectionProvider> store,
       ObjectProvider<DataSource> database,
@@ -70,7 +77,7 @@ public class PrimacyAutoConfiguration {
       DatabaseMigrations.runIn(beans);
     }
     var machine = clocksAndThreads.getIfAvailable(io.primacy.election.spi.Environment::system);
-    return RestartableElections.open(() -> Elections.open(config, machine));
+    return node.open(config, machine);
   }
 
   @Bean
@@ -83,7 +90,7 @@ public class PrimacyAutoConfiguration {
     return new CurrentLeadership(election);
   }
 
-  @Bean
+  @Bean(PrimacyLifecycle.BEAN)
   PrimacyLifecycle primacyLifecycle(
       Elections elections,
       Environment environment,
@@ -164,6 +171,29 @@ public class PrimacyAutoConfiguration {
           Level.ERROR,
           "This application was built with io.primacy:primacy-tck, which is only for tests. Declare"
               + " it in test scope.");
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(
+      name = {"org.springframework.jms.annotation.JmsListener", "jakarta.jms.Session"})
+  static class JmsConfiguration {
+
+    @Bean
+    JmsContainers primacyJmsContainers(
+        PrimacyLifecycle lifecycle, ConfigurableListableBeanFactory beans) {
+      return new JmsContainers(lifecycle, beans);
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(name = "org.springframework.kafka.annotation.KafkaListener")
+  static class KafkaConfiguration {
+
+    @Bean
+    KafkaContainers primacyKafkaContainers(
+        PrimacyLifecycle lifecycle, ConfigurableListableBeanFactory beans) {
+      return new KafkaContainers(lifecycle, beans);
     }
   }
 

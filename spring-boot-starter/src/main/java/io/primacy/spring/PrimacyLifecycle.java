@@ -9,6 +9,7 @@ import io.primacy.election.service.NodeExtension;
 import io.primacy.election.service.NodeStatus;
 import io.primacy.election.spi.TimeSource;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -32,10 +33,13 @@ import org.springframework.core.env.Environment;
 
 /**
  * Makes this instance a candidate once the application has started. At shutdown, it lets the
- * leader's methods finish and hands over first, while all other beans still work.
+ * leader's methods finish and hands over first, while all other beans still work. The node stays
+ * open: see {@link PrimacyNode}.
  */
 final class PrimacyLifecycle
     implements LeaderCalls, SmartInitializingSingleton, SmartLifecycle, AutoCloseable {
+
+  static final String BEAN = "primacyLifecycle";
 
   private final Elections elections;
   private final Map<String, LeaderMethods> methods = new LinkedHashMap<>();
@@ -72,7 +76,7 @@ final class PrimacyLifecycle
     this.extensions = extensions;
     this.customizers = customizers;
     for (String name : names) {
-      LeaderMethods ofElection = new LeaderMethods(name, events);
+      LeaderMethods ofElection = new LeaderMethods(name);
       methods.put(name, ofElection);
       jobs.put(name, new JobRunner(ofElection, elections, time));
     }
@@ -95,13 +99,16 @@ final class PrimacyLifecycle
 
   @Override
   public @Nullable Object run(
-      Method method, LeaderOnly annotation, @Nullable JobCall job, Callable<@Nullable Object> body)
+      Method method,
+      LeaderOnly annotation,
+      LeaderMethods.Origin origin,
+      Callable<@Nullable Object> body)
       throws Exception {
     FencedTransactions fence = fencedTransactions;
     return methods(annotation.value())
         .run(
             method,
-            job,
+            origin,
             leadership ->
                 annotation.fenced() ? requireNonNull(fence).call(leadership, body) : body.call());
   }
@@ -134,10 +141,26 @@ final class PrimacyLifecycle
   @Override
   public void afterSingletonsInstantiated() {
     prepare();
+    watchListeners();
     // Spring takes this checkpoint before it starts any bean, so it does not call stop() itself.
     if (DefaultLifecycleProcessor.ON_REFRESH_VALUE.equalsIgnoreCase(
         SpringProperties.getProperty(DefaultLifecycleProcessor.CHECKPOINT_PROPERTY_NAME))) {
       stop();
+      elections.close();
+    }
+  }
+
+  private void watchListeners() {
+    List<ListenerContainer.Registry> registries =
+        List.copyOf(beans.getBeansOfType(ListenerContainer.Registry.class).values());
+    methods.values().forEach(ofElection -> ofElection.listeners().watch(registries));
+    // JMS and RabbitMQ use the same phase as this bean. If they stopped first, a listener of
+    // Revoked
+    // could no longer wait for their current messages.
+    for (String name : beans.getBeanNamesForType(SmartLifecycle.class, false, false)) {
+      if (name.endsWith("ListenerEndpointRegistry")) {
+        beans.registerDependentBean(name, BEAN);
+      }
     }
   }
 
@@ -172,7 +195,11 @@ final class PrimacyLifecycle
     KnownWork work = new KnownWork(beans);
     methods.forEach((name, ofElection) -> builder.work(name, work.of(found(ofElection))));
     // Add these last, so that methods run only after all other components have started.
-    methods.forEach((name, component) -> builder.components(name, component, jobs(name)));
+    Duration drainLimit = elections.config().timing().drainLimit();
+    methods.forEach(
+        (name, ofElection) ->
+            builder.components(
+                name, new LeaderSequence(ofElection, events, drainLimit), jobs(name)));
     service = builder.build();
   }
 
@@ -198,6 +225,8 @@ final class PrimacyLifecycle
     for (String election : methods.keySet()) {
       elections.election(election).observe(new StandbyLog(elections));
     }
+    // After a restart, Spring starts all containers, even those without auto-startup.
+    methods.values().forEach(ofElection -> ofElection.listeners().stopUnlessLeading());
     requireNonNull(service).start();
     running = true;
   }
@@ -214,11 +243,7 @@ final class PrimacyLifecycle
     closed = true;
     if (service != null) {
       SpringLogBridge.install(); // Covers loggers that were created since startup.
-      try {
-        service.close();
-      } finally {
-        SpringLogBridge.remove();
-      }
+      service.leave();
     }
   }
 

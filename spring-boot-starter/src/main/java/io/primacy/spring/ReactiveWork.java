@@ -38,7 +38,7 @@ final class ReactiveWork {
 
   /** Guards the result of the method that this thread runs. */
   static Object guarded(LeaderMethods methods, Method method, Object result) {
-    Leadership ofCall = methods.leadershipOfCall();
+    Leadership ofCall = methods.call().leadership();
     // The method itself has already run, so the client must not be invited to retry.
     Flux<Object> standby =
         Flux.error(() -> NotLeadingException.during(ofCall.election(), ofCall.token()));
@@ -51,8 +51,7 @@ final class ReactiveWork {
     boolean likeVoid =
         ResolvableType.forMethodReturnType(method).getGeneric().resolve() == Void.class
             && !ControllerDetector.isInController();
-    Flux<Object> standby =
-        likeVoid ? Flux.empty() : Flux.error(() -> NotLeadingException.without(methods.election()));
+    Flux<Object> standby = Mono.fromRunnable(() -> methods.refuse(method, likeVoid)).flux();
     Flux<Object> work = Mono.fromCallable(body).flatMapMany(result -> (Publisher<?>) result);
     Flux<Object> guarded = onLeader(methods, method, work, standby);
     return method.getReturnType() == Mono.class ? guarded.singleOrEmpty() : guarded;
@@ -63,7 +62,9 @@ final class ReactiveWork {
       LeaderMethods methods, Method method, Flux<Object> work, Flux<Object> standby) {
     return Flux.from(
         subscriber -> {
-          if (!methods.runIfLeading(
+          if (!methods.runIfAdmitted(
+              method,
+              Admission.Source.OTHER,
               leadership -> whileHeld(methods, method, work, leadership).subscribe(subscriber))) {
             standby.subscribe(subscriber);
           }
@@ -75,7 +76,7 @@ final class ReactiveWork {
     CompletableFuture<Boolean> subscription = new CompletableFuture<>();
     Sinks.Empty<Object> cancelled = Sinks.empty();
     subscription.exceptionally(cancellation -> cancelled.tryEmitEmpty().isSuccess());
-    methods.include(method, subscription);
+    methods.call().include(method, subscription);
     CompletableFuture<Boolean> result = new CompletableFuture<>();
     JobCall job = JobCall.take();
     if (job != null) {

@@ -8,6 +8,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,10 +26,13 @@ final class RestartableElections implements InvocationHandler {
           "org.springframework.transaction.support.TransactionSynchronizationManager",
           RestartableElections.class.getClassLoader());
 
+  private static final Set<String> ENDINGS = Set.of("leaveElections", "close", "closeAsync");
+
   private final Supplier<Elections> opener;
   private final Map<String, LeaderElection> elections = new ConcurrentHashMap<>();
   private final Map<String, Locks> locks = new ConcurrentHashMap<>();
   private volatile Elections present;
+  private volatile boolean hasEnded;
 
   private RestartableElections(Supplier<Elections> opener) {
     this.opener = opener;
@@ -39,7 +43,7 @@ final class RestartableElections implements InvocationHandler {
     return proxy(Elections.class, new RestartableElections(opener));
   }
 
-  /** Opens elections that were closed. */
+  /** Opens new elections if the present ones were left or closed. */
   static void reopen(Elections closed) {
     if (!Proxy.isProxyClass(closed.getClass())
         || !(Proxy.getInvocationHandler(closed) instanceof RestartableElections handler)) {
@@ -48,12 +52,19 @@ final class RestartableElections implements InvocationHandler {
               + closed.getClass().getName()
               + ". Restart the application.");
     }
-    handler.present = handler.opener.get();
+    if (handler.hasEnded) {
+      handler.present.close();
+      handler.present = handler.opener.get();
+      handler.hasEnded = false;
+    }
   }
 
   @Override
   public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
       throws Throwable {
+    if (ENDINGS.contains(method.getName())) {
+      hasEnded = true;
+    }
     Object result = forward(proxy, present, method, arguments);
     if (result instanceof Locks set) {
       return locks.computeIfAbsent(set.name(), this::locks);

@@ -86,9 +86,7 @@ final class TaskOwners
         }
       }
     }
-    if (LeaderOnlyInterceptor.isGuarded(bean)) {
-      AsyncJobs.addTo(bean); // The proxy has its @Async advice only now.
-    }
+    LeaderOnlyInterceptor.followAsyncCalls(bean); // The proxy has its @Async advice only now.
     return bean;
   }
 

@@ -5,10 +5,8 @@ import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 
 /**
@@ -19,7 +17,6 @@ final class UnfinishedWork {
 
   private static final Logger LOG = System.getLogger(UnfinishedWork.class.getName());
 
-  private final String election;
   private final Set<Entry> entries = ConcurrentHashMap.newKeySet();
 
   /*
@@ -37,10 +34,6 @@ final class UnfinishedWork {
     }
   }
 
-  UnfinishedWork(String election) {
-    this.election = election;
-  }
-
   void add(Method method, Future<?> work) {
     Entry entry = new Entry(method, work);
     entries.add(entry);
@@ -51,37 +44,29 @@ final class UnfinishedWork {
     }
   }
 
-  /** Waits for all work that was added before. */
-  void await() throws InterruptedException {
-    for (Entry entry : List.copyOf(entries)) {
-      try {
-        entry.work.get();
-      } catch (ExecutionException | CancellationException e) {
-        // It has ended, and the caller of the method receives the failure.
-      }
-      entries.remove(entry);
-    }
+  boolean isDone() {
+    return entries.stream().allMatch(entry -> entry.work.isDone());
   }
 
   /**
    * Cancels and forgets all work. There is nothing to wait for, because a cancelled future does not
    * report when its task stops.
    */
-  void cancel() {
+  void cancel(String why) {
     for (Entry entry : List.copyOf(entries)) {
       if (entries.remove(entry) && !entry.work.isDone()) {
-        cancel(entry.method, entry.work);
+        cancel(entry.method, entry.work, why);
       }
     }
   }
 
-  private void cancel(Method method, Future<?> work) {
+  private static void cancel(Method method, Future<?> work, String why) {
     LOG.log(
         Level.WARNING,
-        "Cancelled the work of {0}, because the leadership of {1} ends. A task that ignores"
-            + " cancellation, as a CompletableFuture's does, keeps running.",
+        "Cancelled the work of {0}, because {1} A task that ignores"
+            + " cancellation, as that of a CompletableFuture does, keeps running.",
         method,
-        election);
+        why);
     try {
       work.cancel(true);
     } catch (RuntimeException e) {

@@ -252,14 +252,14 @@ final class DifficultValuesTest {
     beans.registerSingleton("store", store);
     try (LogCapture log = LogCapture.of(Level.WARNING, PrimacyAutoConfiguration.class);
         Elections elections =
-            new PrimacyAutoConfiguration()
-                .primacyElections(
-                    environment,
-                    beans.getBeanProvider(ElectionProvider.class),
-                    beans.getBeanProvider(DataSource.class),
-                    new DefaultResourceLoader(),
-                    beans,
-                    beans.getBeanProvider(Environment.class))) {
+            Elections.open(
+                new ElectionsConfigFactory(
+                        environment,
+                        beans.getBeanProvider(ElectionProvider.class),
+                        beans.getBeanProvider(DataSource.class),
+                        new DefaultResourceLoader(),
+                        beans)
+                    .create())) {
       log.messages().forEach(warning -> warnings.add(warning.replace("[0]:", ":")));
       return elections.config();
     }

@@ -3,13 +3,11 @@ package io.primacy.spring;
 import static io.primacy.spring.LeaderJobsTest.recorded;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.primacy.election.JobRun;
 import io.primacy.election.JobRun.Result;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -125,7 +123,7 @@ final class JobEndTest {
       call = new JobCall(instance.awaitLeadership(), outcome -> new CompletableFuture<>());
       call.run(() -> {});
     }
-    assertTimeoutPreemptively(Duration.ofSeconds(30), call::await);
+    assertThat(call.isSettled()).isTrue();
   }
 
   @Test

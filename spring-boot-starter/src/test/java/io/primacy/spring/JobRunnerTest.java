@@ -119,12 +119,16 @@ final class JobRunnerTest {
 
     Leader(String node) throws InterruptedException {
       elections = store.elections(node);
-      LeaderMethods methods = new LeaderMethods("ledger", event -> {});
+      LeaderMethods methods = new LeaderMethods("ledger");
       runner = new JobRunner(methods, elections, agenda);
       service =
           ElectionService.builder(elections)
               .candidate("ledger", Candidacy.plain())
-              .components("ledger", methods, runner)
+              .components(
+                  "ledger",
+                  new LeaderSequence(
+                      methods, event -> {}, elections.config().timing().drainLimit()),
+                  runner)
               .build();
       JobRules rules = new JobRules(Every.of(DAY, false, Duration.ZERO), false, false);
       var unused =

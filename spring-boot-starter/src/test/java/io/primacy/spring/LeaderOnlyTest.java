@@ -325,7 +325,9 @@ final class LeaderOnlyTest {
 
     @EventListener
     @LeaderOnly
-    void granted(LeadershipEvent.Granted event) {}
+    void granted(LeadershipEvent.Granted event) {
+      System.out.println("the startup work ran");
+    }
 
     @EventListener
     @LeaderOnly
@@ -345,14 +347,14 @@ final class LeaderOnlyTest {
       instance.context().publishEvent("a text");
       store.releaseRequests();
       instance.awaitLeadership();
-      await("a report").until(() -> output.getAll().contains("$AtStart.granted("));
-      for (String method : List.of("run", "ready", "granted")) {
+      await("the listener").until(() -> output.getAll().contains("the startup work ran"));
+      for (String method : List.of("run", "ready", "atAnyTime")) {
         assertThat(output.getAll())
             .as(method)
             .matches("(?s).*AtStart[.]" + method + "[(][^)]*[)] did not run, .*");
       }
       assertThat(output.getAll()).contains("@EventListener(LeadershipEvent.Granted.class)");
-      assertThat(output.getAll()).as("a standby is left out silently").doesNotContain("atAnyTime");
+      assertThat(output.getAll()).doesNotContain("$AtStart.granted(");
     }
   }
 

@@ -1,9 +1,11 @@
 package io.primacy.spring;
 
 import static io.primacy.testing.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.primacy.election.Elections;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
 import java.util.List;
@@ -17,18 +19,23 @@ import org.apache.kafka.clients.consumer.OffsetResetStrategy;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
 import org.springframework.kafka.annotation.EnableKafka;
+import org.springframework.kafka.annotation.KafkaHandler;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.kafka.config.ConcurrentKafkaListenerContainerFactory;
 import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
 import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
 
-/** The listener of docs/develop/spring-boot.md. */
+/** Kafka listeners, with a simulated consumer. */
+@ExtendWith(OutputCaptureExtension.class)
 final class ListenerTest {
 
   private final SimulatedStore store = SimulatedStore.in(Environment.system());
@@ -38,6 +45,7 @@ final class ListenerTest {
     store.close();
   }
 
+  @Import(Application.class)
   static class Payouts {
 
     private final KafkaListenerEndpointRegistry listeners;
@@ -94,7 +102,6 @@ final class ListenerTest {
   @Configuration
   @ImportAutoConfiguration(PrimacyAutoConfiguration.class)
   @EnableKafka
-  @Import(Payouts.class)
   static class Application {
 
     @Bean
@@ -105,12 +112,84 @@ final class ListenerTest {
     }
   }
 
+  @Import({Application.class, WholeClass.class})
+  static class Managed {
+    @KafkaListener(id = "payments", topics = "payouts")
+    @LeaderOnly
+    void pay(String payout) {}
+
+    @KafkaListener(id = "everywhere", topics = "payouts")
+    void cache(String payout) {}
+  }
+
+  @KafkaListener(id = "reports", topics = "payouts")
+  @LeaderOnly("reports")
+  static class WholeClass {
+    @KafkaHandler
+    void report(String payout) {}
+  }
+
+  private static List<String> running(Instance instance) {
+    KafkaListenerEndpointRegistry listeners = instance.bean(KafkaListenerEndpointRegistry.class);
+    return listeners.getListenerContainerIds().stream()
+        .filter(id -> listeners.getListenerContainer(id).isRunning())
+        .toList();
+  }
+
+  @Test
+  void eachContainerFollowsItsOwnElection(CapturedOutput output) {
+    String elections = "primacy.elections=payments,reports";
+    try (Instance first = Instance.start(store, "n1", Managed.class, elections)) {
+      await("all containers").until(() -> running(first).size() == 3);
+      try (Instance second = Instance.start(store, "n2", Managed.class, elections)) {
+        assertThat(running(second)).containsExactly("everywhere");
+
+        first.bean(Elections.class).election("reports").withdraw();
+
+        await("the handover").until(() -> running(second).contains("reports"));
+        assertThat(running(first)).containsExactlyInAnyOrder("everywhere", "payments");
+        assertThat(running(second)).containsExactlyInAnyOrder("everywhere", "reports");
+      }
+    }
+    assertThat(output).doesNotContain("can lose messages", "did not stop");
+  }
+
+  @Import(Application.class)
+  @KafkaListener(id = "mixed", topics = "payouts")
+  static class Risky {
+    @KafkaHandler
+    @LeaderOnly
+    void guarded(String payout) {}
+
+    @KafkaHandler
+    void unguarded(Integer payout) {}
+
+    @KafkaListener(id = "eager", topics = "payouts", properties = "enable.auto.commit=true")
+    @LeaderOnly
+    void eager(String payout) {}
+
+    @KafkaListener(id = "later", topics = "payouts")
+    @LeaderOnly
+    CompletableFuture<Void> later(String payout) {
+      return new CompletableFuture<>();
+    }
+  }
+
+  @Test
+  void setupsThatCanLoseMessagesAreReported(CapturedOutput output) {
+    Instance.start(store, "n1", Risky.class, "primacy.candidate=false").close();
+    assertThat(output)
+        .contains("Risky share one container")
+        .containsPattern("Risky.eager.*Set enable.auto.commit")
+        .containsPattern("Risky.later.*it is asynchronous");
+  }
+
   @Test
   void onlyTheLeaderReceivesMessages() throws Exception {
-    try (Instance first = Instance.start(store, "n1", Application.class)) {
+    try (Instance first = Instance.start(store, "n1", Payouts.class)) {
       Payouts leader = first.bean(Payouts.class);
       await("the leader receives a message").until(() -> !leader.paid.isEmpty());
-      try (Instance second = Instance.start(store, "n2", Application.class)) {
+      try (Instance second = Instance.start(store, "n2", Payouts.class)) {
         Payouts standby = second.bean(Payouts.class);
         assertFalse(standby.listens());
 

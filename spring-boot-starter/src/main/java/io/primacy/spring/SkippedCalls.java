@@ -14,26 +14,44 @@ import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 
-/**
- * Warns about {@link LeaderOnly} methods that never run, because Spring calls them only at startup,
- * just before the instance can become leader.
- */
-final class StartupWork {
+/** Warns once for each {@link LeaderOnly} method whose caller cannot tell that it was skipped. */
+final class SkippedCalls {
 
-  private static final Logger LOG = System.getLogger(StartupWork.class.getName());
+  private static final Logger LOG = System.getLogger(SkippedCalls.class.getName());
 
+  private final String election;
   private final Set<Method> reported = ConcurrentHashMap.newKeySet();
 
-  /** Called when a method does not run, because this instance does not lead. */
-  void skipped(Method method) {
-    if (isCalledAtStart(method) && reported.add(method)) {
+  SkippedCalls(String election) {
+    this.election = election;
+  }
+
+  void report(Method method) {
+    if (reported.contains(method) || isCalledByScheduler(method) || !reported.add(method)) {
+      return;
+    }
+    if (isCalledAtStart(method)) {
       LOG.log(
           Level.WARNING,
           "{0} did not run, because Spring calls it before this instance leads. For work at the"
-              + " beginning of each leadership, use @EventListener(LeadershipEvent.Granted.class)"
-              + " without @LeaderOnly.",
+              + " beginning of each leadership, use @EventListener(LeadershipEvent.Granted.class).",
           method);
+    } else {
+      LOG.log(
+          Level.WARNING,
+          "{0} did not run, because it has @LeaderOnly and this instance is not the active leader of {1}. Its"
+              + " caller cannot tell. If that loses work, put @LeaderOnly on the job or listener"
+              + " that calls it, or let it return a value, so that it throws. This is logged only"
+              + " once.",
+          method,
+          election);
     }
+  }
+
+  /* If the @Scheduled method on the stack is another one, then that is the caller. */
+  private static boolean isCalledByScheduler(Method method) {
+    return CallStack.hasScheduler()
+        && (!CallStack.hasScheduledMethod() || LeaderOnlyAnnotations.isScheduled(method));
   }
 
   private static boolean isCalledAtStart(Method method) {
@@ -51,7 +69,6 @@ final class StartupWork {
             .anyMatch(
                 event ->
                     SpringApplicationEvent.class.isAssignableFrom(event)
-                        || event == ContextRefreshedEvent.class
-                        || event == LeadershipEvent.Granted.class);
+                        || event == ContextRefreshedEvent.class);
   }
 }

@@ -1,7 +1,11 @@
 package io.primacy.spring;
 
+import io.primacy.spring.LeaderMethods.Origin;
+import io.primacy.spring.RunningWork.Ticket;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -12,13 +16,18 @@ import org.springframework.aop.framework.Advised;
 import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 
-/** Carries the run of a job from the scheduler's thread to the thread of {@code @Async}. */
-final class AsyncJobs implements MethodInterceptor {
+/**
+ * Follows a call through the queue of the {@code @Async} executor, so that a handover and the
+ * record of its job wait for it.
+ */
+final class AsyncCalls implements MethodInterceptor {
 
-  private static final String ATTRIBUTE = AsyncJobs.class.getName();
+  private static final String ATTRIBUTE = AsyncCalls.class.getName();
 
-  /** The part of a job's run that happens on the {@code @Async} executor. */
-  record Moved(JobCall job, CompletableFuture<Boolean> end) {
+  private final Function<MethodInvocation, Optional<LeaderMethods>> election;
+
+  /** The part of a call that happens on the executor. */
+  record Moved(Origin origin, CompletableFuture<Boolean> end) {
 
     @Nullable Object run(Callable<@Nullable Object> work) throws Exception {
       try {
@@ -32,33 +41,51 @@ final class AsyncJobs implements MethodInterceptor {
     }
   }
 
+  /**
+   * @param election empty for a method without {@link LeaderOnly}
+   */
+  AsyncCalls(Function<MethodInvocation, Optional<LeaderMethods>> election) {
+    this.election = election;
+  }
+
   /** Inserts this interceptor before the {@code @Async} advice, if the bean has any. */
-  static void addTo(Object bean) {
+  void addTo(Object bean) {
     if (bean instanceof Advised proxy && !proxy.isFrozen()) {
       for (Advisor advisor : Proxies.advisors(proxy, AsyncExecutionInterceptor.class)) {
         if (advisor instanceof PointcutAdvisor async) {
-          proxy.addAdvisor(0, new DefaultPointcutAdvisor(async.getPointcut(), new AsyncJobs()));
+          proxy.addAdvisor(0, new DefaultPointcutAdvisor(async.getPointcut(), this));
         }
       }
     }
   }
 
-  /** The job run that {@code @Async} moved to this thread with the call, if any. */
+  /** What {@code @Async} moved to this thread with the call, if anything. */
   static @Nullable Moved movedWith(MethodInvocation call) {
     return (Moved) ((ProxyMethodInvocation) call).getUserAttribute(ATTRIBUTE);
   }
 
   @Override
   public @Nullable Object invoke(MethodInvocation call) throws Throwable {
-    JobCall job = JobCall.take();
-    if (job == null) {
+    Ticket ticket =
+        movedWith(call) != null
+            ? null
+            : election.apply(call).map(LeaderMethods::enqueue).orElse(null);
+    if (ticket == null) {
       return call.proceed();
     }
-    Moved moved = new Moved(job, new CompletableFuture<>());
-    job.include(moved.end());
+    JobCall job = JobCall.take();
+    Moved moved = new Moved(new Origin(job, ticket), new CompletableFuture<>());
+    moved.end().whenComplete((value, failure) -> ticket.release());
+    if (job != null) {
+      job.include(moved.end());
+    }
     ((ProxyMethodInvocation) call).setUserAttribute(ATTRIBUTE, moved);
     try {
-      return call.proceed();
+      Object result = call.proceed();
+      if (result instanceof CompletableFuture<?> future) {
+        future.whenComplete((value, failure) -> ticket.release()); // The caller may cancel it.
+      }
+      return result;
     } catch (Throwable e) {
       moved.end().completeExceptionally(e); // The executor rejected the task.
       throw e;

@@ -1,0 +1,22 @@
+package io.primacy.spring;
+
+import java.util.List;
+
+/** The container of a JMS or Kafka listener. */
+interface ListenerContainer {
+
+  /** Knows all containers for one kind of broker, with or without {@link LeaderOnly}. */
+  interface Registry {
+    List<ListenerContainer> containers();
+  }
+
+  void start();
+
+  /** Does not wait for the current message, so the listener's own thread may call it. */
+  void stop();
+
+  boolean isRunning();
+
+  /** Whether it was stopped, but a consumer can still deliver or acknowledge a message. */
+  boolean isStopping();
+}
