@@ -140,6 +140,13 @@ class VersionRules {
 
     cluster.restartStore();
 
+    // Asks a new client, because some libraries never reconnect to a server that has lost data.
+    Client b = cluster.client("b");
+    if (b.readNow(KEY).isEmpty() && b.currentIfPresent(KEY).isEmpty()) {
+      throw new AssertionError(
+          "A committed write has disappeared: %s had version %d, but does not exist after the restart"
+              .formatted(KEY, version));
+    }
     a.awaitStore(KEY);
     a.catchUp(KEY, version);
     a.requireRead(KEY, "second");
