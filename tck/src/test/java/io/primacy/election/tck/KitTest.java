@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,8 +45,14 @@ class KitTest {
 
   @TempDir Path reports;
 
+  @Test
+  void theSimulatedStorePassesInVirtualTime() throws Exception {
+    theSimulatedStorePassesInVirtualTimeWhateverTheSeed(1);
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
+  @ValueSource(longs = {2, 3, 4, 5, 6, 7, 8, 9, 10})
+  @Tag("slow")
   void theSimulatedStorePassesInVirtualTimeWhateverTheSeed(long seed) throws Exception {
     Whole.seed = seed;
 

@@ -23,6 +23,7 @@ class MovingStoreTest {
   @TempDir Path reports;
 
   @Test
+  @Tag("slow")
   void theKitPassesWhileRecordsMove() {
     requireAllRules(Situation.UNDER_WAY);
   }

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Replaced pods of a deployment leave no session records behind. */
@@ -31,6 +32,7 @@ class PodReplacementTest {
   private final Random random = new Random(7);
 
   @Test
+  @Tag("slow")
   void aThousandReplacementsLeaveNoMoreRecordsThanPodsThatRanAtOnce() {
     ArrayDeque<Pod> pods = new ArrayDeque<>();
     for (int i = 0; i < REPLICAS; i++) {
