@@ -11,6 +11,15 @@ import java.util.TreeMap;
 /**
  * The terms on which this node takes part in an election.
  *
+ * <pre>{@code
+ * // Set failback on both machines, so that the big one leads even if it starts last.
+ * Candidacy candidacy =
+ *     Candidacy.plain()
+ *         .withPriority(isBigMachine ? 10 : 0)
+ *         .withFailback(Candidacy.Failback.after(Duration.ofSeconds(30)));
+ * elections.election("ledger").campaign(candidacy, contender);
+ * }</pre>
+ *
  * @param priority {@value #LOWEST} to {@value #HIGHEST}; decides who leads next: the eligible
  *     candidate with the highest priority, or on a tie the one that joined first. A candidate with
  *     a higher priority replaces the present leader only if {@code failback} is configured on that

@@ -4,6 +4,19 @@ package io.primacy.election;
  * The application's code that runs while its node is the leader. A contender is not a candidate:
  * the candidate is the node.
  *
+ * <pre>{@code
+ * class Posting implements Contender {
+ *   public void granted(Leadership leadership) {
+ *     ledger.startPosting(leadership); // Starts a thread, and returns.
+ *   }
+ *
+ *   public void revoked(Leadership leadership, EndReason reason) {
+ *     ledger.stopPosting(); // Returns when the work has stopped.
+ *   }
+ * }
+ * elections.election("ledger").campaign(Candidacy.plain(), new Posting());
+ * }</pre>
+ *
  * <p>The methods are called on a thread for user code, one call at a time for each election, and
  * never while a lock is held. A call that blocks only delays the next call of the same election:
  * the leadership still ends on time, and other elections continue. The methods may call all methods

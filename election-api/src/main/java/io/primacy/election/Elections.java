@@ -14,6 +14,19 @@ import java.util.function.Function;
  * The elections of one node: the starting point of this library. All elections share one session,
  * one event loop and one client of the store.
  *
+ * <pre>{@code
+ * ElectionsConfig config =
+ *     ElectionsConfig.builder()
+ *         .node("n1")
+ *         .provider("zookeeper")
+ *         .set("election.zookeeper.connect", "zk1:2181,zk2:2181,zk3:2181")
+ *         .build();
+ * try (Elections elections = Elections.open(config)) {
+ *   elections.election("ledger").campaign(Candidacy.plain(), contender);
+ *   shutdown.await();
+ * } // Closing hands the leadership over.
+ * }</pre>
+ *
  * <p>Guarantees for each election: at any moment at most one process is told that it leads, and
  * fencing tokens rise. This requires that the clock rates of the machines differ by no more than
  * the configured limit. There is not always a leader: without the store, leadership ends after one

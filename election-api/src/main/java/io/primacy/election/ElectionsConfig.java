@@ -18,6 +18,16 @@ import org.jspecify.annotations.Nullable;
  * The configuration of {@link Elections}: node, namespace, store and timing. Immutable. An instance
  * is complete and valid, and its provider exists.
  *
+ * <pre>{@code
+ * ElectionsConfig config =
+ *     ElectionsConfig.parse(
+ *         Map.of(
+ *             "election.node", "n1",
+ *             "election.provider", "zookeeper", // Found by ServiceLoader.
+ *             "election.zookeeper.connect", "zk1:2181,zk2:2181,zk3:2181",
+ *             "election.timing.lease", "10s"));
+ * }</pre>
+ *
  * <p>Keys: {@code election.provider}, {@code election.node} or {@code election.application}, {@code
  * election.namespace}, {@code election.shared}, {@code election.timing.*}, {@code
  * election.move-from.*}, and {@code election.<provider>.*} as the provider declares.

@@ -10,6 +10,15 @@ import java.util.concurrent.TimeoutException;
 /**
  * One election. See {@link Elections#election}.
  *
+ * <pre>{@code
+ * LeaderElection election = elections.election("ledger");
+ * election.campaign(Candidacy.plain(), contender);
+ * election.observe(view -> System.out.println("Leader: " + view.leader()));
+ *
+ * // Later, on the leader, before its machine is patched:
+ * election.handOver("n2").thenAccept(System.out::println);
+ * }</pre>
+ *
  * <p>All methods can be called from all threads, including callbacks. Only {@link #awaitLeadership}
  * waits. Stages complete on a thread for user code.
  */

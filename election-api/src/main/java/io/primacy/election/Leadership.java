@@ -7,6 +7,13 @@ import java.util.concurrent.CompletionStage;
 /**
  * One leadership of this node: begins once, ends once and never resumes.
  *
+ * <pre>{@code
+ * while (leadership.isHeld()) {
+ *   // The ledger rejects this write if it has seen a higher token.
+ *   ledger.postNext(leadership.token());
+ * }
+ * }</pre>
+ *
  * <p>All methods can be called from all threads. None waits for the store.
  */
 public interface Leadership {

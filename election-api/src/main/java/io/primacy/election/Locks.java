@@ -10,6 +10,14 @@ import java.util.concurrent.locks.Lock;
  * Exclusive locks on any keys, shared by all nodes that use the same name. See {@link
  * Elections#locks}. Thread-safe.
  *
+ * <pre>{@code
+ * Locks accounts = elections.locks("accounts");
+ * try (HeldLock lock =
+ *     accounts.tryLock(Set.of("alice"), "payment-17", Duration.ofSeconds(5)).orElseThrow()) {
+ *   ledger.debit("alice", 100, lock.token("alice"));
+ * }
+ * }</pre>
+ *
  * <p>A lock lasts until it is released, or until its node loses its session. It belongs to no
  * thread and is not reentrant: a second request for the same key waits, even in the same process.
  * Requests never deadlock over their keys, and those that wait for a key are served in order.

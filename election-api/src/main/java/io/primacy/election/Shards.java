@@ -9,6 +9,11 @@ import java.util.function.Consumer;
 /**
  * The shards of a group, as this node sees them. See {@link Elections#shards}.
  *
+ * <pre>{@code
+ * Shards flows = elections.shards("flows", 64, shard -> new FlowWorker(shard));
+ * Optional<String> node = flows.owner("payment-17"); // Where to send this payment.
+ * }</pre>
+ *
  * <p>Each shard is an election of its own, so at most one node owns it, and its fencing tokens
  * rise. A plan distributes the shards over the nodes. The plan is only advice: if it is late or
  * wrong, a shard is on another node than planned, but never on two.
