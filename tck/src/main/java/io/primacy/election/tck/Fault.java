@@ -31,9 +31,9 @@ public enum Fault {
   CUT_OFF_CLIENT,
 
   /**
-   * * Same as {@link #CUT_OFF_CLIENT}, for more than a minute, while other rules run. If the
-   * harness supports {@link #RESET_CONNECTIONS}, that fault is injected into the same node as well.
-   * Not supported if the client leaks connections meanwhile, because some rules count threads and
+   * Same as {@link #CUT_OFF_CLIENT}, for more than a minute, while other rules run. If the harness
+   * supports {@link #RESET_CONNECTIONS}, that fault is injected into the same node as well. Not
+   * supported if the client leaks connections meanwhile, because some rules count threads and
    * files.
    */
   CUT_OFF_FOR_LONG,

@@ -11,6 +11,7 @@ import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
 import io.primacy.testing.JavaCommand;
+import io.primacy.testing.NeedsLinux;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Starts, stops and disturbs small servers, which write to a file when a client connects. */
 @Tag("service")
+@NeedsLinux("ServersHarness reads /proc, and runs prlimit and setpriv")
 class ServersHarnessTest {
 
   private static final class Harness extends ServersHarness {

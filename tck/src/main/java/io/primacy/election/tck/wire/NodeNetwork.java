@@ -6,6 +6,8 @@ import io.primacy.election.tck.Fault;
 import io.primacy.election.tck.Outage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -17,8 +19,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The network between one node and all servers on this machine: one {@link TcpProxy} for each
- * server. A harness uses it to inject network faults.
+ * The network between one node and all servers: one {@link TcpProxy} for each server. A harness
+ * uses it to inject network faults.
  */
 public final class NodeNetwork implements AutoCloseable {
 
@@ -57,13 +59,20 @@ public final class NodeNetwork implements AutoCloseable {
 
   /** Starts a proxy for each of these ports of 127.0.0.1. */
   public static NodeNetwork to(List<Integer> ports, Duration lease) {
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    return toAddresses(
+        ports.stream().map(port -> new InetSocketAddress(loopback, port)).toList(), lease);
+  }
+
+  /** Starts a proxy for each of these servers. */
+  public static NodeNetwork toAddresses(List<InetSocketAddress> servers, Duration lease) {
     List<TcpProxy> proxies = new ArrayList<>();
     try {
-      for (int port : ports) {
-        proxies.add(new TcpProxy(port));
+      for (InetSocketAddress server : servers) {
+        proxies.add(new TcpProxy(server));
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("Cannot start proxies for the ports " + ports, e);
+      throw new UncheckedIOException("Cannot start proxies for " + servers, e);
     }
     return new NodeNetwork(proxies, lease);
   }

@@ -53,7 +53,11 @@ public final class TcpProxy implements AutoCloseable {
 
   /** Starts a proxy for a port of 127.0.0.1. */
   public TcpProxy(int targetPort) throws IOException {
-    this.target = new InetSocketAddress(InetAddress.getLoopbackAddress(), targetPort);
+    this(new InetSocketAddress(InetAddress.getLoopbackAddress(), targetPort));
+  }
+
+  TcpProxy(InetSocketAddress target) throws IOException {
+    this.target = target;
     this.listening = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     start("accept", this::accept);
   }
