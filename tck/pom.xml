@@ -26,6 +26,12 @@
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
     </dependency>
+    <!-- Only ContainersHarness needs it. A vendor who extends that class declares it. -->
+    <dependency>
+      <groupId>org.testcontainers</groupId>
+      <artifactId>testcontainers</artifactId>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
@@ -55,10 +61,13 @@
       <resource>
         <directory>${project.basedir}/../examples</directory>
         <includes>
-          <include>*/pom.xml</include>
-          <include>*/src/**</include>
+          <include>etcd/pom.xml</include>
+          <include>etcd/src/**</include>
+          <include>sqlite/pom.xml</include>
+          <include>sqlite/src/**</include>
         </includes>
         <excludes>
+          <exclude>**/package-info.java</exclude>
           <exclude>**/GuideTest.java</exclude>
           <exclude>**/WrongStoresTest.java</exclude>
         </excludes>

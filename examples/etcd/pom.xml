@@ -50,6 +50,7 @@
       <groupId>io.primacy</groupId>
       <artifactId>primacy-election-api</artifactId>
     </dependency>
+    <!-- The kit's project generator copies the dependencies that state their version. -->
     <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
@@ -59,6 +60,11 @@
     <dependency>
       <groupId>io.primacy</groupId>
       <artifactId>primacy-tck</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.testcontainers</groupId>
+      <artifactId>testcontainers</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -63,6 +63,16 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>org.testcontainers</groupId>
+      <artifactId>testcontainers</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The libraries that the migration guide starts from. -->
     <dependency>
       <groupId>org.apache.curator</groupId>
@@ -123,6 +133,13 @@
             <primacy.dist>${project.basedir}/../../election-node/target/dist</primacy.dist>
             <lab.dist>${project.basedir}/../../lab/target/dist</lab.dist>
           </systemPropertyVariables>
+          <!-- Without these, Testcontainers pulls helper images, which many networks do not allow. The
+               containers are still removed, unless the JVM is killed. -->
+          <environmentVariables>
+            <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
+            <TESTCONTAINERS_CHECKS_DISABLE>true</TESTCONTAINERS_CHECKS_DISABLE>
+            <TESTCONTAINERS_HOST_OVERRIDE>127.0.0.1</TESTCONTAINERS_HOST_OVERRIDE>
+          </environmentVariables>
         </configuration>
         <executions>
           <execution>

@@ -13,8 +13,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Connects the kit with a running store: provides settings and time limits, and injects faults. If
- * the store has servers that run on this machine, extend {@link ServersHarness} instead, which
- * injects most faults.
+ * the store has servers, extend {@link ContainersHarness} or {@link ServersHarness} instead, which
+ * inject most faults.
  *
  * <p>One instance serves a whole run. Each rule uses its own namespaces and the nodes {@code a},
  * {@code b}, {@code c} and {@code desk}; some rules open the node {@code a} twice. The node {@code
@@ -75,9 +75,9 @@ public interface BackendHarness {
   }
 
   /**
-   * * Whether the versions of the store are timestamps from a hybrid logical clock: the store
-   * chooses them, and they increase even if the clock of a server goes back. The kit cannot set the
-   * clocks of servers, so it refuses any other time-based versions.
+   * Whether the versions of the store are timestamps from a hybrid logical clock: the store chooses
+   * them, and they increase even if the clock of a server goes back. The kit cannot set the clocks
+   * of servers, so it refuses any other time-based versions.
    */
   default boolean hasHybridClock() {
     return false;
@@ -157,7 +157,7 @@ public interface BackendHarness {
   }
 
   /**
-   * * The faults of each single server, or an empty list if the harness cannot inject them. READ-6
+   * The faults of each single server, or an empty list if the harness cannot inject them. READ-6
    * needs them together with {@link Fault#FREEZE_ONE_SERVER}, and CALL-9 uses them to measure the
    * client's reconnect backoff. The kit also calls this method while servers are stopped.
    */

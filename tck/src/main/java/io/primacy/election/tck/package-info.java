@@ -1,9 +1,11 @@
 /**
  * The compatibility kit. It tests whether elections are safe and reliable on a store.
  *
- * <p>A vendor extends {@link io.primacy.election.tck.ElectionTck} and implements {@link
- * io.primacy.election.tck.BackendHarness}. {@code docs/internals/spec.md} lists the rules and the
- * classes that contain their tests.
+ * <p>A vendor extends {@link io.primacy.election.tck.ElectionTck} and gives it a harness: a {@link
+ * io.primacy.election.tck.ContainersHarness} for a container image, a {@link
+ * io.primacy.election.tck.ServersHarness} for an installed server, or a plain {@link
+ * io.primacy.election.tck.BackendHarness} for a store without servers. {@code
+ * docs/internals/spec.md} lists the rules and the classes that contain their tests.
  */
 @NullMarked
 package io.primacy.election.tck;

@@ -1,15 +1,11 @@
 package io.primacy.example.etcd;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.etcd.jetcd.ByteSequence;
-import io.etcd.jetcd.Client;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.tck.ServersHarness;
 import java.util.List;
 import java.util.Map;
 
-/** Runs the kit on three etcd servers. */
+/** Runs the kit on three etcd servers that are processes of this machine. */
 final class EtcdHarness extends ServersHarness {
 
   EtcdHarness() {
@@ -38,22 +34,11 @@ final class EtcdHarness extends ServersHarness {
 
   @Override
   public void deleteRecord(String namespace, RecordKey key) throws Exception {
-    try (Client operator = operator()) {
-      ByteSequence path = ByteSequence.from("primacy/" + namespace + "/" + key, UTF_8);
-      operator.getKVClient().delete(path).get();
-    }
+    new EtcdOperator(servers().get(0).address()).delete(namespace, key);
   }
 
   @Override
   public void compactLog() throws Exception {
-    try (Client operator = operator()) {
-      ByteSequence any = ByteSequence.from("any", UTF_8);
-      long revision = operator.getKVClient().get(any).get().getHeader().getRevision();
-      operator.getKVClient().compact(revision).get();
-    }
-  }
-
-  private Client operator() {
-    return Client.builder().endpoints("http://" + servers().get(0).address()).build();
+    new EtcdOperator(servers().get(0).address()).compact();
   }
 }

@@ -14,6 +14,8 @@ import java.util.List;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.testkit.engine.EngineTestKit;
@@ -23,6 +25,7 @@ import org.junit.platform.testkit.engine.EngineTestKit;
  * line, so the example needs no switches for mistakes, and the copy never falls behind it.
  */
 @Tag("soak")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "ServersHarness needs Linux")
 class WrongStoresTest {
 
   private static final String PACKAGE = "io.primacy.example.etcd";
@@ -54,8 +57,9 @@ class WrongStoresTest {
     arguments.addAll(List.of("-cp", System.getProperty("java.class.path")));
     arguments.add(copy("EtcdBackend", backend.replace(right, wrong)));
     arguments.add(copy("EtcdProvider", source("main", "EtcdProvider")));
-    arguments.add(copy("EtcdHarness", source("test", "EtcdHarness")));
-    arguments.add(copy("EtcdTckTest", source("test", "EtcdTckTest")));
+    for (String name : List.of("EtcdHarness", "EtcdContainers", "EtcdOperator", "EtcdTckTest")) {
+      arguments.add(copy(name, source("test", name)));
+    }
     assertEquals(
         0,
         ToolProvider.getSystemJavaCompiler()

@@ -1,0 +1,328 @@
+package io.primacy.election.tck;
+
+import static java.util.stream.Collectors.joining;
+
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionProvider;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.testcontainers.containers.Container.ExecResult;
+import org.testcontainers.containers.GenericContainer;
+
+/**
+ * Runs the kit on servers in containers. A vendor describes the container of one server; this class
+ * starts all of them, connects each node through its own proxy, kills, pauses and restarts the
+ * containers, and injects faults into the connections.
+ *
+ * <p>It needs a container engine, and {@code org.testcontainers:testcontainers} 2 as a test
+ * dependency of your project. {@code java -jar primacy-tck.jar --containers NAME} creates such a
+ * project, with a complete example.
+ *
+ * <p>A container keeps its files and addresses across restarts, and is removed at the end. Its
+ * output remains in {@code target/tck}.
+ */
+public abstract class ContainersHarness implements BackendHarness {
+
+  private static final int HIGHEST_PORT = 65_535;
+  private static final int MAX_SERVERS = 9;
+
+  private final ElectionProvider provider;
+  private final List<Server> servers;
+  private final ServerGroup<Server> group;
+  private volatile @Nullable ContainerEngine engine;
+  private volatile @Nullable ContainerNetwork network;
+
+  /**
+   * @param servers how many servers form the store, at most 9; with three or more, the kit also
+   *     stops individual servers
+   * @param port the TCP port for clients, inside the container
+   */
+  @SuppressWarnings("this-escape") // Nothing calls the subclass before start().
+  protected ContainersHarness(ElectionProvider provider, int servers, int port) {
+    if (servers < 0 || servers > MAX_SERVERS || port < 1 || port > HIGHEST_PORT) {
+      throw new IllegalArgumentException(
+          "Expected up to %d servers and then a port from 1 to %d, but got %d servers and port %d."
+              .formatted(MAX_SERVERS, HIGHEST_PORT, servers, port));
+    }
+    this.provider = provider;
+    this.servers = IntStream.rangeClosed(1, servers).mapToObj(n -> new Server(n, port)).toList();
+    this.group =
+        new ServerGroup<>(
+            this, ContainersHarness.class, this.servers, server -> server.managed, this::isReady);
+  }
+
+  /**
+   * Describes a new container for a server: its image, command, environment and files. Do not start
+   * it or give it a network. The server must listen on all of the container's addresses.
+   *
+   * <p>The container's wait strategy applies to its first start, and {@link #isReady} to every
+   * start.
+   */
+  protected abstract GenericContainer<?> container(Server server) throws Exception;
+
+  /**
+   * The provider's settings for a node. Take the servers' addresses from {@link #connect(String)}.
+   */
+  @Override
+  public abstract Map<String, String> settings(String node);
+
+  @Override
+  public abstract void deleteRecord(String namespace, RecordKey key) throws Exception;
+
+  /** The servers' name and version, for the report. By default, the name and ID of the image. */
+  protected String version() throws Exception {
+    if (servers.isEmpty()) {
+      return "no image";
+    }
+    GenericContainer<?> first = servers.get(0).container();
+    return first.getDockerImageName() + " (" + first.getContainerInfo().getImageId() + ")";
+  }
+
+  /**
+   * Whether a server can serve clients. By default, whether it accepts a connection and keeps it.
+   */
+  protected boolean isReady(Server server) throws Exception {
+    return server.managed.acceptsConnections();
+  }
+
+  /** The server to stop when a rule needs one to fail. If possible, this is the store's leader. */
+  protected Server leader() throws Exception {
+    return servers.get(0);
+  }
+
+  protected final List<Server> servers() {
+    return servers;
+  }
+
+  /** The addresses of all servers for a node, as {@code host:port,host:port}. */
+  protected final String connect(String node) {
+    return group.network(node).connect();
+  }
+
+  /** The addresses of all servers without proxies, for the tools of an operator. */
+  protected final String connect() {
+    return members(Server::address);
+  }
+
+  /** Describes all servers, separated by commas, as the configuration of many clusters requires. */
+  protected final String members(Function<Server, String> description) {
+    return servers.stream().map(description).collect(joining(","));
+  }
+
+  @Override
+  public final ElectionProvider provider() {
+    return provider;
+  }
+
+  /**
+   * All faults that can be injected. {@link #compactLog}, {@link #refuseWrites} and {@link
+   * #fillDisks} count if the vendor overrides them. {@link #powerOffOneServer} needs Linux and an
+   * engine on this machine.
+   */
+  @Override
+  public Set<Fault> faults() {
+    Set<Fault> faults = group.faults();
+    if (!engine().canSilencePorts()) {
+      faults.remove(Fault.POWER_OFF_ONE_SERVER);
+    }
+    return faults;
+  }
+
+  @Override
+  public Duration lease() {
+    return ServerGroup.LEASE;
+  }
+
+  @Override
+  public Duration eventually() {
+    return ServerGroup.EVENTUALLY;
+  }
+
+  @Override
+  public int rulesAtOnce() {
+    return ServerGroup.RULES_AT_ONCE;
+  }
+
+  @Override
+  public Map<String, String> about() {
+    return group.about(this::version);
+  }
+
+  @Override
+  public void start() throws Exception {
+    engine = ContainerEngine.find();
+    ContainerNetwork created = ContainerNetwork.create(servers.size());
+    network = created;
+    List<Callable<Server>> starts = new ArrayList<>();
+    for (Server server : servers) {
+      GenericContainer<?> container = container(server);
+      if (container.getContainerId() != null
+          || container.getNetwork() != null
+          || container.getNetworkMode() != null) {
+        throw new IllegalStateException(
+            "The container of %s is already started or has a network: return a new one from container(server), and leave both to the kit."
+                .formatted(server));
+      }
+      created.attach(container, server.number);
+      starts.add(
+          () -> {
+            server.managed.create(container);
+            return server;
+          });
+    }
+    runTogether(starts);
+    group.awaitReady();
+  }
+
+  /* A container's wait strategy may need a quorum, so they cannot start one after the other. */
+  private static void runTogether(List<Callable<Server>> starts) throws Exception {
+    ExecutorService threads = Executors.newCachedThreadPool();
+    try {
+      for (Future<Server> start : threads.invokeAll(starts)) {
+        start.get();
+      }
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof Exception cause ? cause : e;
+    } finally {
+      threads.shutdown();
+    }
+  }
+
+  @Override
+  public Outage stopService() {
+    return group.killAll();
+  }
+
+  @Override
+  public Outage stopOneServer() throws Exception {
+    return group.kill(leader());
+  }
+
+  @Override
+  public Outage freezeOneServer() throws Exception {
+    return group.freeze(leader());
+  }
+
+  @Override
+  public Outage powerOffOneServer() throws Exception {
+    return group.powerOff(leader());
+  }
+
+  /**
+   * Pauses containers. If you override {@link #freezeOneServer}, the list is empty unless you
+   * override this method, too.
+   */
+  @Override
+  public List<ServerFaults> faultsOfEachServer() {
+    return group.faultsOfEachServer(this::leader);
+  }
+
+  @Override
+  public Outage cutOff(String node) {
+    return group.network(node).cutOff();
+  }
+
+  @Override
+  public Outage disturb(String node, Fault fault) {
+    return group.network(node).disturb(fault);
+  }
+
+  /** Override this if the client encodes values: call this method with the encoded content. */
+  @Override
+  public LongSupplier countRequests(String node, byte[] content) {
+    return group.network(node).countRequests(content);
+  }
+
+  @Override
+  public void close() throws Exception {
+    ContainerNetwork created = network;
+    try (created) {
+      group.close();
+    }
+  }
+
+  private ContainerEngine engine() {
+    ContainerEngine found = engine;
+    if (found == null) {
+      throw new IllegalStateException("The harness has not started: call start() first.");
+    }
+    return found;
+  }
+
+  /** One server of the store. */
+  protected final class Server {
+
+    private final int number;
+    private final ServerContainer managed;
+
+    private Server(int number, int port) {
+      this.number = number;
+      this.managed =
+          new ServerContainer(
+              ServerLog.create(provider.name(), number), ContainersHarness.this::engine, port);
+    }
+
+    /** The number of the server, from 1. */
+    public int number() {
+      return number;
+    }
+
+    /** The host name under which the other containers reach it: {@code server1} and so on. */
+    public String name() {
+      return ContainerNetwork.hostName(number);
+    }
+
+    /** Where the tests reach its port for clients without a proxy, as {@code host:port}. */
+    public String address() {
+      return host() + ":" + port();
+    }
+
+    /** The host of {@link #address}. */
+    public String host() {
+      return engine().host();
+    }
+
+    /** The port of {@link #address}. It differs from the port inside the container. */
+    public int port() {
+      return managed.address().getPort();
+    }
+
+    /** The running container. Its mapped ports stay valid across restarts. */
+    public GenericContainer<?> container() {
+      return managed.container();
+    }
+
+    /**
+     * Runs a program in the container to its end, and returns its standard output.
+     *
+     * @throws IOException if its exit code is not 0; the message contains the output
+     */
+    public String run(String... command) throws IOException, InterruptedException {
+      ExecResult result = container().execInContainer(command);
+      if (result.getExitCode() != 0) { // Omits the arguments, which may include a password.
+        throw new IOException(
+            "%s failed on %s: %s"
+                .formatted(command[0], this, (result.getStdout() + result.getStderr()).strip()));
+      }
+      return result.getStdout().strip();
+    }
+
+    @Override
+    public String toString() {
+      return managed.toString();
+    }
+  }
+}
