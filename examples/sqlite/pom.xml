@@ -22,9 +22,11 @@
       <groupId>io.primacy</groupId>
       <artifactId>primacy-election-api</artifactId>
     </dependency>
+    <!-- The kit's project generator copies the dependencies that state their version. -->
     <dependency>
       <groupId>org.xerial</groupId>
       <artifactId>sqlite-jdbc</artifactId>
+      <version>3.53.4.0</version>
     </dependency>
 
     <dependency>

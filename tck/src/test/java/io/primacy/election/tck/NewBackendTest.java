@@ -13,10 +13,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import javax.xml.parsers.DocumentBuilderFactory;
+import javax.xml.xpath.XPathFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.testcontainers.DockerClientFactory;
+import org.w3c.dom.Document;
 
 /** The project for a new store. {@code .ci/vendor} builds it with Maven. */
 class NewBackendTest {
@@ -27,11 +32,11 @@ class NewBackendTest {
   @TempDir Path directory;
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "--blocking"})
+  @ValueSource(strings = {"", "--blocking", "--containers", "--containers --blocking"})
   void theProjectCompiles(String option) throws Exception {
     List<String> options = new ArrayList<>(List.of("mariadb", "com.example.store"));
     if (!option.isEmpty()) {
-      options.add(0, option);
+      options.addAll(0, List.of(option.split(" ")));
     }
     assertEquals(0, NewBackend.run(directory, out, out, options.toArray(String[]::new)), text());
 
@@ -47,7 +52,7 @@ class NewBackendTest {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
         String text = Files.readString(file);
         assertThat(text).as(file + ":\n" + text).doesNotContain("shelf").doesNotContain("Shelf");
-        assertThat(text).doesNotContain("@version@").doesNotContain("@repositories@");
+        assertThat(text).doesNotContainPattern("@[a-z]+@");
         if (file.startsWith(project.resolve("src")) && file.toString().endsWith(".java")) {
           assertThat(text).startsWith("package com.example.store;");
           arguments.add(file.toString());
@@ -58,8 +63,55 @@ class NewBackendTest {
         ToolProvider.getSystemJavaCompiler().run(null, out, out, arguments.toArray(String[]::new));
     assertEquals(0, result, text());
     Path classes = directory.resolve("classes/com/example/store");
-    assertEquals(option.isEmpty(), Files.exists(classes.resolve("MariadbBackend.class")));
-    assertEquals(!option.isEmpty(), Files.exists(classes.resolve("MariadbConnection.class")));
+    boolean isBlocking = option.contains("--blocking");
+    boolean usesContainers = option.contains("--containers");
+    assertThat(classes.toFile().list())
+        .containsExactlyInAnyOrder(
+            "MariadbProvider.class",
+            "MariadbTckTest.class",
+            isBlocking ? "MariadbConnection.class" : "MariadbBackend.class",
+            usesContainers ? "MariadbContainers.class" : "MariadbHarness.class");
+    assertEquals(
+        usesContainers ? DockerClientFactory.TESTCONTAINERS_VERSION : "",
+        inPom(project, "dependencies/dependency[artifactId='testcontainers']/version"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"etcd, jetcd-core", "sqlite, sqlite-jdbc"})
+  void anExampleIsAProjectOfItsOwnThatRunsAllRules(String name, String library) throws Exception {
+    assertEquals(0, NewBackend.run(directory, out, out, "mariadb"), text());
+
+    Path examples = directory.resolve("election-mariadb/examples");
+    assertThat(examples.toFile().list()).containsExactlyInAnyOrder("etcd", "sqlite");
+    Path example = examples.resolve(name);
+    assertEquals("", inPom(example, "parent"));
+    assertEquals("*", inPom(example, "properties/tck.rules"));
+    assertEquals("true", inPom(example, "build//failIfNoTests"));
+    assertEquals("", inPom(example, "dependencies/dependency[not(version)]"));
+    assertThat(inPom(example, "dependencies/dependency[artifactId='" + library + "']/version"))
+        .matches("[\\d.]+");
+    try (Stream<Path> files = Files.walk(example)) {
+      assertThat(files.filter(Files::isRegularFile))
+          .anyMatch(file -> file.toString().endsWith("TckTest.java"))
+          .allSatisfy(file -> assertThat(file).content().doesNotContain("@Tag", "org.jspecify"));
+    }
+  }
+
+  @Test
+  void theVendorsNamesMayContainThatOfTheTemplate() throws Exception {
+    assertEquals(0, NewBackend.run(directory, out, out, "books", "com.bookshelf"), text());
+
+    assertThat(directory.resolve("election-books/src/main/java/com/bookshelf/BooksProvider.java"))
+        .content()
+        .startsWith("package com.bookshelf;");
+  }
+
+  private static String inPom(Path project, String path) throws Exception {
+    Document pom =
+        DocumentBuilderFactory.newInstance()
+            .newDocumentBuilder()
+            .parse(project.resolve("pom.xml").toFile());
+    return XPathFactory.newInstance().newXPath().evaluate("/project/" + path, pom);
   }
 
   @Test

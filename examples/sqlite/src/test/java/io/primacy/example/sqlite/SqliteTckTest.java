@@ -4,7 +4,7 @@ import io.primacy.election.tck.BackendHarness;
 import io.primacy.election.tck.ElectionTck;
 import org.junit.jupiter.api.Tag;
 
-/** In .ci/all only, because it takes minutes. {@link SharedFileTest} runs in each build. */
+/** Certifies the store, which takes minutes. {@link SharedFileTest} is the quick test. */
 @Tag("soak")
 final class SqliteTckTest extends ElectionTck {
 

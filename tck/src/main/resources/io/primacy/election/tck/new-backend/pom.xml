@@ -29,6 +29,14 @@
       <version>${primacy.version}</version>
       <scope>test</scope>
     </dependency>
+@containers@
+    <dependency>
+      <groupId>org.testcontainers</groupId>
+      <artifactId>testcontainers</artifactId>
+      <version>2.0.5</version>
+      <scope>test</scope>
+    </dependency>
+@end@
   </dependencies>
 
   <build>
@@ -58,6 +66,14 @@
             <tck.rules>${tck.rules}</tck.rules>
             <tck.store.version>${project.version}</tck.store.version>
           </systemPropertyVariables>
+@containers@
+          <!-- Without these, Testcontainers pulls helper images, which many networks do not allow. The
+               containers are still removed, unless the JVM is killed. -->
+          <environmentVariables>
+            <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
+            <TESTCONTAINERS_CHECKS_DISABLE>true</TESTCONTAINERS_CHECKS_DISABLE>
+          </environmentVariables>
+@end@
         </configuration>
       </plugin>
       <!-- Creates the folder target/backends/shelf, which a node can load: the store's jar and its

@@ -24,10 +24,13 @@ public final class ShelfProvider implements ElectionProvider {
     return List.of(SERVERS);
   }
 
-  /* Declare what the store can do. The kit then tests it. */
+  /* The kit tests each of these. Remove one only if the store cannot do it. */
   @Override
   public Set<Capability> capabilities() {
-    return Set.of();
+    return Set.of(
+        Capability.SURVIVES_FULL_RESTART,
+        Capability.SURVIVES_OPERATOR_DELETION,
+        Capability.REMOTE_CLIENTS);
   }
 
   @Override

@@ -1,0 +1,124 @@
+package io.primacy.election.tck;
+
+import static java.util.stream.Collectors.joining;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The files of a generated project. The templates are a project for a store named {@code shelf} in
+ * the package {@code org.shelf}.
+ *
+ * @param version of Primacy
+ * @param repositories the part of a POM that says where Primacy's artifacts are
+ */
+record StoreProject(
+    String name,
+    String inPackage,
+    boolean isBlocking,
+    boolean usesContainers,
+    String version,
+    String repositories) {
+
+  private static final String POM = "pom.xml";
+  private static final Pattern PLACEHOLDER =
+      Pattern.compile("org[./]shelf|[Ss]helf|@version@|@repositories@\n");
+  private static final Pattern FOR_CONTAINERS = Pattern.compile("(?s)@containers@\n(.*?)@end@\n");
+
+  private static final Pattern MANAGED_VERSIONS =
+      Pattern.compile("(?s)  <dependencyManagement>.*</dependencyManagement>\n\n");
+  private static final Pattern DEPENDENCY =
+      Pattern.compile("(?s)    <dependency>.*?</dependency>\n");
+
+  /* Tags keep long tests out of Primacy's quick build, and mean nothing elsewhere. */
+  private static final Pattern TAG = Pattern.compile("(?m)^(@Tag\\(.*|import .*\\.Tag;)\n");
+
+  /** Writes the project, with the examples, into an empty directory. */
+  void write(Path templates, Path project) throws IOException {
+    String pom = read(templates.resolve(POM));
+    save(project.resolve(POM), filled(pom));
+    for (Path template : files(templates.resolve("src"))) {
+      if (!template.endsWith(isBlocking ? "ShelfBackend.java" : "ShelfConnection.java")
+          && !template.endsWith(usesContainers ? "ShelfHarness.java" : "ShelfContainers.java")) {
+        String path = templates.relativize(template).toString().replace('\\', '/');
+        save(project.resolve(filled(path)), filled(read(template)));
+      }
+    }
+    for (Path file : files(templates.resolve("examples"))) {
+      Path path = templates.relativize(file);
+      save(
+          project.resolve(path.toString()),
+          file.endsWith(POM)
+              ? examplePom(path.getName(1).toString(), read(file), pom)
+              : TAG.matcher(read(file)).replaceAll(""));
+    }
+  }
+
+  /*
+   * An example's own POM works only inside Primacy's build. So it gets the same POM as a new store,
+   * with its client library (the dependencies that state a version) and with all rules selected.
+   */
+  private String examplePom(String example, String ownPom, String template) {
+    String managed = matches(MANAGED_VERSIONS, ownPom).collect(joining());
+    String libraries =
+        matches(DEPENDENCY, ownPom.replace(managed, ""))
+            .filter(dependency -> dependency.contains("<version>"))
+            .collect(joining());
+    boolean hasContainers = ownPom.contains("org.testcontainers");
+    return new StoreProject(
+            example, "io.primacy.example", false, hasContainers, version, repositories)
+        .filled(template)
+        .replace("\n  <dependencies>", "\n" + managed + "  <dependencies>")
+        .replace("    <!-- Add the client library of the store here. -->\n", libraries)
+        .replaceFirst("<!--.*-->\\s*<tck.rules>[^<]*", "<tck.rules>*");
+  }
+
+  private String filled(String template) {
+    String chosen =
+        FOR_CONTAINERS
+            .matcher(template)
+            .replaceAll(usesContainers ? "$1" : "")
+            .replace(
+                "new ShelfBackend(", isBlocking ? "ShelfConnection.open(" : "new ShelfBackend(")
+            .replace("ShelfHarness", usesContainers ? "ShelfContainers" : "ShelfHarness");
+    Map<String, String> values =
+        Map.ofEntries(
+            Map.entry("org.shelf", inPackage),
+            Map.entry("org/shelf", inPackage.replace('.', '/')),
+            Map.entry("Shelf", name.substring(0, 1).toUpperCase(Locale.ROOT) + name.substring(1)),
+            Map.entry("shelf", name),
+            Map.entry("@version@", version),
+            Map.entry("@repositories@\n", repositories));
+    // Replaces in one pass, because the vendor's names may themselves contain "shelf".
+    return PLACEHOLDER
+        .matcher(chosen)
+        .replaceAll(found -> Matcher.quoteReplacement(values.get(found.group())));
+  }
+
+  private static Stream<String> matches(Pattern pattern, String text) {
+    return pattern.matcher(text).results().map(MatchResult::group);
+  }
+
+  private static List<Path> files(Path directory) throws IOException {
+    try (Stream<Path> all = Files.walk(directory)) {
+      return all.filter(Files::isRegularFile).toList();
+    }
+  }
+
+  private static String read(Path file) throws IOException {
+    return Files.readString(file).replace("\r\n", "\n");
+  }
+
+  private static void save(Path file, String text) throws IOException {
+    Files.createDirectories(file.resolveSibling(""));
+    Files.writeString(file, text);
+  }
+}
