@@ -62,7 +62,7 @@ public class PrimacyAutoConfiguration {
     return new PrimacyNode(context);
   }
 
-  @Bean
+  @Bean(PrimacyNode.ELECTIONS)
   Elections primacyElections(
       PrimacyNode node,
       Environment environment,

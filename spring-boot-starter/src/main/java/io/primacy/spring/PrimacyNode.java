@@ -5,6 +5,7 @@ import io.primacy.election.ElectionsConfig;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.Registration;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
@@ -17,6 +18,8 @@ import org.springframework.context.SmartLifecycle;
  * checkpoint, it closes in the last phase and reopens in the first.
  */
 final class PrimacyNode implements SmartLifecycle, DisposableBean {
+
+  static final String ELECTIONS = "primacyElections";
 
   /* How long another shutdown hook gets to begin closing the context. */
   private static final long HOOK_GRACE_SECONDS = 2;
@@ -64,6 +67,10 @@ final class PrimacyNode implements SmartLifecycle, DisposableBean {
   public void start() {
     if (elections != null && !exiting) {
       RestartableElections.reopen(elections);
+    }
+    // An executor may finish its tasks only when it is destroyed, and they can use locks.
+    for (String executor : context.getBeanNamesForType(Executor.class, false, false)) {
+      context.getBeanFactory().registerDependentBean(ELECTIONS, executor);
     }
     running = true;
   }

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.DisposableBean;
@@ -118,6 +119,34 @@ final class ShutdownOrderTest {
           .containsExactly("stop: locked true, leads false", "destroy: locked true, leads false");
       assertThatThrownBy(() -> server.lock("late")).isInstanceOf(ElectionException.class);
       assertThat(hooks).isEmpty();
+    }
+  }
+
+  /** Spring creates it before the elections, and would therefore destroy it after them. */
+  static class Workers implements Executor, DisposableBean {
+    private final List<Runnable> queued = new CopyOnWriteArrayList<>();
+
+    @Override
+    public void execute(Runnable task) {
+      queued.add(task);
+    }
+
+    @Override
+    public void destroy() {
+      queued.forEach(Runnable::run);
+    }
+  }
+
+  @Import({Workers.class, Application.class})
+  static class WithWorkers {}
+
+  @Test
+  void locksWorkWhileAnExecutorFinishesItsTasks() {
+    try (Instance instance = Instance.start(store, "n1", WithWorkers.class)) {
+      Server server = instance.bean(Server.class);
+      instance.bean(Workers.class).execute(() -> server.lock("task"));
+      instance.stop();
+      assertThat(server.log).contains("task: locked true, leads false");
     }
   }
 
