@@ -42,6 +42,8 @@ sealed interface JobSchedule {
     /** Longer than any application runs, but short enough not to overflow. */
     private static final Duration LONGEST = Duration.ofDays(365_000);
 
+    private static final Duration DECADE = Duration.ofDays(3_650);
+
     static Every of(Duration period, boolean afterEnd, Duration initialDelay) {
       return new Every(millis(period), afterEnd, millis(initialDelay));
     }
@@ -50,6 +52,21 @@ sealed interface JobSchedule {
       return duration.isNegative()
           ? 0
           : (duration.compareTo(LONGEST) > 0 ? LONGEST : duration).toMillis();
+    }
+
+    /** Before Spring had one-time tasks, they were written with a period that never ends. */
+    boolean isOncePerStart() {
+      return meansNever(period);
+    }
+
+    /** Only a cron schedule can be disabled, so the others get an initial delay that never ends. */
+    boolean isDisabled() {
+      return meansNever(initialDelay);
+    }
+
+    /* Integer.MAX_VALUE is only 25 days, but nobody who writes it means that. */
+    private static boolean meansNever(long millis) {
+      return millis >= DECADE.toMillis() || millis == Integer.MAX_VALUE;
     }
 
     @Override

@@ -21,6 +21,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
 import org.springframework.scheduling.TaskScheduler;
@@ -43,7 +44,8 @@ import org.springframework.scheduling.support.CronTrigger;
  * from the start of each instance, so if the leader changed daily, a daily job would run never or
  * several times a day.
  */
-final class LeaderJobs implements SchedulingConfigurer, Ordered, DisposableBean {
+final class LeaderJobs
+    implements SchedulingConfigurer, SmartInitializingSingleton, Ordered, DisposableBean {
 
   private static final Logger LOG = System.getLogger(LeaderJobs.class.getName());
 
@@ -51,6 +53,7 @@ final class LeaderJobs implements SchedulingConfigurer, Ordered, DisposableBean 
   private final TaskOwners owners;
   private final Environment properties;
   private final Map<JobRunner, JobNames> names = new ConcurrentHashMap<>();
+  private final JobAttributes attributes = new JobAttributes();
   // Used if a configurer has removed the scheduler.
   private @Nullable ThreadPoolTaskScheduler fallback;
 
@@ -64,6 +67,13 @@ final class LeaderJobs implements SchedulingConfigurer, Ordered, DisposableBean 
   @Override
   public int getOrder() {
     return LOWEST_PRECEDENCE;
+  }
+
+  @Override
+  public void afterSingletonsInstantiated() {
+    if (!owners.isSchedulingEnabled()) {
+      attributes.requireSchedules(lifecycle.found(), owners::hasTask);
+    }
   }
 
   @Override
@@ -84,6 +94,7 @@ final class LeaderJobs implements SchedulingConfigurer, Ordered, DisposableBean 
             registrar.getTriggerTaskList())) {
       owners.addTasksOfConfigurers(tasks, lifecycle.found());
     }
+    attributes.requireSchedules(lifecycle.found(), owners::hasTask);
     // Reserve the names first, because Spring schedules the kinds in a different order than they
     // are numbered.
     registrar.getFixedRateTaskList().forEach(task -> reserve(task, Kind.RATE, every(task)));
@@ -135,7 +146,13 @@ final class LeaderJobs implements SchedulingConfigurer, Ordered, DisposableBean 
     owners
         .of(task.getRunnable())
         .filter(method -> schedule.isLong())
-        .ifPresent(method -> names(method).reserve(method, kind));
+        .ifPresent(
+            method -> {
+              names(method).reserve(method, kind);
+              if (!(schedule instanceof Every every && every.isOncePerStart())) {
+                attributes.recorded(method);
+              }
+            });
   }
 
   private JobNames names(LeaderOnlyMethod method) {
@@ -172,7 +189,10 @@ final class LeaderJobs implements SchedulingConfigurer, Ordered, DisposableBean 
           return job.get();
         }
       }
-      return target.schedule(onLeader(task), trigger);
+      boolean isNeverDue =
+          trigger instanceof CronTrigger cron
+              && Cron.of(cron, ZoneOffset.UTC).next(0) == JobSchedule.NEVER;
+      return target.schedule(isNeverDue ? task : onLeader(task), trigger);
     }
 
     @Override
@@ -181,12 +201,22 @@ final class LeaderJobs implements SchedulingConfigurer, Ordered, DisposableBean 
       if (method.isEmpty()) {
         return target.schedule(task, start);
       }
-      LeaderOnly annotation = method.get().annotation();
-      return OneTimeRun.schedule(
-          SpringTask.on(target, task),
-          start,
-          lifecycle.methods(annotation.value()),
-          lifecycle.jobs(annotation)::postpone);
+      return oncePerStart(task, method.get(), until(start), null);
+    }
+
+    private TaskHandle oncePerStart(
+        Runnable task, LeaderOnlyMethod method, Duration initialDelay, @Nullable Duration period) {
+      attributes.notRecorded(
+          method,
+          "it runs once per start, and such runs are not recorded. Remove that, or give it a"
+              + " recurring schedule.");
+      LeaderOnly annotation = method.annotation();
+      return new OneTimeRun(
+              SpringTask.on(target, task),
+              period,
+              lifecycle.methods(annotation.value()),
+              lifecycle.jobs(annotation)::postpone)
+          .schedule(initialDelay);
     }
 
     @Override
@@ -221,7 +251,19 @@ final class LeaderJobs implements SchedulingConfigurer, Ordered, DisposableBean 
     private Optional<ScheduledFuture<?>> asJob(
         Runnable task, Kind kind, Duration period, Duration initialDelay) {
       Every every = Every.of(period, kind == Kind.DELAY, initialDelay);
-      return every.isLong() ? asJob(task, kind, clock -> every) : Optional.empty();
+      LeaderOnlyMethod method = owners.of(task).orElse(null);
+      if (method == null || !every.isLong()) {
+        return Optional.empty();
+      }
+      if (!every.isOncePerStart() && !every.isDisabled()) {
+        return asJob(task, kind, clock -> every);
+      }
+      TaskHandle handle = oncePerStart(task, method, initialDelay, period);
+      // It takes a name all the same, so that the method's other schedules keep their numbers.
+      names(method)
+          .take(method, kind)
+          .ifPresent(name -> handle.whenDone(() -> names(method).release(name)));
+      return Optional.of(handle);
     }
 
     /** Turns a task of a {@link LeaderOnly} method into a job whose runs are recorded. */
@@ -231,6 +273,7 @@ final class LeaderJobs implements SchedulingConfigurer, Ordered, DisposableBean 
       if (method == null) {
         return Optional.empty();
       }
+      attributes.recorded(method);
       Optional<String> name = names(method).take(method, kind);
       if (name.isEmpty()) {
         LOG.log(
@@ -261,17 +304,18 @@ final class LeaderJobs implements SchedulingConfigurer, Ordered, DisposableBean 
     }
 
     private Runnable onLeader(Runnable task) {
-      return owners
-          .of(task)
-          .map(method -> lifecycle.methods(method.annotation().value()))
-          .map(
-              methods ->
-                  SpringTask.like(
-                      task,
-                      () ->
-                          methods.runIfAdmitted(
-                              task, Admission.Source.SCHEDULE, leadership -> task.run())))
-          .orElse(task);
+      LeaderOnlyMethod method = owners.of(task).orElse(null);
+      if (method == null) {
+        return task;
+      }
+      attributes.notRecorded(
+          method,
+          "runs are recorded only for a fixed rate, fixed delay or cron schedule with at least a"
+              + " minute between them. Remove that, or change the schedule.");
+      LeaderMethods methods = lifecycle.methods(method.annotation().value());
+      return SpringTask.like(
+          task,
+          () -> methods.runIfAdmitted(task, Admission.Source.SCHEDULE, leadership -> task.run()));
     }
   }
 

@@ -198,8 +198,9 @@ final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
     List<LeaderOnlyMethod> found = LeaderOnlyScanner.find(factory);
     for (LeaderOnlyMethod each : found) {
       String bean = each.bean();
+      Class<?> type = requireNonNull(AutoProxyUtils.determineTargetClass(factory, bean));
       if (!factory.containsSingleton(bean)) {
-        requireGuardable(bean, requireNonNull(AutoProxyUtils.determineTargetClass(factory, bean)));
+        requireGuardable(bean, type);
       } else if (!LeaderOnlyInterceptor.isGuarded(factory.getBean(bean))
           && !guarded.contains(bean)) {
         throw new StartupException(
@@ -208,6 +209,7 @@ final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
                 + "', because Spring created it before the post-processors. Move the method to"
                 + " another bean.");
       }
+      AnnotationWarnings.of(each, type).forEach(text -> LOG.log(Level.WARNING, "{0}", text));
       if (LeaderOnlyAnnotations.isScheduled(each.method())
           && factory.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class).length == 0) {
         LOG.log(

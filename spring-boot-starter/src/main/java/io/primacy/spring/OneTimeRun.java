@@ -6,53 +6,65 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A task that has only an initial delay. If it falls due on a standby, it waits until that instance
- * leads. Otherwise it would never run during a rolling update, where each new instance starts as a
- * standby.
+ * A task that is meant to run once per start. If it falls due on a standby, it waits until that
+ * instance leads. Otherwise it would never run during a rolling update, where each new instance
+ * starts as a standby.
  */
 final class OneTimeRun {
 
   private static final Logger LOG = System.getLogger(OneTimeRun.class.getName());
 
+  /* The longest delay that Java's schedulers can represent. */
+  private static final Duration LONGEST = Duration.ofNanos(Long.MAX_VALUE).minusSeconds(1);
+
   private final SpringTask task;
+  private final @Nullable Duration period;
   private final LeaderMethods methods;
   private final Consumer<OneTimeRun> postpone;
   private final TaskHandle handle;
-  private final AtomicBoolean begun = new AtomicBoolean();
-  private final AtomicBoolean postponed = new AtomicBoolean();
+  private final AtomicBoolean due = new AtomicBoolean();
+  private volatile Instant next = Instant.EPOCH;
 
-  private OneTimeRun(
-      SpringTask task, Instant start, LeaderMethods methods, Consumer<OneTimeRun> postpone) {
+  /**
+   * @param period if the schedule has one, it still applies to an instance that lives that long
+   */
+  OneTimeRun(
+      SpringTask task,
+      @Nullable Duration period,
+      LeaderMethods methods,
+      Consumer<OneTimeRun> postpone) {
     this.task = task;
+    this.period = period;
     this.methods = methods;
     this.postpone = postpone;
     this.handle =
-        new TaskHandle(task, () -> Duration.between(task.clock().instant(), start).toMillis());
+        new TaskHandle(task, () -> Duration.between(task.clock().instant(), next).toMillis());
   }
 
-  static TaskHandle schedule(
-      SpringTask task, Instant start, LeaderMethods methods, Consumer<OneTimeRun> postpone) {
-    OneTimeRun run = new OneTimeRun(task, start, methods, postpone);
-    run.handle.submit(run::run, Duration.between(task.clock().instant(), start).toMillis() + 1);
-    return run.handle;
+  TaskHandle schedule(Duration delay) {
+    long millis = (delay.compareTo(LONGEST) > 0 ? LONGEST : delay).toMillis() + 1;
+    next = task.clock().instant().plusMillis(millis);
+    handle.submit(this::fallDue, millis);
+    return handle;
   }
 
   boolean isDone() {
-    return begun.get() || handle.isDone();
+    return !due.get() || handle.isDone();
   }
 
   /** Retries the task. Called by each of the leader's periodic checks. */
   void submit() {
     if (!handle.isSubmitted()) {
-      handle.submit(this::run, 0);
+      handle.submit(this::attempt, 0);
     }
   }
 
-  private void run() {
-    if (!methods.runIfAdmitted(task.method(), Admission.Source.SCHEDULE, leadership -> runOnce())
-        && postponed.compareAndSet(false, true)) {
+  private void fallDue() {
+    due.set(true);
+    if (!attempt()) {
       LOG.log(
           Level.INFO,
           "The one-time task {0} is due, but this instance does not lead {1}. It runs as soon as this instance leads.",
@@ -62,12 +74,20 @@ final class OneTimeRun {
     }
   }
 
+  private boolean attempt() {
+    return methods.runIfAdmitted(task.method(), Admission.Source.SCHEDULE, leadership -> runOnce());
+  }
+
   private void runOnce() {
-    if (!handle.isDone() && begun.compareAndSet(false, true)) {
+    if (!handle.isDone() && due.compareAndSet(true, false)) {
       try {
         task.method().run();
       } finally {
-        handle.complete();
+        if (period == null) {
+          handle.complete();
+        } else {
+          schedule(period);
+        }
       }
     }
   }

@@ -124,6 +124,14 @@ final class TaskOwners
     }
   }
 
+  boolean isSchedulingEnabled() {
+    return scheduling().findAny().isPresent();
+  }
+
+  boolean hasTask(LeaderOnlyMethod method) {
+    return owners.containsValue(method);
+  }
+
   boolean isEmpty() {
     return owners.isEmpty();
   }
