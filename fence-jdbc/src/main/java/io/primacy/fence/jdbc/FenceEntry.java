@@ -3,10 +3,13 @@ package io.primacy.fence.jdbc;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.FencingToken;
+import io.primacy.election.Leadership;
+import io.primacy.election.NotLeadingException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A leader's permission to write to a database, valid until a later leader enters the fence.
@@ -30,6 +33,7 @@ public final class FenceEntry {
   private final FenceTable.Row row;
   private final CommitTracker tracker = new CommitTracker();
   private volatile Runnable refused = () -> {}; // Called for each transaction that is refused.
+  private volatile @Nullable Leadership leadership; // Known only through a FencedContender.
   private volatile boolean endsIdleTransactions; // Cached after the first check.
   private volatile boolean noLeaderWaits; // As seen by the last commit.
 
@@ -42,6 +46,43 @@ public final class FenceEntry {
   /** Sets what is called when the database refuses a transaction because a later leader entered. */
   void whenRefused(Runnable report) {
     refused = report;
+  }
+
+  void belongsTo(Leadership granted) {
+    leadership = granted;
+  }
+
+  boolean hasLease() {
+    return leadership != null;
+  }
+
+  /** Throws {@link NotLeadingException} if the lease is known to have ended. */
+  void requireLease() {
+    Leadership known = leadership;
+    if (known != null && !known.isHeld()) {
+      throw NotLeadingException.during(known.election(), known.token());
+    }
+  }
+
+  /** Checks that no later leader has entered so far. That is no guard, because it locks nothing. */
+  void requireLast(Connection connection) throws SQLException, StaleTokenException {
+    row.requireSame(election, lastRow(connection).orElseThrow(() -> row.missing(election)));
+  }
+
+  private Optional<FenceTable.Row> lastRow(Connection connection) throws SQLException {
+    return FenceTables.of(connection).row(connection, election, row.location());
+  }
+
+  String election() {
+    return election;
+  }
+
+  FenceTable.Access access(FenceTable table, Connection connection) throws SQLException {
+    return table.access(connection, election, row);
+  }
+
+  void abandon(FenceTable table, Connection connection) {
+    table.abandon(connection, row);
   }
 
   /** The fencing token of this entry. */
@@ -89,7 +130,19 @@ public final class FenceEntry {
    * again directly before a framework commits.
    */
   public void guardUntilReleased(Connection connection) throws SQLException, StaleTokenException {
-    guarded(FenceTables.of(connection), connection);
+    requireTransaction(connection);
+    guardUntilReleased(FenceTables.of(connection), connection);
+  }
+
+  /** The same, also for a transaction that began in SQL, unknown to the driver. */
+  void guardUntilReleased(FenceTable table, Connection connection)
+      throws SQLException, StaleTokenException {
+    try {
+      table.guardUntilReleased(connection, election, row);
+    } catch (StaleTokenException e) {
+      refused.run();
+      throw e;
+    }
   }
 
   /**
@@ -109,6 +162,10 @@ public final class FenceEntry {
     } catch (SQLException e) {
       Jdbc.discard(connection);
     }
+  }
+
+  void release(FenceTable table, Connection connection) {
+    table.release(connection, row);
   }
 
   private static void requireTransaction(Connection connection) throws SQLException {
@@ -273,7 +330,7 @@ public final class FenceEntry {
       throws SQLException, StaleTokenException {
     Optional<FenceTable.Row> last;
     try {
-      last = ask(failed, connection -> FenceTables.of(connection).row(connection, election));
+      last = ask(failed, this::lastRow);
     } catch (SQLException e) {
       failure.addSuppressed(e);
       return;

@@ -21,10 +21,14 @@ interface FenceTable {
    *
    * @param hasSlots whether this process has created {@link PostgresSlots} with the entry
    */
-  record Row(long token, String node, UUID process, boolean hasSlots) {
+  record Row(long token, String node, UUID process, boolean hasSlots, FenceLocation location) {
 
     Row(long token, String node, UUID process) {
-      this(token, node, process, false);
+      this(token, node, process, false, FenceLocation.DEFAULT);
+    }
+
+    Row at(FenceLocation found) {
+      return new Row(token, node, process, hasSlots, found);
     }
 
     boolean isSameEntry(Row other) {
@@ -63,11 +67,50 @@ interface FenceTable {
     UNKNOWN
   }
 
+  /** Whether the open transaction of a connection can be guarded. */
+  enum Access {
+    FULL,
+    /** It cannot, but the database keeps it from writing. */
+    READ_ONLY,
+    NONE;
+
+    /** For a table that may be another database's, which has never seen this entry. */
+    static Access given(Optional<Row> last, Row mine) {
+      return last.isPresent() && last.get().token() >= mine.token() ? FULL : NONE;
+    }
+  }
+
   /** Creates or updates the table, and returns the version of the schema. */
   int migrate(Connection connection) throws SQLException;
 
   /** The last entry of an election, if there was one. */
-  Optional<Row> row(Connection connection, String election) throws SQLException;
+  default Optional<Row> row(Connection connection, String election) throws SQLException {
+    return row(connection, election, FenceLocation.DEFAULT);
+  }
+
+  Optional<Row> row(Connection connection, String election, FenceLocation location)
+      throws SQLException;
+
+  /** Where a connection finds the table. */
+  FenceLocation locate(Connection connection) throws SQLException;
+
+  /**
+   * Examines a transaction without harming it. In a database whose transactions survive an error,
+   * this or the guard may instead fail as {@linkplain #isOutOfReach out of reach}.
+   */
+  Access access(Connection connection, String election, Row mine) throws SQLException;
+
+  /** Whether a statement has failed because its connection cannot find or use the table. */
+  boolean isOutOfReach(SQLException e);
+
+  /**
+   * Makes the open transaction read-only, if this database cannot guard read-only transactions.
+   *
+   * @return whether it did
+   */
+  default boolean forbidWrites(Connection connection) throws SQLException {
+    return false;
+  }
 
   /**
    * Prevents other leaders from entering until the transaction ends, if this entry is the last one.
@@ -76,6 +119,15 @@ interface FenceTable {
   Transaction guard(Connection connection, String election, Row mine)
       throws SQLException, StaleTokenException;
 
+  /** Like {@link #guard}, for a caller that will not ask for the transaction's outcome. */
+  default void guardUntilReleased(Connection connection, String election, Row mine)
+      throws SQLException, StaleTokenException {
+    guard(connection, election, mine);
+  }
+
+  /** Like {@link #release}, for a transaction that may still be open. */
+  default void abandon(Connection connection, Row mine) {}
+
   /** Removes the guards' marks from a connection whose transaction has ended. */
   default void release(Connection connection, Row mine) {}
 
@@ -83,7 +135,7 @@ interface FenceTable {
   default void guardUntilCommit(
       Connection connection, String election, Row mine, CommitTracker tracker)
       throws SQLException, StaleTokenException {
-    guard(connection, election, mine);
+    guardUntilReleased(connection, election, mine);
   }
 
   /** Like {@link #release}, but only for {@link #guardUntilCommit}. */

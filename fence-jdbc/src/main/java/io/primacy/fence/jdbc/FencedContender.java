@@ -88,6 +88,7 @@ public final class FencedContender implements Contender {
       return;
     }
     entry.whenRefused(election::reportRefusedWrite);
+    entry.belongsTo(leadership);
     granted = true;
     code.granted(leadership, entry);
   }

@@ -59,6 +59,14 @@ final class Jdbc {
     }
   }
 
+  static boolean isLost(Connection connection, SQLException failure) {
+    try {
+      return reportsLostConnection(failure) || connection.isClosed();
+    } catch (SQLException e) {
+      return true;
+    }
+  }
+
   static boolean reportsLostConnection(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof SQLException e && String.valueOf(e.getSQLState()).startsWith("08")) {

@@ -84,7 +84,11 @@ record LockRows(DataSource source, Duration patience, MysqlDurability durability
     } catch (StaleTokenException e) {
       // A generation belongs to one process, which may have entered through another fence.
       Row same = read(name).filter(row -> row.token() == token.value()).orElseThrow(() -> e);
-      entry = new FenceEntry(source, name, same);
+      entry =
+          new FenceEntry(
+              source,
+              name,
+              same.at(query(connection -> FenceTables.of(connection).locate(connection))));
     }
     // After the write: a node that raises the floor either finds that row, or is found here.
     String all = ofAllNodes(holder.namespace());

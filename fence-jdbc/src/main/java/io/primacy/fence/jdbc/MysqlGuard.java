@@ -11,6 +11,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
+import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -95,6 +96,24 @@ final class MysqlGuard {
     return lock(connection, CHECK, election, mine).everGuarded;
   }
 
+  /** Reads the row with a lock, because a plain read would fix the transaction's snapshot. */
+  static Optional<Row> peek(Connection connection, String election, Row mine) throws SQLException {
+    try (PreparedStatement statement = prepared(connection, CHECK, election, mine);
+        ResultSet rows = statement.executeQuery()) {
+      return rows.next() ? Optional.of(read(rows)) : Optional.empty();
+    }
+  }
+
+  private static PreparedStatement prepared(
+      Connection connection, String sql, String election, Row mine) throws SQLException {
+    return MysqlSession.prepared(
+        connection,
+        mine.location().qualify(sql),
+        mine.token(),
+        mine.process().toString(),
+        election);
+  }
+
   private static void requireMarked(Marks marks, String election) throws SQLException {
     if (marks.work == NOT_TAKEN) {
       throw new SQLException(
@@ -110,9 +129,7 @@ final class MysqlGuard {
       throws SQLException, StaleTokenException {
     Row last;
     Marks marks;
-    try (PreparedStatement statement =
-            MysqlSession.prepared(
-                connection, sql, mine.token(), mine.process().toString(), election);
+    try (PreparedStatement statement = prepared(connection, sql, election, mine);
         ResultSet rows = statement.executeQuery()) {
       if (!rows.next()) {
         throw mine.missing(election);
@@ -167,6 +184,11 @@ final class MysqlGuard {
         UNTIL_COMMIT.prefix(mine.process()),
         UNTIL_RELEASE.prefix(mine.process()),
         ROW.prefix(mine.process()));
+  }
+
+  /** Keeps the row mark, by which a new leader finds the connection if it still blocks the row. */
+  static void abandon(Connection connection, Row mine) {
+    unmark(connection, "do " + RELEASE, UNTIL_RELEASE.prefix(mine.process()));
   }
 
   /* Never throws, because the transaction's outcome is already known. */

@@ -39,6 +39,12 @@ final class MysqlTable implements FenceTable {
   private static final int LOCK_TIMEOUT = 1205;
   private static final int DEADLOCK = 1213;
 
+  /* Also: no access to the database, no such database, and not among the tables of LOCK TABLES. */
+  private static final Set<Integer> OUT_OF_REACH =
+      Set.of(NO_SUCH_TABLE, PERMISSION_DENIED, 1044, 1049, 1100);
+
+  private static final String SCHEMA = "select concat('`', replace(database(), '`', '``'), '`')";
+
   private static final Duration MIGRATION_WAIT = Duration.ofSeconds(5);
 
   private static final String ROW =
@@ -114,8 +120,10 @@ final class MysqlTable implements FenceTable {
   }
 
   @Override
-  public Optional<Row> row(Connection connection, String election) throws SQLException {
-    try (PreparedStatement statement = MysqlSession.prepared(connection, ROW, election);
+  public Optional<Row> row(Connection connection, String election, FenceLocation location)
+      throws SQLException {
+    try (PreparedStatement statement =
+            MysqlSession.prepared(connection, location.qualify(ROW), election);
         ResultSet rows = statement.executeQuery()) {
       return rows.next() ? Optional.of(MysqlGuard.read(rows)) : Optional.empty();
     } catch (SQLException e) {
@@ -128,6 +136,31 @@ final class MysqlTable implements FenceTable {
               e)
           : e;
     }
+  }
+
+  @Override
+  public FenceLocation locate(Connection connection) throws SQLException {
+    return FenceLocation.of(connection, SCHEMA);
+  }
+
+  @Override
+  public Access access(Connection connection, String election, Row mine) throws SQLException {
+    if (!mine.location().schema().startsWith("`")) {
+      return Access.NONE; // The fence is in PostgreSQL.
+    }
+    return mine.location().hasUrlOf(connection)
+        ? Access.FULL
+        : Access.given(MysqlGuard.peek(connection, election, mine), mine);
+  }
+
+  @Override
+  public boolean isOutOfReach(SQLException e) {
+    return OUT_OF_REACH.contains(e.getErrorCode());
+  }
+
+  @Override
+  public void abandon(Connection connection, Row mine) {
+    MysqlGuard.abandon(connection, mine);
   }
 
   /* MySQL has no transaction ids that can be looked up afterwards. */
@@ -308,7 +341,7 @@ final class MysqlTable implements FenceTable {
     session.run(ENTER, mine.token(), mine.node(), own, election, mine.token(), mine.token(), own);
     Row written = present(session.connection(), election, mine);
     requireOwn(election, mine, written);
-    return written;
+    return written.at(locate(session.connection()));
   }
 
   private Row present(Connection connection, String election, Row mine) throws SQLException {

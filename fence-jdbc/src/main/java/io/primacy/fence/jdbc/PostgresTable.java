@@ -29,10 +29,30 @@ final class PostgresTable implements FenceTable {
   private static final Duration ROUND = Duration.ofMillis(250);
 
   private static final String UNDEFINED_TABLE = "42P01";
+  private static final Set<String> OUT_OF_REACH = Set.of(UNDEFINED_TABLE, "3F000", "42501");
   private static final String CANCELLED = "57014";
 
   private static final String ROW =
       "select token, node, process from primacy_fence where election = ?";
+
+  private static final String SCHEMA =
+      "select relnamespace::regnamespace::text from pg_class where oid = 'primacy_fence'::regclass";
+
+  /* Reads only the catalog, so that it cannot fail. */
+  private static final String ACCESS =
+      "select current_setting('transaction_read_only') = 'on', count(*) = ? from pg_class c,"
+          + " pg_namespace n where n.oid = relnamespace and quote_ident(nspname) = ?"
+          + " and relname in ('primacy_fence', ?::name) and has_schema_privilege(n.oid, 'usage')"
+          + " and has_table_privilege(c.oid, 'select') and has_table_privilege(c.oid, 'update')";
+
+  /*
+   * The usual case, in as small a plan as possible: true if the entry is the last one and a slot is
+   * locked. The unused query is never planned, but takes the lock on the table that TAKE requires.
+   */
+  private static final String TRY_SLOT =
+      "with participant as (select from primacy_fence for share) select "
+          + PostgresSlots.TAKE
+          + " = 1 from primacy_fence f where election = ? and token = ? and process = ?";
 
   /*
    * Identifies a server run, and changes with each recovery. When a single backend crashes, the
@@ -148,8 +168,9 @@ final class PostgresTable implements FenceTable {
   }
 
   @Override
-  public Optional<Row> row(Connection connection, String election) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(ROW)) {
+  public Optional<Row> row(Connection connection, String election, FenceLocation location)
+      throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(location.qualify(ROW))) {
       statement.setString(1, election);
       try (ResultSet rows = statement.executeQuery()) {
         return rows.next() ? Optional.of(read(rows)) : Optional.empty();
@@ -160,20 +181,75 @@ final class PostgresTable implements FenceTable {
   }
 
   @Override
+  public FenceLocation locate(Connection connection) throws SQLException {
+    return FenceLocation.of(connection, SCHEMA);
+  }
+
+  @Override
+  public Access access(Connection connection, String election, Row mine) throws SQLException {
+    FenceLocation location = mine.location();
+    if (!location.hasCatalogOf(connection)) {
+      return Access.NONE;
+    }
+    int tables = mine.hasSlots() ? 2 : 1;
+    String slots = mine.hasSlots() ? "primacy_fence_slot" : "";
+    try (PreparedStatement statement =
+            prepared(connection, ACCESS, tables, location.schema(), slots);
+        ResultSet rows = statement.executeQuery()) {
+      rows.next();
+      if (rows.getBoolean(1)) {
+        return Access.READ_ONLY;
+      }
+      if (!rows.getBoolean(2)) {
+        return Access.NONE;
+      }
+    }
+    return location.hasUrlOf(connection)
+        ? Access.FULL
+        : Access.given(row(connection, election, location), mine);
+  }
+
+  @Override
+  public boolean isOutOfReach(SQLException e) {
+    return OUT_OF_REACH.contains(String.valueOf(e.getSQLState()));
+  }
+
+  @Override
+  public boolean forbidWrites(Connection connection) throws SQLException {
+    run(connection, "set transaction read only");
+    return true;
+  }
+
+  @Override
+  public void guardUntilReleased(Connection connection, String election, Row mine)
+      throws SQLException, StaleTokenException {
+    String trySlot = mine.location().qualify(TRY_SLOT);
+    if (!mine.hasSlots()) {
+      guard(connection, election, mine);
+    } else if (!Postgres.isTrue(connection, trySlot, election, mine.token(), mine.process())) {
+      guardInOrder(connection, election, mine);
+    }
+  }
+
+  private static Transaction guardInOrder(Connection connection, String election, Row mine)
+      throws SQLException, StaleTokenException {
+    return guard(connection, GUARD_IN_ORDER, election, mine)
+        .orElseThrow(() -> mine.missing(election));
+  }
+
+  @Override
   public Transaction guard(Connection connection, String election, Row mine)
       throws SQLException, StaleTokenException {
     String withoutWaiting = mine.hasSlots() ? TRY_GUARD_WITH_SLOT : TRY_GUARD;
     Optional<Transaction> free = guard(connection, withoutWaiting, election, mine);
-    return free.isPresent()
-        ? free.get()
-        : guard(connection, GUARD_IN_ORDER, election, mine)
-            .orElseThrow(() -> mine.missing(election));
+    return free.isPresent() ? free.get() : guardInOrder(connection, election, mine);
   }
 
   private static Optional<Transaction> guard(
       Connection connection, String sql, String election, Row mine)
       throws SQLException, StaleTokenException {
-    try (PreparedStatement statement = prepared(connection, sql, election);
+    try (PreparedStatement statement =
+            prepared(connection, mine.location().qualify(sql), election);
         ResultSet rows = statement.executeQuery()) {
       if (!rows.next()) {
         return Optional.empty();
@@ -206,9 +282,15 @@ final class PostgresTable implements FenceTable {
     long token = mine.token();
     UUID process = mine.process();
     if (!mine.hasSlots()) {
-      return prepared(connection, inOrder ? COMMIT_IN_ORDER : TRY_COMMIT, election, token, process);
+      return prepared(
+          connection,
+          mine.location().qualify(inOrder ? COMMIT_IN_ORDER : TRY_COMMIT),
+          election,
+          token,
+          process);
     }
-    String sql = inOrder ? COMMIT_IN_ORDER_WITH_SLOT : TRY_COMMIT_WITH_SLOT;
+    String sql =
+        mine.location().qualify(inOrder ? COMMIT_IN_ORDER_WITH_SLOT : TRY_COMMIT_WITH_SLOT);
     return prepared(connection, sql, election, token, process, election, token, process);
   }
 
@@ -255,7 +337,7 @@ final class PostgresTable implements FenceTable {
     try {
       run(connection, LOCK_TIMEOUT, Long.toString(wait.toMillis()));
       run(connection, STATEMENT_TIMEOUT, "0");
-      run(connection, AWAIT_FORCE, election);
+      run(connection, mine.location().qualify(AWAIT_FORCE), election);
     } catch (SQLException e) {
       if (!isBlocked(e)) {
         throw explained(e);
@@ -272,7 +354,7 @@ final class PostgresTable implements FenceTable {
       Duration wait,
       Postgres.Task<StaleTokenException> beforeWriting)
       throws SQLException, StaleTokenException {
-    boolean hasSlots =
+    Row entered =
         Postgres.queryInTransaction(
             connection,
             wait,
@@ -280,12 +362,14 @@ final class PostgresTable implements FenceTable {
               requireNotStale(connection, election, mine);
               beforeWriting.run();
               write(connection, election, mine, wait);
-              return PostgresSlots.create(connection, election);
+              boolean hasSlots = PostgresSlots.create(connection, election);
+              return new Row(
+                  mine.token(), mine.node(), mine.process(), hasSlots, locate(connection));
             });
-    if (!hasSlots) {
+    if (!entered.hasSlots()) {
       PostgresSlots.warnOfAbsence(election);
     }
-    return new Row(mine.token(), mine.node(), mine.process(), hasSlots);
+    return entered;
   }
 
   @Override

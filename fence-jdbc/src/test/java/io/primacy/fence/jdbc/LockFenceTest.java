@@ -12,6 +12,7 @@ import io.primacy.election.LockHolder;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
 import io.primacy.mysql.MysqlServer;
+import io.primacy.mysql.NeedsMysql;
 import io.primacy.postgres.PostgresServer;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -49,6 +50,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 @ParameterizedClass
 @ValueSource(strings = {"postgresql", "mariadb", "mysql"})
 @Timeout(120)
+@NeedsMysql
 @Tag("service")
 class LockFenceTest {
 

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.jdbc.MysqlDurability;
 import io.primacy.mysql.MysqlServer;
+import io.primacy.mysql.NeedsMysql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ParameterizedClass
 @ValueSource(strings = {"mariadb", "mysql"})
 @Timeout(300)
+@NeedsMysql
 @Tag("service")
 class MysqlFenceTest {
 

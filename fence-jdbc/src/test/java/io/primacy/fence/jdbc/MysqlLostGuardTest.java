@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.primacy.mysql.MysqlServer;
+import io.primacy.mysql.NeedsMysql;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ParameterizedClass
 @ValueSource(strings = {"mariadb", "mysql"})
 @Timeout(120)
+@NeedsMysql
 @Tag("service")
 class MysqlLostGuardTest {
 

@@ -1,0 +1,391 @@
+package io.primacy.fence.jdbc;
+
+import static io.primacy.fence.jdbc.StatementKind.BEGIN;
+import static io.primacy.fence.jdbc.StatementKind.COMMIT;
+import static io.primacy.fence.jdbc.StatementKind.MODE;
+import static io.primacy.fence.jdbc.StatementKind.OTHER;
+import static io.primacy.fence.jdbc.StatementKind.PREPARATION;
+import static io.primacy.fence.jdbc.StatementKind.QUERY;
+
+import io.primacy.election.NotLeadingException;
+import io.primacy.fence.jdbc.FencedConnection.Caller;
+import io.primacy.fence.jdbc.Forwarding.Call;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows the transactions of one connection, and decides when each is guarded: before its first
+ * work, and again at its commit if the guard may be missing. It never begins or commits a
+ * transaction itself, so a program's results do not change while it leads.
+ */
+final class ConnectionGuard {
+
+  /** Interprets the result of an execution. */
+  interface Outcome {
+    boolean hasChangedRows(List<StatementKind> kinds, @Nullable Object result);
+  }
+
+  private static final String IN_AUTOCOMMIT =
+      "changed rows outside a transaction. Such statements are not fenced: the lease is checked"
+          + " before each, but a former leader can still commit one. Run them in a transaction.";
+
+  private static final String IN_SCRIPT =
+      "sent a whole transaction in one call, so the fence could not guard it, and a former leader"
+          + " can still commit it. Send BEGIN, SET TRANSACTION and COMMIT separately.";
+
+  private static final String IN_READ_ONLY =
+      "changed rows in a read-only transaction that the fence cannot guard. A former leader can"
+          + " still commit it. Write only to the database of the fence.";
+
+  private final Connection connection;
+  private final Supplier<@Nullable Caller> callers;
+
+  private GuardedTransaction transaction;
+  private boolean isBegunInSql;
+  private boolean isReadOnly;
+  private boolean isExposed; // The application has the driver's own objects, and can work unseen.
+
+  private boolean isDatabaseKnown;
+  private @Nullable FenceTable table; // Null if the database cannot have a fence.
+
+  ConnectionGuard(Connection connection, Supplier<@Nullable Caller> callers) {
+    this.connection = connection;
+    this.callers = callers;
+    this.transaction = new GuardedTransaction(connection);
+  }
+
+  void enlist(Caller caller, boolean readOnly) {
+    transaction.enlist(caller, readOnly);
+  }
+
+  void handOverTo(ConnectionGuard inner) {
+    transaction.handOverTo(inner.transaction);
+    inner.isReadOnly |= isReadOnly; // A lazy data source does not pass this on to a replica.
+  }
+
+  void guardNow() throws SQLException {
+    if (!isInTransaction()) {
+      throw new IllegalStateException(
+          "The connection is in autocommit mode, so it has no transaction to guard.");
+    }
+    guardAgain();
+    transaction.sawWork();
+  }
+
+  @Nullable Object execute(List<String> texts, Call call, Outcome outcome) throws Throwable {
+    Caller caller = caller();
+    if (caller == null) {
+      noteUnfencedWork();
+      return call.run();
+    }
+    List<StatementKind> kinds = new ArrayList<>(1);
+    for (String sql : texts) {
+      kinds.addAll(StatementKind.allIn(sql, table() instanceof MysqlTable));
+    }
+    boolean isOpen = isInTransaction();
+    if (isOpen && isOptionalRead(caller, kinds)) {
+      return observe(call, false);
+    }
+    prepare(caller, kinds, isOpen);
+    String gap = gap(kinds, isOpen);
+    try {
+      Object result = observe(call, !isOpen || kinds.contains(COMMIT) || canCommitInside(kinds));
+      if (gap != null && outcome.hasChangedRows(kinds, result)) {
+        caller.unfenced(gap);
+      }
+      return result;
+    } finally {
+      follow(caller, kinds, isOpen);
+    }
+  }
+
+  /* A fenced caller may continue or commit this transaction. */
+  private void noteUnfencedWork() throws SQLException {
+    if (!transaction.hasWork() && !connection.isClosed() && isInTransaction()) {
+      transaction.sawWork();
+    }
+  }
+
+  /* In MySQL, finding out that this is another database would log an error in each transaction. */
+  private boolean isOptionalRead(Caller caller, List<StatementKind> kinds) {
+    return isReadOnly
+        && table instanceof MysqlTable
+        && kinds.equals(List.of(QUERY))
+        && !caller.requiresGuard()
+        && !transaction.isRequired();
+  }
+
+  private boolean canCommitInside(List<StatementKind> kinds) throws SQLException {
+    return canLoseGuard() && kinds.contains(OTHER);
+  }
+
+  private void prepare(Caller caller, List<StatementKind> kinds, boolean isOpen)
+      throws SQLException {
+    boolean hasWork = kinds.stream().anyMatch(StatementKind::isWork);
+    if (isOpen) {
+      transaction.join(caller);
+    }
+    if (!isOpen || (!transaction.isRefused() && mustNotPrecede(kinds))) {
+      if (hasWork) {
+        requireLeading(caller, !isOpen && !kinds.equals(List.of(QUERY)));
+      }
+    } else if (kinds.contains(COMMIT) && (hasWork || transaction.hasWork())) {
+      beforeCommit();
+    } else if (hasWork || (transaction.isRequired() && kinds.contains(PREPARATION))) {
+      guard();
+    }
+  }
+
+  /* Whether a guard would make these statements fail, or would itself fail before they ran. */
+  private static boolean mustNotPrecede(List<StatementKind> kinds) {
+    for (StatementKind kind : kinds) {
+      if (kind.isWork() || kind == COMMIT) {
+        return false;
+      }
+      if (kind != StatementKind.SETTING && kind != PREPARATION) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The warning that is due if these statements change rows. */
+  private @Nullable String gap(List<StatementKind> kinds, boolean isOpen) {
+    if (!isOpen && !kinds.contains(BEGIN)) {
+      return IN_AUTOCOMMIT;
+    }
+    boolean isCovered = transaction.isChecked();
+    boolean hasUnguardedWork = false;
+    for (StatementKind kind : kinds) {
+      if (hasUnguardedWork && (kind == COMMIT || kind == BEGIN)) {
+        return IN_SCRIPT;
+      }
+      hasUnguardedWork |= kind.isWork() && !isCovered;
+      isCovered &= !kind.endsTransaction();
+    }
+    return isReadOnly && !transaction.isGuarded() ? IN_READ_ONLY : null;
+  }
+
+  /*
+   * Only a final COMMIT or ROLLBACK releases the guards. One in the middle of a text may belong to
+   * the body of a routine, or may not have been reached.
+   */
+  private void follow(Caller caller, List<StatementKind> kinds, boolean wasOpen) {
+    boolean isAutoCommit = !wasOpen || isBegunInSql;
+    for (StatementKind kind : kinds) {
+      if (kind == BEGIN) {
+        isBegunInSql = isAutoCommit;
+        transaction.join(caller);
+        transaction.sawMode();
+      } else if (kind.endsTransaction()) {
+        isBegunInSql = false;
+        transaction.mayHaveLostGuard();
+      } else if (kind == MODE) {
+        transaction.sawMode();
+      } else if (kind == StatementKind.ROLLBACK_TO_SAVEPOINT) {
+        transaction.sawRollbackToSavepoint();
+      } else if (kind.isWork()) {
+        transaction.sawWork();
+      }
+    }
+    boolean hasEnded = !kinds.isEmpty() && kinds.get(kinds.size() - 1).endsTransaction();
+    if (hasEnded || (isAutoCommit && !isBegunInSql)) {
+      end();
+    }
+  }
+
+  private void requireLeading(Caller caller, boolean mayReadFence) throws SQLException {
+    for (FenceEntry entry : caller.entries()) {
+      try {
+        entry.requireLease();
+        if (mayReadFence && !entry.hasLease()) {
+          entry.requireLast(connection);
+        }
+      } catch (NotLeadingException | StaleTokenException e) {
+        throw caller.refusal(entry, e);
+      }
+    }
+  }
+
+  /** Guards first, so that a rollback to the savepoint keeps the guard. */
+  @Nullable Object savepoint(Call call) throws Throwable {
+    return execute(List.of("savepoint"), call, (kinds, result) -> false);
+  }
+
+  /** Hands out an object of the driver, for example for {@code COPY}. That counts as work. */
+  @Nullable Object expose(Call call) throws Throwable {
+    isExposed = true;
+    return connection.isClosed()
+        ? call.run()
+        : execute(List.of("copy"), call, (kinds, result) -> false);
+  }
+
+  @Nullable Object commit(Call call) throws Throwable {
+    if (isExposed) {
+      transaction.sawWork();
+    }
+    return commitWork(call);
+  }
+
+  /** In JDBC, this commits an open transaction. */
+  @Nullable Object enableAutoCommit(Call call) throws Throwable {
+    if (isBegunInSql && connection.getAutoCommit()) {
+      return call.run();
+    }
+    GuardedTransaction open = transaction;
+    try {
+      return commitWork(call);
+    } catch (SQLException | RuntimeException e) {
+      if (!open.equals(transaction)) {
+        Jdbc.restore(connection, true); // It was rolled back, and not every pool resets the mode.
+      }
+      throw e;
+    }
+  }
+
+  private @Nullable Object commitWork(Call commit) throws Throwable {
+    Caller caller = caller();
+    boolean hasWork = transaction.hasWork() || transaction.isRefused();
+    if (caller != null && hasWork && isInTransaction()) {
+      transaction.join(caller);
+      beforeCommit();
+    }
+    Object result;
+    try {
+      result = observe(commit, hasWork);
+    } catch (SQLException e) {
+      transaction.mayHaveLostGuard(); // The server may or may not have ended the transaction.
+      throw e;
+    }
+    end();
+    return result;
+  }
+
+  /* Rolls back on failure, because many frameworks assume that a failed commit has done so. */
+  private void beforeCommit() throws SQLException {
+    try {
+      guardAgain();
+    } catch (SQLException | RuntimeException e) {
+      discardWork();
+      throw e;
+    }
+  }
+
+  private void discardWork() {
+    try {
+      if (isBegunInSql) {
+        try (Statement statement = connection.createStatement()) {
+          statement.execute("rollback");
+        }
+      } else {
+        connection.rollback();
+      }
+    } catch (SQLException e) {
+      Jdbc.discard(connection);
+    }
+    end();
+  }
+
+  @Nullable Object rollback(Call call) throws Throwable {
+    Object result = observe(call, false);
+    end();
+    return result;
+  }
+
+  @Nullable Object rollbackToSavepoint(Call call) throws Throwable {
+    transaction.sawRollbackToSavepoint();
+    return call.run();
+  }
+
+  @Nullable Object setReadOnly(boolean readOnly, Call call) throws Throwable {
+    Object result = call.run();
+    isReadOnly = readOnly;
+    return result;
+  }
+
+  /** Leaves an open transaction to the pool, unless it was refused: some pools commit it. */
+  @Nullable Object close(Call call) throws Throwable {
+    if (transaction.isRefused()) {
+      discardWork();
+    } else if (table != null) {
+      transaction.abandon(table);
+      transaction = new GuardedTransaction(connection);
+    }
+    return call.run();
+  }
+
+  void end() {
+    if (table != null) {
+      transaction.release(table);
+    }
+    transaction = new GuardedTransaction(connection);
+    isBegunInSql = false;
+  }
+
+  private void guardAgain() throws SQLException {
+    if (canLoseGuard()) {
+      transaction.mayHaveLostGuard();
+    }
+    guard();
+  }
+
+  private void guard() throws SQLException {
+    if (transaction.isChecked()) {
+      return;
+    }
+    try {
+      // A pool can be read-only, too. In MySQL, that costs a query and is no obstacle to a guard.
+      transaction.guard(table(), isReadOnly || (!canLoseGuard() && connection.isReadOnly()));
+    } catch (SQLException e) {
+      throw reported(e, false);
+    }
+  }
+
+  private @Nullable Object observe(Call call, boolean mayCommit) throws Throwable {
+    try {
+      return call.run();
+    } catch (SQLException e) {
+      throw reported(e, mayCommit);
+    }
+  }
+
+  private SQLException reported(SQLException e, boolean mayHaveCommitted) {
+    Caller caller = caller();
+    if (caller != null && Jdbc.isLost(connection, e)) {
+      caller.lostConnection(mayHaveCommitted);
+    }
+    return e;
+  }
+
+  private @Nullable Caller caller() {
+    Caller current = callers.get();
+    return current != null ? current : transaction.caller();
+  }
+
+  private boolean isInTransaction() throws SQLException {
+    return isBegunInSql || !connection.getAutoCommit();
+  }
+
+  private boolean canLoseGuard() throws SQLException {
+    FenceTable found = table();
+    return found != null && found.canLoseGuard();
+  }
+
+  private @Nullable FenceTable table() throws SQLException {
+    if (!isDatabaseKnown) {
+      try {
+        table = FenceTables.of(connection);
+      } catch (SQLFeatureNotSupportedException e) {
+        table = null;
+      }
+      isDatabaseKnown = true;
+    }
+    return table;
+  }
+}

@@ -1,0 +1,134 @@
+package io.primacy.fence.jdbc;
+
+import io.primacy.fence.jdbc.FencedConnection.Caller;
+import io.primacy.fence.jdbc.Forwarding.Call;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Routes the calls of a {@link FencedConnection} through its {@link ConnectionGuard}.
+ *
+ * <p>Data sources are often stacked, such as a lazy one on a router on pools, and each may be
+ * wrapped. Only the innermost wrapper sees the whole transaction, so the others leave it the work.
+ */
+final class ConnectionHandler implements InvocationHandler {
+
+  /** What {@code unwrap} offers to an outer wrapper. Some pools unwrap only to interfaces. */
+  private interface Inner {
+    ConnectionHandler handler();
+  }
+
+  private final Connection target;
+  private final Supplier<@Nullable Caller> callers;
+  private ConnectionGuard guard;
+  private boolean isConnected;
+  private boolean isOuter;
+
+  private ConnectionHandler(Connection target, Supplier<@Nullable Caller> callers) {
+    this.target = target;
+    this.callers = callers;
+    this.guard = new ConnectionGuard(target, callers);
+  }
+
+  static FencedConnection wrap(Connection target, Supplier<@Nullable Caller> callers) {
+    return (FencedConnection) Forwarding.proxyLike(target, new ConnectionHandler(target, callers));
+  }
+
+  @Override
+  public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+    if (method.getDeclaringClass() == FencedConnection.class) {
+      return control(method.getName(), arguments);
+    }
+    Call call = () -> Forwarding.call(target, method, arguments);
+    return switch (method.getName()) {
+      case "createStatement", "prepareStatement", "prepareCall" -> {
+        Statement statement = (Statement) Forwarding.get(target, method, arguments);
+        connect();
+        yield StatementHandler.wrap(statement, arguments, proxy, isOuter ? null : guard);
+      }
+      case "isWrapperFor" -> own(proxy, arguments[0]) != null ? true : call.run();
+      case "unwrap" -> {
+        Object own = own(proxy, arguments[0]);
+        yield own != null ? own : expose(call);
+      }
+      case "getCopyAPI", "getLargeObjectAPI" -> expose(call);
+      case "setSavepoint" -> {
+        connect();
+        yield isOuter ? call.run() : guard.savepoint(call);
+      }
+      default -> isOuter ? call.run() : transactionControl(method.getName(), arguments, call);
+    };
+  }
+
+  /* Not for Connection itself: callers cast that result to their driver's class. */
+  private @Nullable Object own(Object proxy, Object type) {
+    if (Inner.class.equals(type)) {
+      return (Inner) () -> this;
+    }
+    return FencedConnection.class.equals(type) ? proxy : null;
+  }
+
+  private @Nullable Object expose(Call call) throws Throwable {
+    connect();
+    return isOuter ? call.run() : guard.expose(call);
+  }
+
+  private @Nullable Object transactionControl(String name, Object[] arguments, Call call)
+      throws Throwable {
+    return switch (name) {
+      case "commit" -> guard.commit(call);
+      case "setAutoCommit" -> (boolean) arguments[0] ? guard.enableAutoCommit(call) : call.run();
+      case "rollback" -> arguments == null ? guard.rollback(call) : guard.rollbackToSavepoint(call);
+      case "setReadOnly" -> guard.setReadOnly((boolean) arguments[0], call);
+      case "close" -> guard.close(call);
+      default -> call.run();
+    };
+  }
+
+  private @Nullable Object control(String name, Object[] arguments) throws SQLException {
+    switch (name) {
+      case "enlist" -> guard.enlist((Caller) arguments[0], (boolean) arguments[1]);
+      case "guard" -> {
+        connect();
+        guard.guardNow();
+      }
+      case "release" -> {
+        if (!isOuter) {
+          guard.end();
+        }
+      }
+      default -> {
+        return target;
+      }
+    }
+    return null;
+  }
+
+  /* Must not happen earlier, because the question makes a lazy connection choose its database. */
+  private void connect() {
+    if (isConnected) {
+      return;
+    }
+    isConnected = true;
+    ConnectionHandler inner = inner();
+    if (inner != null && inner.callers.equals(callers)) {
+      inner.connect();
+      guard.handOverTo(inner.guard);
+      guard = inner.guard;
+      isOuter = true;
+    }
+  }
+
+  private @Nullable ConnectionHandler inner() {
+    try {
+      return target.isWrapperFor(Inner.class) ? target.unwrap(Inner.class).handler() : null;
+    } catch (SQLException | RuntimeException | AbstractMethodError e) {
+      return null; // It does not support unwrapping. At worst, transactions are guarded twice.
+    }
+  }
+}

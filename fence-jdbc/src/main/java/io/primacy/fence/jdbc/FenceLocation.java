@@ -1,0 +1,63 @@
+package io.primacy.fence.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Where a leader has entered. Its guards name that schema, because the application may have
+ * switched the connection to a tenant's. Not a record, because the URL can contain a password.
+ */
+final class FenceLocation {
+
+  /** Whichever table the connection finds by itself. */
+  static final FenceLocation DEFAULT = new FenceLocation("", "", "");
+
+  private final String url;
+  private final String catalog;
+  private final String schema;
+  private final Map<String, String> qualified = new ConcurrentHashMap<>();
+
+  private FenceLocation(String url, String catalog, String schema) {
+    this.url = url;
+    this.catalog = catalog;
+    this.schema = schema;
+  }
+
+  /**
+   * @param schemaQuery returns the schema of the fence's tables, quoted for SQL
+   */
+  static FenceLocation of(Connection connection, String schemaQuery) throws SQLException {
+    try (var statement = connection.prepareStatement(schemaQuery);
+        var rows = statement.executeQuery()) {
+      rows.next();
+      return new FenceLocation(
+          urlOf(connection), String.valueOf(connection.getCatalog()), rows.getString(1));
+    }
+  }
+
+  String schema() {
+    return schema;
+  }
+
+  /** Adds the schema to the fence's tables in a constant query. */
+  String qualify(String query) {
+    return schema.isEmpty()
+        ? query
+        : qualified.computeIfAbsent(
+            query, sql -> sql.replace("from primacy_fence", "from " + schema + ".primacy_fence"));
+  }
+
+  boolean hasUrlOf(Connection connection) throws SQLException {
+    return url.equals(urlOf(connection));
+  }
+
+  boolean hasCatalogOf(Connection connection) throws SQLException {
+    return catalog.equals(connection.getCatalog());
+  }
+
+  private static String urlOf(Connection connection) throws SQLException {
+    return String.valueOf(connection.getMetaData().getURL());
+  }
+}

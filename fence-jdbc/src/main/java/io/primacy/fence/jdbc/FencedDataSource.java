@@ -1,0 +1,116 @@
+package io.primacy.fence.jdbc;
+
+import static java.util.Objects.requireNonNull;
+
+import io.primacy.fence.jdbc.FencedConnection.Caller;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.sql.SQLNonTransientException;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Data sources that guard each transaction before its first work, whichever library begins it.
+ *
+ * <pre>{@code
+ * public void granted(Leadership leadership, FenceEntry entry) {
+ *   payments.start(FencedDataSource.of(pool, entry));
+ * }
+ * }</pre>
+ *
+ * <p>A statement in autocommit mode is <b>not</b> fenced. It is refused once the lease has ended,
+ * but can still commit late if the process freezes after that check. The first one that changes
+ * rows logs a warning.
+ */
+public final class FencedDataSource {
+
+  private static final Logger LOG = System.getLogger(FencedDataSource.class.getName());
+
+  private static final String INVALID_TRANSACTION_STATE = "25000";
+
+  private FencedDataSource() {}
+
+  /**
+   * Returns a data source for one leadership, which is fenced on every thread. It needs no closing.
+   *
+   * <p>A refused statement or commit throws an {@link SQLException} with the state 25000, caused by
+   * a {@link StaleTokenException} or a {@link io.primacy.election.NotLeadingException}. Its
+   * transaction cannot commit. If a new leader closes the connection, the driver's exception is
+   * thrown.
+   *
+   * @param source supplies connections to the database in which the leader has entered
+   * @param entry knows its lease if it comes from a {@link FencedContender}. Otherwise, the fence's
+   *     row is read before each autocommit statement that is not a query
+   */
+  public static DataSource of(DataSource source, FenceEntry entry) {
+    requireNonNull(source, "source");
+    Caller leader = new Leader(requireNonNull(entry, "entry"));
+    return Forwarding.proxy(
+        DataSource.class,
+        (proxy, method, arguments) ->
+            switch (method.getName()) {
+              case "getConnection" ->
+                  wrap((Connection) Forwarding.get(source, method, arguments), () -> leader);
+              case "createConnectionBuilder" ->
+                  throw new SQLFeatureNotSupportedException(
+                      "The connections of a builder would not be fenced. Call getConnection.");
+              case "unwrap" ->
+                  DataSource.class.equals(arguments[0])
+                      ? proxy
+                      : Forwarding.call(source, method, arguments);
+              default -> Forwarding.call(source, method, arguments);
+            });
+  }
+
+  /**
+   * Wraps a connection that fenced and unfenced code share. For framework integrations.
+   *
+   * @param caller asked before each statement; returns null if the current code is not fenced
+   */
+  public static FencedConnection wrap(Connection connection, Supplier<@Nullable Caller> caller) {
+    return ConnectionHandler.wrap(
+        requireNonNull(connection, "connection"), requireNonNull(caller, "caller"));
+  }
+
+  private static final class Leader implements Caller {
+
+    private final List<FenceEntry> entries;
+    private final Set<String> warnings = ConcurrentHashMap.newKeySet();
+
+    Leader(FenceEntry entry) {
+      entries = List.of(entry);
+    }
+
+    @Override
+    public List<FenceEntry> entries() {
+      return entries;
+    }
+
+    @Override
+    public boolean requiresGuard() {
+      return true;
+    }
+
+    @Override
+    public SQLException refusal(FenceEntry entry, Exception reason) {
+      return new SQLNonTransientException(reason.getMessage(), INVALID_TRANSACTION_STATE, reason);
+    }
+
+    @Override
+    public void unfenced(String warning) {
+      if (warnings.add(warning)) {
+        LOG.log(
+            Level.WARNING,
+            "The leader of " + entries.get(0).election() + " " + warning,
+            new Exception("The statement was executed here"));
+      }
+    }
+  }
+}

@@ -1,0 +1,180 @@
+package io.primacy.fence.jdbc;
+
+import io.primacy.election.NotLeadingException;
+import io.primacy.fence.jdbc.FenceTable.Access;
+import io.primacy.fence.jdbc.FencedConnection.Caller;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The guards of one transaction on a {@link FencedConnection}. It keeps each entry that has worked
+ * in it, so after a refusal, every later statement and the commit are refused, too.
+ */
+final class GuardedTransaction {
+
+  private static final String OUT_OF_REACH =
+      "ran a transaction that is not fenced, because its connection cannot lock the leader's row in"
+          + " primacy_fence: it uses another database, a role without the fence's permissions, or"
+          + " LOCK TABLES. A former leader can still commit it. If it only reads, make it read-only.";
+
+  private final Connection connection;
+  private final Map<FenceEntry, Caller> callers = new LinkedHashMap<>();
+  private final Set<FenceEntry> checked = new HashSet<>();
+  private final Set<FenceEntry> guarded = new HashSet<>();
+
+  private boolean isRequired;
+  private boolean isDeclaredReadOnly;
+  private boolean hasMode;
+  private boolean hasWork;
+  private boolean hasWorkBeforeGuard;
+  private boolean isRefused;
+
+  GuardedTransaction(Connection connection) {
+    this.connection = connection;
+  }
+
+  void join(@Nullable Caller caller) {
+    if (caller != null) {
+      caller.entries().forEach(entry -> callers.put(entry, caller));
+      isRequired |= caller.requiresGuard();
+    }
+  }
+
+  void enlist(Caller caller, boolean readOnly) {
+    if (!isRequired) {
+      isRequired = true;
+      isDeclaredReadOnly = readOnly;
+      checked.retainAll(guarded);
+    }
+    join(caller);
+  }
+
+  void handOverTo(GuardedTransaction inner) {
+    callers.values().forEach(caller -> inner.enlist(caller, isDeclaredReadOnly));
+  }
+
+  /** Any of the callers that have worked in it. */
+  @Nullable Caller caller() {
+    return callers.isEmpty() ? null : callers.values().iterator().next();
+  }
+
+  boolean isRequired() {
+    return isRequired;
+  }
+
+  boolean isRefused() {
+    return isRefused;
+  }
+
+  boolean isChecked() {
+    return !callers.isEmpty() && checked.size() == callers.size();
+  }
+
+  boolean isGuarded() {
+    return !guarded.isEmpty();
+  }
+
+  boolean hasWork() {
+    return hasWork;
+  }
+
+  void sawWork() {
+    hasWork = true;
+  }
+
+  /** SQL has set the transaction's characteristics, so only the server knows if it is read-only. */
+  void sawMode() {
+    hasMode = true;
+  }
+
+  void sawRollbackToSavepoint() {
+    if (hasWorkBeforeGuard) {
+      mayHaveLostGuard();
+    }
+  }
+
+  void mayHaveLostGuard() {
+    checked.removeAll(guarded);
+  }
+
+  /** Guards it under each entry that has not done so yet. */
+  void guard(@Nullable FenceTable table, boolean isReadOnly) throws SQLException {
+    for (Map.Entry<FenceEntry, Caller> each : callers.entrySet()) {
+      FenceEntry entry = each.getKey();
+      if (checked.contains(entry)) {
+        continue;
+      }
+      boolean readOnly = isReadOnly || isDeclaredReadOnly;
+      try {
+        if (guard(entry, table, readOnly) == Access.NONE && !readOnly) {
+          each.getValue().unfenced(OUT_OF_REACH);
+        }
+      } catch (StaleTokenException | NotLeadingException e) {
+        isRefused = true;
+        throw each.getValue().refusal(entry, e);
+      }
+      checked.add(entry);
+      hasWorkBeforeGuard |= hasWork;
+    }
+  }
+
+  private Access guard(FenceEntry entry, @Nullable FenceTable table, boolean readOnly)
+      throws SQLException, StaleTokenException {
+    if (!guarded.contains(entry)) {
+      entry.requireLease();
+    }
+    if (isDeclaredReadOnly && table != null && table.forbidWrites(connection)) {
+      return Access.READ_ONLY;
+    }
+    boolean mustReachFence = isRefused || (isRequired && !readOnly);
+    SQLException cause = null;
+    if (table != null) {
+      try {
+        // Asking first costs a round trip, but a guard that fails can abort the transaction.
+        Access access = mustReachFence && !hasMode ? Access.FULL : entry.access(table, connection);
+        if (access == Access.FULL) {
+          guarded.add(entry); // First, because even a guard that fails must be released.
+          entry.guardUntilReleased(table, connection);
+        }
+        if (access != Access.NONE) {
+          return access;
+        }
+      } catch (SQLException e) {
+        if (!table.isOutOfReach(e)) {
+          throw e;
+        }
+        cause = e;
+      }
+    }
+    if (mustReachFence) {
+      isRefused = true;
+      throw outOfReach(entry, cause);
+    }
+    return Access.NONE;
+  }
+
+  private static SQLException outOfReach(FenceEntry entry, @Nullable SQLException cause) {
+    return new SQLException(
+        ("Cannot guard a transaction of election %s, because its connection cannot lock the leader's"
+                + " row in primacy_fence. A fence protects one database: write to others without"
+                + " fencing. In that database, grant the fence's permissions to every role.")
+            .formatted(entry.election()),
+        "25000",
+        cause);
+  }
+
+  /** Called when the transaction has ended. */
+  void release(FenceTable table) {
+    guarded.forEach(entry -> entry.release(table, connection));
+  }
+
+  /** Called when its connection returns to the pool, which may or may not end it. */
+  void abandon(FenceTable table) {
+    guarded.forEach(entry -> entry.abandon(table, connection));
+  }
+}

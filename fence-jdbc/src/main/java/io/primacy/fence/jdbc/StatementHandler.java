@@ -1,0 +1,121 @@
+package io.primacy.fence.jdbc;
+
+import static io.primacy.fence.jdbc.StatementKind.CHANGE;
+
+import io.primacy.fence.jdbc.Forwarding.Call;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Routes the executions of a statement through its connection's {@link ConnectionGuard}. */
+final class StatementHandler implements InvocationHandler {
+
+  private final Statement target;
+  private final Object connection;
+  private final @Nullable ConnectionGuard guard;
+  private final @Nullable String prepared;
+  private final boolean isUpdatable;
+  private List<String> batch = new ArrayList<>();
+
+  private StatementHandler(
+      Statement target, Object[] creation, Object connection, @Nullable ConnectionGuard guard) {
+    this.target = target;
+    this.connection = connection;
+    this.guard = guard;
+    this.prepared = sqlIn(creation);
+    this.isUpdatable =
+        creation != null && Arrays.asList(creation).contains(ResultSet.CONCUR_UPDATABLE);
+  }
+
+  /**
+   * @param creation the arguments with which the statement was created
+   * @param guard null if an inner wrapper guards it
+   */
+  static Object wrap(
+      Statement target, Object[] creation, Object connection, @Nullable ConnectionGuard guard) {
+    return Forwarding.proxyLike(target, new StatementHandler(target, creation, connection, guard));
+  }
+
+  private static @Nullable String sqlIn(Object @Nullable [] arguments) {
+    return arguments != null && arguments[0] instanceof String sql ? sql : null;
+  }
+
+  @Override
+  public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+    String name = method.getName();
+    if (name.equals("getConnection") && method.getReturnType().isInstance(connection)) {
+      return connection;
+    }
+    Call call = () -> Forwarding.call(target, method, arguments);
+    if (guard == null) {
+      return call.run();
+    }
+    if (name.equals("addBatch") && arguments != null && arguments[0] instanceof String sql) {
+      batch.add(sql);
+    } else if (name.equals("clearBatch")) {
+      batch.clear();
+    } else if (name.equals("unwrap")) {
+      return guard.expose(call);
+    }
+    Object result =
+        name.startsWith("execute")
+            ? guard.execute(takeSql(arguments), call, this::hasChangedRows)
+            : call.run();
+    return isUpdatable && result instanceof ResultSet rows ? updatable(rows, proxy, guard) : result;
+  }
+
+  private List<String> takeSql(Object[] arguments) {
+    String sql = sqlIn(arguments);
+    sql = sql == null ? prepared : sql;
+    if (sql != null) {
+      return List.of(sql);
+    }
+    List<String> taken = batch;
+    batch = new ArrayList<>();
+    return taken;
+  }
+
+  /* Must not consume a result, so it cannot see the counts of a script's later statements. */
+  private boolean hasChangedRows(List<StatementKind> kinds, @Nullable Object result) {
+    if (result instanceof int[] counts) {
+      return Arrays.stream(counts).anyMatch(count -> count != 0);
+    }
+    if (result instanceof long[] counts) {
+      return Arrays.stream(counts).anyMatch(count -> count != 0);
+    }
+    if (kinds.lastIndexOf(CHANGE) > 0) {
+      return true;
+    }
+    if (result instanceof Number count) {
+      return count.longValue() > 0;
+    }
+    try {
+      // With RETURNING, there are rows instead of a count.
+      return (result instanceof Boolean hasRows && !hasRows)
+          ? target.getUpdateCount() > 0
+          : kinds.contains(CHANGE);
+    } catch (SQLException e) {
+      return kinds.contains(CHANGE); // The statement has succeeded, so this must not fail it.
+    }
+  }
+
+  private static Object updatable(ResultSet rows, Object statement, ConnectionGuard guard) {
+    return Forwarding.proxyLike(
+        rows,
+        (proxy, method, arguments) -> {
+          Call call = () -> Forwarding.call(rows, method, arguments);
+          return switch (method.getName()) {
+            case "insertRow", "updateRow", "deleteRow" ->
+                guard.execute(List.of("update"), call, (kinds, result) -> true);
+            case "getStatement" -> statement;
+            default -> call.run();
+          };
+        });
+  }
+}

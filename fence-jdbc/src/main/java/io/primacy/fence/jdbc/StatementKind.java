@@ -1,0 +1,116 @@
+package io.primacy.fence.jdbc;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** What a statement means for the guard of its transaction, judged by its keywords. */
+enum StatementKind {
+  /** Can still write, through a function. */
+  QUERY,
+  /** {@code INSERT}, {@code UPDATE} and the like. */
+  CHANGE,
+  /** DDL, procedures, and whatever is not recognized. */
+  OTHER,
+  /** Changes no data, and may have to run after the leadership has ended, to clean up. */
+  SETTING,
+  /** {@code SET ROLE} and {@code LOCK}, which may have to precede the transaction's snapshot. */
+  PREPARATION,
+  /** {@code SET TRANSACTION}, which fails after any query, and so after a guard. */
+  MODE,
+  BEGIN,
+  COMMIT,
+  ROLLBACK,
+  ROLLBACK_TO_SAVEPOINT;
+
+  private static final Set<String> CHANGES = Set.of("insert", "update", "delete", "merge");
+  private static final Set<String> UNLOCKS =
+      Set.of("release_lock", "pg_advisory_unlock", "pg_advisory_unlock_all");
+
+  /* Anything else after BEGIN is a block of procedural code. */
+  private static final Set<String> AFTER_BEGIN =
+      Set.of("", "work", "transaction", "isolation", "read", "deferrable");
+
+  boolean isWork() {
+    return this == QUERY || this == CHANGE || this == OTHER;
+  }
+
+  boolean endsTransaction() {
+    return this == COMMIT || this == ROLLBACK;
+  }
+
+  /** The kinds of the statements in a text, in their order. */
+  static List<StatementKind> allIn(String sql, boolean isMysql) {
+    List<StatementKind> kinds = new ArrayList<>(1);
+    SqlWords words = new SqlWords(sql, isMysql);
+    do {
+      String first = words.next();
+      if (first.equals("end") && (isMysql || (kinds.contains(OTHER) && !kinds.contains(BEGIN)))) {
+        kinds.add(OTHER); // The end of a routine's body.
+      } else if (!first.isEmpty()) {
+        add(first, words, kinds);
+      }
+    } while (words.nextStatement());
+    return kinds;
+  }
+
+  private static void add(String first, SqlWords words, List<StatementKind> kinds) {
+    switch (first) {
+      case "commit", "end" -> addEnd(COMMIT, words.rest(), kinds);
+      case "rollback", "abort" -> addEnd(ROLLBACK, words.rest(), kinds);
+      default -> kinds.add(of(first, words));
+    }
+  }
+
+  private static void addEnd(StatementKind end, List<String> rest, List<StatementKind> kinds) {
+    kinds.add(rest.contains("to") ? ROLLBACK_TO_SAVEPOINT : end);
+    if (rest.indexOf("chain") == rest.indexOf("and") + 1) {
+      kinds.add(BEGIN);
+    }
+  }
+
+  private static StatementKind of(String first, SqlWords words) {
+    return switch (first) {
+      case "select" -> UNLOCKS.contains(words.next()) ? SETTING : QUERY;
+      case "do" -> UNLOCKS.contains(words.next()) ? SETTING : OTHER;
+      case "table", "values" -> QUERY;
+      case "insert", "update", "delete", "merge", "replace" -> CHANGE;
+      case "with" -> hasChange(words.rest()) ? CHANGE : QUERY;
+      case "show", "reset", "use", "unlock" -> SETTING;
+      case "set" -> ofSetting(words);
+      case "lock" -> PREPARATION;
+      case "begin" -> AFTER_BEGIN.contains(words.next()) ? BEGIN : OTHER;
+      case "start" -> words.next().equals("transaction") ? BEGIN : OTHER;
+      default -> OTHER;
+    };
+  }
+
+  private static boolean hasChange(List<String> words) {
+    String before = "";
+    for (String word : words) {
+      if (CHANGES.contains(word) && !before.equals("for") && !before.equals("key")) {
+        return true;
+      }
+      before = word;
+    }
+    return false;
+  }
+
+  private static StatementKind ofSetting(SqlWords words) {
+    String name = words.next();
+    while (name.equals("local") || name.equals("session")) {
+      name = words.next();
+    }
+    return switch (name) {
+      case "transaction",
+          "transaction_isolation",
+          "transaction_read_only",
+          "transaction_deferrable" ->
+          MODE;
+      case "role", "authorization" -> PREPARATION;
+      case "statement" -> OTHER; // MariaDB's SET STATEMENT ... FOR runs any statement.
+      case "autocommit" -> Set.of("1", "on", "true").contains(words.next()) ? COMMIT : SETTING;
+      default -> name.startsWith("@") ? QUERY : SETTING; // Its value can come from a function.
+    };
+  }
+}

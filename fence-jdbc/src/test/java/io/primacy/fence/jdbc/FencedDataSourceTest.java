@@ -1,0 +1,375 @@
+package io.primacy.fence.jdbc;
+
+import static io.primacy.fence.jdbc.Ledger.execute;
+import static io.primacy.fence.jdbc.Ledger.number;
+import static io.primacy.fence.jdbc.Ledger.token;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.primacy.mysql.MysqlServer;
+import io.primacy.mysql.NeedsMysql;
+import io.primacy.postgres.PostgresServer;
+import io.primacy.testing.LogCapture;
+import java.io.StringReader;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.logging.Level;
+import javax.sql.DataSource;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.PGConnection;
+import org.postgresql.ds.PGSimpleDataSource;
+import org.postgresql.jdbc.PgConnection;
+
+@Tag("service")
+@Timeout(120)
+class FencedDataSourceTest {
+
+  private static final String INSERT = "insert into line (token, word) values (1, 'a')";
+
+  private interface Way {
+    void write(Connection connection) throws Exception;
+  }
+
+  /** A caller as in Spring, whose transactions run even if they cannot be guarded. */
+  private record Lenient(List<FenceEntry> entries, List<String> warnings)
+      implements FencedConnection.Caller {
+
+    @Override
+    public boolean requiresGuard() {
+      return false;
+    }
+
+    @Override
+    public SQLException refusal(FenceEntry entry, Exception reason) {
+      return new SQLException(reason);
+    }
+
+    @Override
+    public void unfenced(String warning) {
+      warnings.add(warning);
+    }
+  }
+
+  private static void run(Connection connection, String... statements) throws SQLException {
+    for (String sql : statements) {
+      execute(connection, sql);
+    }
+  }
+
+  private static void commit(Connection connection, String... statements) throws SQLException {
+    connection.setAutoCommit(false);
+    run(connection, statements);
+    connection.commit();
+  }
+
+  private static void assertRefused(ThrowingCallable write) {
+    assertThatThrownBy(write)
+        .isInstanceOf(SQLException.class)
+        .hasCauseInstanceOf(StaleTokenException.class);
+  }
+
+  abstract static class OnEveryDatabase {
+    final List<String> warnings = new ArrayList<>();
+    Ledger ledger;
+    DataSource pool;
+    DataSource fenced;
+    FencedConnection.Caller caller;
+
+    void enter(Ledger empty, DataSource source) throws Exception {
+      ledger = empty;
+      pool = source;
+      FenceEntry entry = ledger.fence().enter(token(1), "n1");
+      fenced = FencedDataSource.of(pool, entry);
+      caller = new Lenient(List.of(entry), warnings);
+    }
+
+    void replaceLeader() throws Exception {
+      ledger.fence().withPatience(Duration.ofMillis(1)).enter(token(2), "n2");
+    }
+
+    Connection lenient(DataSource source) throws SQLException {
+      return FencedDataSource.wrap(source.getConnection(), () -> caller);
+    }
+
+    /** Each way writes one line for the leader, and none for a former leader. */
+    void assertFenced(Way... ways) throws Exception {
+      for (Way way : ways) {
+        try (Connection strict = fenced.getConnection();
+            Connection lenient = lenient(pool)) {
+          way.write(strict);
+          way.write(lenient);
+        }
+      }
+      assertThat(ledger.lines()).hasSize(2 * ways.length);
+      replaceLeader();
+      for (Way way : ways) {
+        try (Connection strict = fenced.getConnection();
+            Connection lenient = lenient(pool)) {
+          assertRefused(() -> way.write(strict));
+          assertRefused(() -> way.write(lenient));
+        }
+      }
+      assertThat(ledger.lines()).hasSize(2 * ways.length);
+      assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void aTransactionIsFencedHoweverItBeginsAndEnds() throws Exception {
+      assertFenced(
+          connection -> commit(connection, INSERT),
+          connection -> commit(connection, "set transaction isolation level serializable", INSERT),
+          connection -> commit(connection, "savepoint a", INSERT, "rollback to a", INSERT),
+          connection -> run(connection, "begin", INSERT, "commit"),
+          connection ->
+              run(connection, "begin", INSERT, "rollback", "start transaction", INSERT, "commit"),
+          connection -> {
+            connection.setAutoCommit(false);
+            Statement batch = connection.createStatement();
+            batch.addBatch(INSERT);
+            batch.executeBatch();
+            batch.getConnection().setAutoCommit(true);
+          });
+    }
+
+    @Test
+    void eachTransactionOfAConnectionIsGuardedAndARefusedOneCannotCommit() throws Exception {
+      try (Connection connection = fenced.getConnection()) {
+        commit(connection, INSERT);
+        run(connection, INSERT, "commit");
+        replaceLeader(); // Leaves the idle connection open.
+        assertRefused(() -> run(connection, INSERT));
+        assertRefused(() -> connection.setAutoCommit(true));
+        assertThat(connection.getAutoCommit()).isTrue();
+      }
+      assertThat(ledger.lines()).hasSize(2);
+    }
+
+    @Test
+    void theNextLeaderEndsAFrozenTransaction() throws Exception {
+      try (Connection connection = fenced.getConnection()) {
+        for (int i = 0; i < 20; i++) {
+          commit(connection, "select 1"); // Until the server reuses the guard's plan.
+        }
+        run(connection, INSERT);
+        replaceLeader();
+        assertThatThrownBy(connection::commit).isInstanceOf(SQLException.class);
+      }
+      assertThat(ledger.lines()).isEmpty();
+    }
+
+    @Test
+    void aGuardOutlivesItsCallerAndAnOlderSavepoint() throws Exception {
+      AtomicReference<FencedConnection.Caller> current = new AtomicReference<>();
+      try (Connection connection = FencedDataSource.wrap(ledger.open(), current::get)) {
+        run(connection, INSERT);
+        Savepoint early = connection.setSavepoint();
+        current.set(caller);
+        run(connection, INSERT);
+        current.set(null);
+        connection.rollback(early);
+        replaceLeader();
+        assertThatThrownBy(connection::commit).isInstanceOf(SQLException.class);
+      }
+      assertThat(ledger.lines()).isEmpty();
+    }
+
+    @Test
+    void autocommitIsCheckedAndWarnedAboutOnce() throws Exception {
+      try (LogCapture log = LogCapture.of(Level.WARNING, FencedDataSource.class);
+          Connection connection = fenced.getConnection()) {
+        run(connection, "select 1", "delete from line");
+        assertThat(log.messages()).isEmpty();
+        run(connection, INSERT, INSERT);
+        assertThat(log.messages()).singleElement().asString().contains("outside a transaction");
+        replaceLeader();
+        assertRefused(() -> run(connection, INSERT));
+      }
+      assertThat(ledger.lines()).hasSize(2);
+    }
+
+    @Test
+    void readOnlyTransactionsWork() throws Exception {
+      for (Connection connection : List.of(fenced.getConnection(), lenient(pool))) {
+        try (connection) {
+          run(connection, "start transaction read only", "select * from line", "commit");
+          commit(connection, "set transaction read only", "select * from line");
+          connection.setReadOnly(true);
+          commit(connection, "select * from line");
+        }
+      }
+      assertThat(warnings).isEmpty();
+    }
+
+    /** The statements that the fence adds to a transaction behind two wrappers. */
+    int addedStatements() throws Exception {
+      List<Object> prepared = new ArrayList<>();
+      Connection real = ledger.open();
+      Connection counting =
+          Forwarding.proxy(
+              Connection.class,
+              (proxy, method, arguments) -> {
+                if (method.getName().equals("prepareStatement")) {
+                  prepared.add(arguments[0]);
+                }
+                return Forwarding.call(real, method, arguments);
+              });
+      Supplier<FencedConnection.Caller> same = () -> caller;
+      try (FencedConnection outer =
+          FencedDataSource.wrap(FencedDataSource.wrap(counting, same), same)) {
+        outer.enlist(caller, false);
+        commit(outer, INSERT, INSERT);
+        outer.setAutoCommit(true);
+      }
+      return prepared.size();
+    }
+  }
+
+  @Nested
+  class OnPostgres extends OnEveryDatabase {
+    @AutoClose private static final PostgresServer server = PostgresServer.start();
+
+    @BeforeEach
+    void lead() throws Exception {
+      enter(Ledger.on(server), server.dataSource());
+    }
+
+    @Test
+    void aGuardCostsOneStatement() throws Exception {
+      assertThat(addedStatements()).isEqualTo(1);
+    }
+
+    @Test
+    void tenantsScriptsAndCopyAreFenced() throws Exception {
+      ledger.run("create schema north");
+      String copy = "copy line (token, word) from stdin";
+      assertFenced(
+          connection -> {
+            connection.setSchema("north");
+            commit(connection, INSERT.replace("line", "public.line"));
+          },
+          connection ->
+              commit(connection, "set transaction isolation level serializable;" + INSERT),
+          connection ->
+              commit(connection, "set local a.b = 1", "set transaction deferrable", INSERT),
+          connection -> commit(connection, INSERT + "; commit"),
+          connection -> {
+            connection.setAutoCommit(false);
+            ((PGConnection) connection).getCopyAPI().copyIn(copy, new StringReader("1\ta"));
+            connection.commit();
+          },
+          connection -> {
+            PgConnection driver = (PgConnection) connection.unwrap(Connection.class);
+            connection.setAutoCommit(false);
+            driver.getCopyAPI().copyIn(copy, new StringReader("1\ta"));
+            connection.commit();
+          });
+    }
+
+    @Test
+    void autocommitStatementsRunUnchanged() throws Exception {
+      try (Connection connection = lenient(pool)) {
+        run(connection, "vacuum line", "create index concurrently on line (word)");
+        run(connection, "do $$ begin commit; end $$", "begin;" + INSERT + "; rollback");
+        assertThat(warnings).isEmpty();
+        number(connection, INSERT + " returning id");
+        run(connection, "begin;" + INSERT + "; commit");
+      }
+      assertThat(warnings).hasSize(2).last().asString().contains("in one call");
+      assertThat(ledger.lines()).hasSize(2);
+    }
+
+    @Test
+    void aTransactionThatCannotBeGuardedIsReportedOrRefused() throws Exception {
+      ledger.run("create role clerk; grant all on line, line_id_seq to clerk");
+      ledger.run("create database south");
+      PGSimpleDataSource south = (PGSimpleDataSource) server.dataSource();
+      south.setDatabaseName("south");
+      try (Connection clerk = lenient(pool);
+          Connection other = lenient(south);
+          Connection strict = FencedDataSource.of(south, caller.entries().get(0)).getConnection()) {
+        commit(clerk, "set local role clerk", INSERT);
+        commit(other, "create table a ()");
+        assertThatThrownBy(() -> commit(strict, "table a")).hasMessageContaining("one database");
+      }
+      assertThat(warnings).hasSize(2).allMatch(text -> text.contains("not fenced"));
+      assertThat(ledger.lines()).hasSize(1);
+    }
+  }
+
+  @Nested
+  @NeedsMysql
+  @ParameterizedClass
+  @ValueSource(strings = {"mariadb", "mysql"})
+  class OnMysql extends OnEveryDatabase {
+    @AutoClose private static final MysqlServer server = MysqlServer.start();
+
+    @Parameter String driver;
+
+    @BeforeEach
+    void lead() throws Exception {
+      String url = driver.equals("mysql") ? server.mysqlUrl() : server.url();
+      enter(Ledger.on(url), MysqlServer.dataSource(url));
+    }
+
+    @Test
+    void aGuardCostsThreeStatements() throws Exception {
+      assertThat(addedStatements()).isEqualTo(3);
+    }
+
+    @Test
+    void anotherDatabaseOfTheServerIsFenced() throws Exception {
+      assertFenced(
+          connection -> {
+            connection.setCatalog("information_schema");
+            commit(connection, INSERT.replace("line", "app.line"));
+          });
+    }
+
+    @Test
+    void theCommitIsCheckedAfterDdlHasEndedTheGuard() throws Exception {
+      try (Connection connection = fenced.getConnection()) {
+        connection.setAutoCommit(false);
+        run(connection, "truncate line", INSERT);
+        ledger.run("update primacy_fence set token = 2");
+        assertRefused(connection::commit);
+      }
+      assertThat(ledger.lines()).isEmpty();
+    }
+
+    @Test
+    void rowCountsUpdatableResultsAndTableLocksWork() throws Exception {
+      try (Connection connection = lenient(pool)) {
+        run(connection, INSERT);
+        assertThat(number(connection, "select row_count()")).isEqualTo(1);
+        ResultSet rows =
+            connection
+                .createStatement(ResultSet.TYPE_SCROLL_INSENSITIVE, ResultSet.CONCUR_UPDATABLE)
+                .executeQuery("select * from line");
+        rows.next();
+        rows.deleteRow();
+        assertThat(warnings).hasSize(2);
+        commit(connection, "lock tables line write", INSERT);
+        run(connection, "unlock tables");
+      }
+      assertThat(warnings).last().asString().contains("LOCK TABLES");
+      assertThat(ledger.lines()).hasSize(1);
+    }
+  }
+}
