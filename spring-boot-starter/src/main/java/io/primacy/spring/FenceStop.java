@@ -36,7 +36,8 @@ final class FenceStop {
   NotLeadingException stopped(Leadership leadership, Exception cause) {
     NotLeadingException stop = NotLeadingException.fenced(election.name(), leadership.token());
     if (reportedToken.getAndSet(leadership.token().value()) != leadership.token().value()) {
-      LOG.log(Level.WARNING, "{0}", stop.getMessage());
+      LOG.log(
+          Level.WARNING, "{0} Whatever the method has already committed stays.", stop.getMessage());
     }
     LOG.log(Level.DEBUG, "The failure of the fenced transaction", cause);
     stop.setStackTrace(new StackTraceElement[0]); // A scheduler would log the stack trace.
@@ -47,14 +48,29 @@ final class FenceStop {
    * Finds out why a transaction lost its connection. A new leader terminates the previous leader's
    * connections, but a database outage looks the same.
    *
+   * @param mayHaveCommitted whether the connection was lost during a commit
    * @return the same failure if no later leader has entered
    */
-  Exception afterLostConnection(Leadership leadership, Exception failure) {
+  Exception afterLostConnection(
+      Leadership leadership, Exception failure, boolean mayHaveCommitted) {
     if (highestToken().filter(token -> token.value() > leadership.token().value()).isEmpty()) {
       return failure;
     }
     election.reportRefusedWrite();
-    return stopped(leadership, failure);
+    return mayHaveCommitted ? inDoubt(leadership, failure) : stopped(leadership, failure);
+  }
+
+  /* The commit may have arrived before the next leader entered, with only its answer lost. */
+  private NotLeadingException inDoubt(Leadership leadership, Exception cause) {
+    LOG.log(
+        Level.WARNING,
+        "Another node has replaced this one as the leader of ''{0}'', and a connection was lost"
+            + " during a commit. That commit may have succeeded: check your data before you repeat"
+            + " the work.",
+        election.name());
+    NotLeadingException ended = NotLeadingException.during(election.name(), leadership.token());
+    ended.initCause(cause);
+    return ended;
   }
 
   /*

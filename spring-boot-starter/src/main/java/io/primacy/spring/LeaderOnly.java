@@ -49,8 +49,10 @@ public @interface LeaderOnly {
    * moment.
    *
    * <p>Requires PostgreSQL, MySQL or MariaDB, and a transaction manager for a single database;
-   * otherwise the application does not start. A statement outside of a transaction is not
-   * protected, nor is a transaction on another thread. A read-only transaction cannot write.
+   * otherwise the application does not start. Covers all transactions on the method's thread that
+   * use a data source bean for that database, whichever library begins them. A statement outside a
+   * transaction is only checked against the lease, and logs a warning if it changes rows. Other
+   * threads must call a fenced method themselves. A read-only transaction cannot write.
    */
   boolean fenced() default false;
 

@@ -67,7 +67,7 @@ public final class LockGuard {
     }
     Guard guard = new Guard(holder.getConnection());
     TransactionSynchronizationManager.registerSynchronization(guard);
-    guard.begin(lock);
+    FenceScope.outside(() -> guard.begin(lock));
   }
 
   private final class Guard implements TransactionSynchronization {

@@ -49,7 +49,7 @@ import org.springframework.web.servlet.HandlerExceptionResolver;
  * or MariaDB. Without a data source, they are in the Kubernetes in which the application runs.
  */
 @AutoConfiguration
-@Import(LocksConfiguration.class)
+@Import({FenceConfiguration.class, LocksConfiguration.class})
 public class PrimacyAutoConfiguration {
 
   private static final Logger LOG = System.getLogger(PrimacyAutoConfiguration.class.getName());

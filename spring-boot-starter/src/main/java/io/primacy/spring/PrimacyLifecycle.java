@@ -110,7 +110,9 @@ final class PrimacyLifecycle
             method,
             origin,
             leadership ->
-                annotation.fenced() ? requireNonNull(fence).call(leadership, body) : body.call());
+                annotation.fenced()
+                    ? requireNonNull(fence).call(method, leadership, body)
+                    : body.call());
   }
 
   /** All methods with the annotation. */

@@ -12,6 +12,7 @@ import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.fence.jdbc.JdbcFence;
 import io.primacy.mysql.MysqlServer;
+import io.primacy.mysql.NeedsMysql;
 import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,7 @@ import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 
 /** Tests the transactions of fenced methods on MariaDB, with the pool and JPA of Spring Boot. */
+@NeedsMysql
 @Tag("service")
 final class MysqlTransactionsTest {
 

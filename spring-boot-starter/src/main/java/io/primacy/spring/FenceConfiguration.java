@@ -1,0 +1,21 @@
+package io.primacy.spring;
+
+import io.primacy.fence.jdbc.FencedDataSource;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+
+/** The beans for fenced methods. An application that has none is not affected. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnClass({FencedDataSource.class, ConnectionHolder.class})
+class FenceConfiguration {
+
+  @Bean
+  static DataSourceFences primacyDataSourceFences(
+      ConfigurableListableBeanFactory beans, Environment environment) {
+    return new DataSourceFences(beans, environment);
+  }
+}
