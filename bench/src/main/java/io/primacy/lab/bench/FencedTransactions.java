@@ -11,6 +11,8 @@ import io.primacy.lab.bench.report.Lease;
 import io.primacy.lab.bench.report.Result.Figure;
 import io.primacy.lab.cluster.Threads;
 import io.primacy.postgres.PostgresServer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -25,6 +27,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 
 /**
@@ -50,6 +53,9 @@ final class FencedTransactions extends Measurement {
 
   private static final String INSERT = "one insert";
   private static final String TPC_B = "TPC-B, five statements";
+  private static final String STARTER = "TPC-B in Spring Boot, 32 connections";
+  private static final String STARTER_SHARE = STARTER + ", share of the throughput without a fence";
+  private static final int STARTER_MINUTES = 10;
 
   /** The statements of a transaction. */
   private interface Work {
@@ -101,6 +107,8 @@ final class FencedTransactions extends Measurement {
       all.add(comparison(timeWith(connections), timeWith(connections), Fence.IN_SPRING));
       all.add(comparison(shareWith(connections), shareWith(connections), List.of(Fence.GUARD)));
     }
+    all.add(comparison(STARTER, STARTER, Fence.IN_SPRING));
+    all.add(comparison(STARTER_SHARE, STARTER_SHARE, List.of(Fence.GUARD)));
     return all;
   }
 
@@ -139,8 +147,38 @@ final class FencedTransactions extends Measurement {
           measureTogether(bank, connections, quick, samples, progress);
         }
       }
+      progress.at(0, 1, STARTER);
+      measureStarter(server, quick ? ROUNDS_QUICK : ROUNDS, samples);
     }
     return samples.figures();
+  }
+
+  private static void measureStarter(PostgresServer server, int rounds, Samples samples)
+      throws Exception {
+    Path log = ScratchFolders.create().resolve("transfers.log");
+    Process process =
+        ApplicationStart.application(
+                "io.primacy.bank.Transfers", all -> true, server, "--rounds=" + rounds)
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile())
+            .start();
+    try {
+      if (!process.waitFor(STARTER_MINUTES, TimeUnit.MINUTES) || process.exitValue() != 0) {
+        throw new IllegalStateException("The application did not finish its transfers; see " + log);
+      }
+    } finally {
+      process.destroyForcibly().onExit().join();
+    }
+    for (String line : Files.readAllLines(log)) {
+      String[] words = line.split(" ", -1);
+      if (words[0].equals("ROUND")) {
+        double unfenced = Double.parseDouble(words[1]);
+        double fenced = Double.parseDouble(words[2]);
+        samples.add(Fence.NONE.title, STARTER, "ms", unfenced);
+        samples.add(Fence.GUARD.title, STARTER, "ms", fenced);
+        samples.add(Fence.GUARD.title, STARTER_SHARE, "%", 100 * unfenced / fenced);
+      }
+    }
   }
 
   private static void measureTogether(
