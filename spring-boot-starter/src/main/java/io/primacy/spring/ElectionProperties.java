@@ -159,7 +159,8 @@ final class ElectionProperties {
     return verbatimPrefixes.stream().anyMatch(path::startsWith);
   }
 
-  private static String lettersAndDigits(String name) {
+  /** What all relaxed spellings of a name have in common. */
+  static String lettersAndDigits(String name) {
     return name.replaceAll("[^A-Za-z0-9]", "").toLowerCase(Locale.ROOT);
   }
 }

@@ -41,6 +41,7 @@ final class ElectionsConfigFactory {
 
   ElectionsConfig create() {
     PropertyWarnings.withoutEffect(environment).forEach(PropertyWarnings::log);
+    new CandidacyProperties(environment).warnings().forEach(PropertyWarnings::log);
     String name = PrimacyProperties.applicationName(environment);
     ElectionsConfig.Builder builder =
         ElectionsConfig.builder()

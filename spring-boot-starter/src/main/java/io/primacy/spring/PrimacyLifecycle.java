@@ -2,7 +2,6 @@ package io.primacy.spring;
 
 import static java.util.Objects.requireNonNull;
 
-import io.primacy.election.Candidacy;
 import io.primacy.election.Elections;
 import io.primacy.election.service.ElectionService;
 import io.primacy.election.service.NodeExtension;
@@ -184,7 +183,7 @@ final class PrimacyLifecycle
       service = builder.build();
       return;
     }
-    methods.keySet().forEach(election -> builder.candidate(election, Candidacy.plain()));
+    PrimacyProperties.candidacies(beans.getBean(Environment.class)).forEach(builder::candidate);
     if (!fenced.isEmpty()) {
       for (Dependency each : List.of(Dependency.FENCE, Dependency.TRANSACTIONS)) {
         each.require("@LeaderOnly(fenced = true)");

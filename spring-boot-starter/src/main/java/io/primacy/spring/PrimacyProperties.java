@@ -1,10 +1,10 @@
 package io.primacy.spring;
 
-import io.primacy.election.Names;
+import io.primacy.election.Candidacy;
 import io.primacy.election.spi.Excerpt;
 import java.util.List;
+import java.util.Map;
 import org.springframework.boot.context.properties.bind.BindException;
-import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
@@ -38,31 +38,12 @@ final class PrimacyProperties {
 
   /** The elections of this instance; by default one that is named after the application. */
   static List<String> elections(Environment environment) {
-    YamlNumbers numbers = new YamlNumbers();
-    List<String> names;
-    try {
-      names =
-          Binder.get(environment)
-              .bind("primacy.elections", Bindable.listOf(String.class), numbers)
-              .orElse(List.of());
-    } catch (BindException e) {
-      throw new StartupException(
-          "primacy.elections is not a list of names. Write it like this: [ledger, reports]", e);
-    }
-    for (int i = 0; i < names.size(); i++) {
-      String key = "primacy.elections[" + i + "]";
-      PropertyWarnings.misreadNumber(key, names.get(i), numbers.written().get(key))
-          .ifPresent(PropertyWarnings::log);
-      if (!Names.isValid(names.get(i))) {
-        throw new StartupException(
-            "primacy.elections: '"
-                + Excerpt.of(names.get(i))
-                + "' cannot name an election: write "
-                + Names.FORM
-                + ". Write a comma between two names.");
-      }
-    }
-    return names.isEmpty() ? List.of(applicationName(environment)) : names;
+    return List.copyOf(candidacies(environment).keySet());
+  }
+
+  /** This instance's candidacy in each of its {@linkplain #elections elections}. */
+  static Map<String, Candidacy> candidacies(Environment environment) {
+    return new CandidacyProperties(environment).candidacies(() -> applicationName(environment));
   }
 
   /** The application name, reduced to the characters that the store accepts. */

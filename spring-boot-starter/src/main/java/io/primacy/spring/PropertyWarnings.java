@@ -28,7 +28,8 @@ final class PropertyWarnings {
 
   private static final Pattern KNOWN =
       Pattern.compile(
-          "primacy\\.(?:election\\..+|elections(?:\\[\\d+])?|candidate|test\\.isolated)");
+          "primacy\\.(?:election\\..+|elections(?:(?:\\[\\d+]|\\.\\d+)(?:\\..+)?)?"
+              + "|candidate|lock[-_]?registry|test\\.isolated)");
   private static final Pattern UNRESOLVED = Pattern.compile("\\$\\{[^}]+}");
   private static final Pattern QUOTED = Pattern.compile("\"[^\"]*\"|'[^']*'");
 
@@ -69,7 +70,8 @@ final class PropertyWarnings {
               warnings.add(
                   name
                       + " is not a property of Primacy, and has no effect. All settings begin with"
-                      + " primacy.election, and primacy.elections is a list of names.");
+                      + " primacy.election, and primacy.elections is a list, as in"
+                      + " primacy.elections[0].priority.");
             }
           }
         }

@@ -231,7 +231,7 @@ final class PropertiesTest {
         "primacy.election.timing.lease | 3 | primacy.election.timing.lease = '3': write a number",
         "primacy.election.node | \"n1\" | primacy.election.node = '\"n1\"': write 1 to 120",
         "primacy.elections | ledger;reports | Write a comma between two names",
-        "primacy.elections[0].name | ledger | [ledger, reports]",
+        "primacy.elections[0].nam | ledger | Closest: primacy.elections[0].name",
         "primacy.election.timing | 3s | There are: node",
         "primacy.election.namespace | `` | begins with # needs quotes",
         "primacy.election.node | {{ host }} | write 1 to 120",

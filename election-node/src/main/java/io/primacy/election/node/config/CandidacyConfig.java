@@ -1,18 +1,20 @@
 package io.primacy.election.node.config;
 
+import static io.primacy.election.service.CandidacySettings.ELIGIBLE;
+import static io.primacy.election.service.CandidacySettings.HOLD_OFF;
+import static io.primacy.election.service.CandidacySettings.MOVES_PER_HOUR;
+import static io.primacy.election.service.CandidacySettings.NAME;
+import static io.primacy.election.service.CandidacySettings.PRIORITY;
+
 import io.primacy.election.Candidacy;
 import io.primacy.election.Candidacy.Failback;
-import io.primacy.election.Names;
+import io.primacy.election.service.CandidacySettings;
 import io.primacy.election.service.health.DatabaseConfig;
-import io.primacy.election.spi.Setting;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * The candidacy of the node in one election.
@@ -22,22 +24,9 @@ import java.util.TreeSet;
  */
 public record CandidacyConfig(String election, Candidacy candidacy) {
 
-  private static final Setting<String> NAME =
-      Setting.text("name", "the name of the election").checked(CandidacyConfig::requireName);
-  private static final Setting<Integer> PRIORITY =
-      Setting.of(
-              "priority",
-              "the candidate with the highest priority leads next",
-              "write a whole number from " + Candidacy.LOWEST + " to " + Candidacy.HIGHEST,
-              CandidacyConfig::priority)
-          .withDefault(0);
-  private static final Setting<Boolean> ELIGIBLE =
-      Setting.flag("eligible", "whether this node may lead").withDefault(true);
-  private static final Setting<Duration> HOLD_OFF =
-      Setting.duration(
-          "hold-off", "how long a higher-priority candidate must have been eligible and alive");
-  private static final Setting<Integer> MOVES =
-      Setting.integer("moves-per-hour", "the maximum number of failbacks per hour").withDefault(2);
+  public CandidacyConfig {
+    CandidacySettings.checkAttributes(candidacy.attributes());
+  }
 
   /** Reads the elections in which a node is a candidate. */
   static List<CandidacyConfig> readAll(Section primacy) {
@@ -124,47 +113,11 @@ public record CandidacyConfig(String election, Candidacy candidacy) {
 
   private static Optional<Failback> failback(Section section) {
     return section
-        .read(List.of(HOLD_OFF, MOVES))
+        .read(List.of(HOLD_OFF, MOVES_PER_HOUR))
         .flatMap(
             settings ->
-                section.make(() -> new Failback(settings.get(HOLD_OFF), settings.get(MOVES))));
-  }
-
-  private static void requireName(String name) {
-    if (!Names.isValid(name)) {
-      throw new IllegalArgumentException("write " + Names.FORM);
-    }
-  }
-
-  private static Integer priority(String text) {
-    int priority = Integer.parseInt(text);
-    if (priority < Candidacy.LOWEST || priority > Candidacy.HIGHEST) {
-      throw new IllegalArgumentException();
-    }
-    return priority;
-  }
-
-  /** The node writes these attributes: failed health checks, and the added priority. */
-  private static final Set<String> OWN_ATTRIBUTES = new TreeSet<>(Set.of("boost", "health"));
-
-  private static final int MAX_ATTRIBUTES = 14;
-
-  public CandidacyConfig {
-    for (String own : OWN_ATTRIBUTES) {
-      if (candidacy.attributes().containsKey(own)) {
-        throw new IllegalArgumentException(
-            "Attribute '" + own + "' is written by the node itself: choose another name.");
-      }
-    }
-    if (candidacy.attributes().size() > MAX_ATTRIBUTES) {
-      throw new IllegalArgumentException(
-          candidacy.attributes().size()
-              + " attributes: give at most "
-              + MAX_ATTRIBUTES
-              + ", the node adds up to "
-              + OWN_ATTRIBUTES.size()
-              + ".");
-    }
+                section.make(
+                    () -> new Failback(settings.get(HOLD_OFF), settings.get(MOVES_PER_HOUR))));
   }
 
   /** Whether the database boost would have no effect, because this candidacy has no failback. */
