@@ -50,6 +50,7 @@
     <module>fence-jdbc</module>
     <module>election-service</module>
     <module>election-node</module>
+    <module>integrations/guice</module>
     <module>spring-boot-starter</module>
     <module>tests/spring-application</module>
     <module>lab</module>
@@ -823,6 +824,10 @@
           <name>!maven.test.skip</name>
         </property>
       </activation>
+      <modules>
+        <module>examples/hot-cold</module>
+        <module>tests/hot-cold</module>
+      </modules>
       <dependencies>
         <dependency>
           <groupId>org.assertj</groupId>

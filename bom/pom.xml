@@ -72,6 +72,11 @@
       </dependency>
       <dependency>
         <groupId>io.primacy</groupId>
+        <artifactId>primacy-guice</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.primacy</groupId>
         <artifactId>primacy-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>

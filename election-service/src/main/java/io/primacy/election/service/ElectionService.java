@@ -365,16 +365,35 @@ public final class ElectionService implements AutoCloseable {
     }
 
     /**
+     * Finds the mistakes that {@link #build} would find, without starting a thread or opening
+     * anything. Uses only the configuration of the elections.
+     *
+     * @throws ConfigurationException if the parts do not fit together
+     */
+    public void validate() {
+      List<String> problems = inconsistencies();
+      refuseDuplicates("health checks", checks.stream().map(NamedCheck::name), problems);
+      Map<String, Integer> counts = new HashMap<>();
+      components.forEach(
+          (election, parts) -> {
+            refuseDuplicates(
+                "components of '" + election + "'", parts.stream().map(Component::name), problems);
+            counts.put(election, parts.size());
+          });
+      if (!problems.isEmpty()) {
+        throw new ConfigurationException(problems);
+      }
+      settings.requireTimeToStop(elections.config().timing().drainLimit(), counts);
+    }
+
+    /**
      * Creates the service and opens its extensions.
      *
      * @throws ConfigurationException listing all inconsistent settings, or if an extension cannot
      *     be opened. Nothing is left open then, except for the elections.
      */
     public ElectionService build() {
-      List<String> problems = new ArrayList<>();
-      checkNames(problems);
-      checkWork(problems);
-      checkDatabase(problems);
+      List<String> problems = inconsistencies();
       if (!problems.isEmpty()) {
         throw new ConfigurationException(problems);
       }
@@ -389,6 +408,23 @@ public final class ElectionService implements AutoCloseable {
         throw e;
       }
       return service;
+    }
+
+    private List<String> inconsistencies() {
+      List<String> problems = new ArrayList<>();
+      checkNames(problems);
+      checkWork(problems);
+      checkDatabase(problems);
+      return problems;
+    }
+
+    private static void refuseDuplicates(String what, Stream<String> names, List<String> problems) {
+      Set<String> seen = new HashSet<>();
+      names
+          .filter(name -> !seen.add(name))
+          .forEach(
+              name ->
+                  problems.add("Two " + what + " are called '" + name + "': rename one of them."));
     }
 
     private void checkNames(List<String> problems) {

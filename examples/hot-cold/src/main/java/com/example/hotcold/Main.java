@@ -1,0 +1,54 @@
+package com.example.hotcold;
+
+import com.google.inject.Guice;
+import com.google.inject.Injector;
+import com.google.inject.Module;
+import com.google.inject.util.Modules;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigParseOptions;
+import io.primacy.election.Elections;
+import io.primacy.guice.PrimacyModule;
+import io.primacy.guice.PrimacyService;
+import java.io.File;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One node of a hot/cold pair. Its configuration chooses the backend and the preferred master. */
+public final class Main {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Main.class);
+
+  private Main() {}
+
+  public static void main(String[] args) {
+    if (args.length != 2) {
+      System.err.println("Usage: java -jar hot-cold.jar BACKEND.conf NODE.conf");
+      System.exit(2);
+    }
+    Config config = read(args[1]).withFallback(read(args[0])).resolve();
+
+    // A witness is in no election. It only helps an embedded backend to reach a majority.
+    Module work =
+        config.hasPath("primacy.elections")
+            ? new LedgerModule(Path.of(config.getString("ledger.file")))
+            : Modules.EMPTY_MODULE;
+    Injector injector = Guice.createInjector(new PrimacyModule(config.root().unwrapped()), work);
+
+    try (PrimacyService primacy = injector.getInstance(PrimacyService.class)) {
+      primacy.start();
+      Elections elections = injector.getInstance(Elections.class);
+      LOG.info("{} has started on {}", elections.node(), elections.config().provider().name());
+      // On Ctrl-C or SIGTERM, Primacy hands over before the JVM exits. This wait ends only if the
+      // node can never lead again, and then its service manager should restart it.
+      LOG.error("The elections have failed", elections.failed().toCompletableFuture().join());
+    }
+    System.exit(1);
+  }
+
+  private static Config read(String file) {
+    return ConfigFactory.parseFile(
+        new File(file), ConfigParseOptions.defaults().setAllowMissing(false));
+  }
+}

@@ -1,0 +1,146 @@
+package io.primacy.guice;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.inject.Inject;
+import io.primacy.election.ElectionObserver;
+import io.primacy.election.Elections;
+import io.primacy.election.ElectionsConfig;
+import io.primacy.election.FencingToken;
+import io.primacy.election.LeaderElection;
+import io.primacy.election.Locks;
+import io.primacy.election.Names;
+import io.primacy.election.service.ServiceConfig;
+import io.primacy.election.spi.Registration;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stands in for elections that are not open yet. Opening them connects to the store, but Guice
+ * needs an object to inject long before that.
+ *
+ * <p>Dynamic proxies also forward the default methods that the interfaces gain in future, which a
+ * hand-written wrapper would silently miss.
+ */
+final class DeferredElections {
+
+  /** Answers a call before the start, or returns null if that needs the store. */
+  private interface EarlyCall {
+    @Nullable Object answer(String method, Object[] arguments);
+  }
+
+  private final ElectionsConfig config;
+  private final CompletableFuture<Elections> opened = new CompletableFuture<>();
+  private final Map<String, LeaderElection> elections = new ConcurrentHashMap<>();
+  private final Map<String, Locks> locks = new ConcurrentHashMap<>();
+
+  @Inject
+  DeferredElections(ServiceConfig config) {
+    this.config = config.elections();
+  }
+
+  /** Makes the calls that were deferred, and forwards all later ones. */
+  void connect(Elections real) {
+    opened.complete(real);
+  }
+
+  Elections elections() {
+    return proxy(
+        Elections.class,
+        real -> real,
+        (method, arguments) ->
+            switch (method) {
+              case "config" -> config;
+              case "node" -> config.node();
+              case "election" -> elections.computeIfAbsent((String) arguments[0], this::election);
+              case "locks" -> locks.computeIfAbsent((String) arguments[0], this::locks);
+              case "failed" -> opened.thenCompose(Elections::failed);
+              default -> null;
+            });
+  }
+
+  private LeaderElection election(String name) {
+    Names.requireValid("election", name);
+    return proxy(
+        LeaderElection.class,
+        real -> real.election(name),
+        (method, arguments) ->
+            switch (method) {
+              case "name" -> name;
+              case "leadership", "view" -> Optional.empty();
+              case "observe" -> observe(name, (ElectionObserver) requireNonNull(arguments[0]));
+              case "raiseAbove" ->
+                  opened.thenCompose(
+                      real -> real.election(name).raiseAbove((FencingToken) arguments[0]));
+              default -> null;
+            });
+  }
+
+  private Registration observe(String election, ElectionObserver observer) {
+    AtomicBoolean cancelled = new AtomicBoolean();
+    CompletableFuture<Registration> registration =
+        opened.thenApply(
+            real -> cancelled.get() ? () -> {} : real.election(election).observe(observer));
+    return () -> {
+      cancelled.set(true);
+      registration.thenAccept(Registration::close);
+    };
+  }
+
+  private Locks locks(String name) {
+    Names.requireValid("lock set", name);
+    return proxy(
+        Locks.class,
+        real -> real.locks(name),
+        (method, arguments) -> method.equals("name") ? name : null);
+  }
+
+  private <T> T proxy(Class<T> type, Function<Elections, T> target, EarlyCall early) {
+    InvocationHandler handler =
+        (proxy, method, arguments) -> {
+          if (method.getDeclaringClass() == Object.class) {
+            return switch (method.getName()) {
+              case "equals" -> proxy == arguments[0];
+              case "hashCode" -> System.identityHashCode(proxy);
+              default -> type.getSimpleName() + " of " + config.node();
+            };
+          }
+          if (opened.isDone()) {
+            return forward(target.apply(opened.join()), method, arguments);
+          }
+          return Optional.ofNullable(early.answer(method.getName(), arguments))
+              .orElseThrow(() -> notStarted(type.getSimpleName() + "." + method.getName()));
+        };
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+
+  private @Nullable Object forward(Object target, Method method, Object[] arguments)
+      throws Throwable {
+    Object result;
+    try {
+      result = method.invoke(target, arguments);
+    } catch (InvocationTargetException e) {
+      throw e.getTargetException();
+    }
+    // The same name must give the same object before and after the start.
+    if (result instanceof LeaderElection election) {
+      return elections.getOrDefault(election.name(), election);
+    }
+    return result instanceof Locks set ? locks.getOrDefault(set.name(), set) : result;
+  }
+
+  static IllegalStateException notStarted(String method) {
+    return new IllegalStateException(
+        method
+            + "() needs the store, which is not open. Call PrimacyService.start() first, after the injector has been created.");
+  }
+}

@@ -1,0 +1,57 @@
+package io.primacy.guice;
+
+import com.google.inject.Inject;
+import com.google.inject.Injector;
+import io.primacy.election.Elections;
+import io.primacy.election.service.ElectionService;
+import io.primacy.election.service.LifecycleSettings;
+import io.primacy.election.service.ServiceConfig;
+import io.primacy.election.service.health.DatabaseConfig;
+import io.primacy.election.spi.Environment;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Everything that the application has bound, created and checked against its configuration. */
+final class ServiceParts {
+
+  private final ServiceConfig config;
+  private final Environment environment;
+  private final List<Consumer<ElectionService.Builder>> steps = new ArrayList<>();
+
+  @Inject
+  ServiceParts(
+      Injector injector,
+      ServiceConfig config,
+      Set<Part> parts,
+      Optional<Environment> environment,
+      Optional<LifecycleSettings> lifecycle,
+      Optional<DatabaseConfig> database) {
+    this.config = config;
+    this.environment = environment.orElseGet(Environment::system);
+    parts.forEach(part -> steps.add(part.create(injector)));
+    steps.add(builder -> lifecycle.ifPresent(builder::lifecycle));
+    steps.add(builder -> database.ifPresent(builder::database));
+    builder(new DeferredElections(config).elections()).validate();
+  }
+
+  /** Opens the store, and returns a service that has not started. */
+  ElectionService open() {
+    Elections elections = Elections.open(config.elections(), environment);
+    try {
+      return builder(elections).build();
+    } catch (RuntimeException | Error e) {
+      elections.close();
+      throw e;
+    }
+  }
+
+  private ElectionService.Builder builder(Elections elections) {
+    ElectionService.Builder builder = ElectionService.builder(elections).environment(environment);
+    config.candidacies().forEach(builder::candidate);
+    steps.forEach(step -> step.accept(builder));
+    return builder;
+  }
+}

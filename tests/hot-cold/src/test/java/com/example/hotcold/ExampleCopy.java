@@ -1,0 +1,116 @@
+package com.example.hotcold;
+
+import static io.primacy.testing.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.testing.JavaCommand;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The built example in a directory of its own, with free ports and shorter times. */
+final class ExampleCopy implements AutoCloseable {
+
+  static final Path SOURCE = Path.of("..", "..", "examples", "hot-cold").toAbsolutePath();
+
+  private static final Pattern PORT = Pattern.compile("(?<=127\\.0\\.0\\.1:|clientPort=)\\d+");
+
+  private final Path directory;
+  private final List<Terminal> terminals = new ArrayList<>();
+
+  ExampleCopy(Path directory) throws IOException {
+    this.directory = directory;
+    assertThat(SOURCE.resolve("target/hot-cold.jar"))
+        .as("the example's jar: use Maven's goal verify, not test")
+        .exists();
+    Files.createSymbolicLink(directory.resolve("target"), SOURCE.resolve("target"));
+    Path conf = Files.createDirectory(directory.resolve("conf"));
+    Map<String, String> ports = new HashMap<>();
+    try (Stream<Path> files = Files.list(SOURCE.resolve("conf"))) {
+      for (Path file : files.toList()) {
+        String text =
+            PORT.matcher(Files.readString(file))
+                .replaceAll(
+                    port ->
+                        ports.computeIfAbsent(
+                            port.group(), old -> FreePorts.inRows(1, 2).get(0).toString()))
+                .replace("provider =", "timing.lease = 4s, provider =")
+                .replace("hold-off = 5s", "hold-off = 1s");
+        Files.writeString(conf.resolve(file.getFileName()), text);
+      }
+    }
+  }
+
+  /** Runs the one command in the README that contains this text. */
+  Terminal run(String text) throws IOException {
+    List<String> lines =
+        Files.readAllLines(SOURCE.resolve("README.md")).stream()
+            .filter(line -> line.startsWith("java ") && line.contains(text))
+            .toList();
+    assertThat(lines).as("commands with '%s'", text).hasSize(1);
+    List<String> command =
+        new ArrayList<>(
+            List.of(JavaCommand.jdkTool("java"), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+    Stream.of(lines.get(0).replace("\"", "").split(" +")).skip(1).forEach(command::add);
+    Path log = directory.resolve(terminals.size() + ".log");
+    Process process =
+        new ProcessBuilder(command)
+            .directory(directory.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile())
+            .start();
+    Terminal terminal = new Terminal(process, log);
+    terminals.add(terminal);
+    return terminal;
+  }
+
+  List<Terminal> terminals() {
+    return terminals;
+  }
+
+  @Override
+  public void close() throws IOException {
+    terminals.forEach(Terminal::kill);
+    for (Terminal terminal : terminals) {
+      System.out.println(terminal.output());
+    }
+    Files.delete(directory.resolve("target"));
+  }
+
+  /** One command and what it has printed. */
+  record Terminal(Process process, Path log) {
+
+    String output() throws IOException {
+      return Files.readString(log);
+    }
+
+    Terminal awaitOutput(String text) {
+      await().untilAsserted(() -> assertThat(output()).contains(text));
+      return this;
+    }
+
+    Terminal awaitNextEntry() throws IOException {
+      int seen = output().length();
+      await().untilAsserted(() -> assertThat(output().substring(seen)).contains("Booked entry"));
+      return this;
+    }
+
+    /** Sends SIGTERM, which the JVM treats like Ctrl-C. */
+    void stop() throws InterruptedException {
+      process.destroy();
+      assertThat(process.waitFor(2, TimeUnit.MINUTES)).as("the process has ended").isTrue();
+    }
+
+    void kill() {
+      process.destroyForcibly().onExit().join();
+    }
+  }
+}
