@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the quick start of the README: its database, its application and its commands. */
+/** Follows the Spring Boot quick start: its database, its application and its commands. */
 @Tag("service")
 final class DocumentationTest {
 
@@ -59,8 +59,7 @@ final class DocumentationTest {
 
   @Test
   void oneInstancePaysAndCommandsMoveThisToTheOther() throws Exception {
-    String readme = Files.readString(Path.of("..", "README.md"));
-    String quickStart = readme.substring(readme.indexOf("## Quick start"));
+    String quickStart = Files.readString(Path.of("..", "docs", "start", "spring-quick-start.md"));
     Path source = directory.resolve("Payments.java");
     Files.writeString(source, block(quickStart, "java"));
     int failed =

@@ -23,7 +23,7 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.annotation.Transactional;
 
-/** The quick start of the README, with MariaDB as the only database. */
+/** The Spring Boot quick start, with MariaDB as the only database. */
 @Timeout(600)
 @Tag("service")
 final class MysqlApplicationTest {

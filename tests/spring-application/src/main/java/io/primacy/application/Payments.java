@@ -9,7 +9,7 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /**
- * The application of the README, which also reads its database when it starts. Prints the type of
+ * The quick start's application, which also reads its database when it starts. Prints the type of
  * each event with the time. Runs without Primacy, too: Java ignores an annotation that is not on
  * the class path.
  */
