@@ -138,7 +138,6 @@
     <kubernetes.version>7.9.0</kubernetes.version>
     <snappy.version>1.1.10.12</snappy.version>
     <spring-integration.version>6.5.5</spring-integration.version>
-    <sqlite.version>3.53.4.0</sqlite.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <tomcat-jdbc.version>10.1.41</tomcat-jdbc.version>
     <xz.version>1.12</xz.version>
@@ -462,12 +461,6 @@
             <artifactId>netty-transport-native-epoll</artifactId>
           </exclusion>
         </exclusions>
-      </dependency>
-
-      <dependency>
-        <groupId>org.xerial</groupId>
-        <artifactId>sqlite-jdbc</artifactId>
-        <version>${sqlite.version}</version>
       </dependency>
 
       <dependency>
