@@ -48,11 +48,24 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- A test reads its class files. It is declared only so that Maven builds it first, and is not on the
-         class path. -->
+    <!-- A test reads the class files of these two. They are declared only so that Maven builds them first, and are
+         not on the class path. -->
     <dependency>
       <groupId>io.primacy</groupId>
       <artifactId>primacy-spring-boot-starter</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.primacy</groupId>
+      <artifactId>primacy-guice</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>
