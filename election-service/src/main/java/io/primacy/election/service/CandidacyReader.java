@@ -41,16 +41,21 @@ final class CandidacyReader {
   private final Map<String, Candidacy> candidacies = new LinkedHashMap<>();
   private final List<Problem> problems = new ArrayList<>();
 
-  private CandidacyReader() {}
+  CandidacyReader(FlatSettings settings) {
+    settings.section(KEY).forEach(this::collect);
+    entries.forEach((index, values) -> readEntry(prefix(index), values));
+  }
 
-  static Map<String, Candidacy> read(FlatSettings settings) {
-    CandidacyReader reader = new CandidacyReader();
-    settings.section(KEY).forEach(reader::collect);
-    reader.entries.forEach((index, values) -> reader.readEntry(prefix(index), values));
-    if (!reader.problems.isEmpty()) {
-      throw ConfigurationException.of(reader.problems);
+  /** The valid names, even if other settings are wrong. */
+  List<String> names() {
+    return List.copyOf(candidacies.keySet());
+  }
+
+  Map<String, Candidacy> candidacies() {
+    if (!problems.isEmpty()) {
+      throw ConfigurationException.of(problems);
     }
-    return Collections.unmodifiableMap(reader.candidacies);
+    return Collections.unmodifiableMap(candidacies);
   }
 
   private void collect(String key, String value) {

@@ -81,7 +81,17 @@ public final class ServiceConfig {
    * @throws ConfigurationException listing all problems
    */
   public static Map<String, Candidacy> parseCandidacies(Map<?, ?> settings) {
-    return CandidacyReader.read(FlatSettings.of(settings));
+    return new CandidacyReader(FlatSettings.of(settings)).candidacies();
+  }
+
+  /**
+   * The valid names in {@code primacy.elections}, without checking the other settings. A dependency
+   * injector can bind these, so that a wrong priority does not also look like a missing election.
+   *
+   * @throws ConfigurationException if a value is null, or is set twice
+   */
+  public static List<String> electionNames(Map<?, ?> settings) {
+    return new CandidacyReader(FlatSettings.of(settings)).names();
   }
 
   /** The node, namespace, store and timing, for {@link Elections#open}. */
@@ -124,7 +134,7 @@ public final class ServiceConfig {
     }
     Optional<ElectionsConfig> elections = collect(() -> readElection(settings, store), problems);
     Optional<Map<String, Candidacy>> candidacies =
-        collect(() -> CandidacyReader.read(settings), problems);
+        collect(new CandidacyReader(settings)::candidacies, problems);
     elections.ifPresent(config -> requireQuotes(settings, ELECTION, config, problems));
     elections
         .flatMap(ElectionsConfig::moveFrom)

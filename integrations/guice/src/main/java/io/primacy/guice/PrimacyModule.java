@@ -64,7 +64,9 @@ public final class PrimacyModule extends AbstractModule {
     // Eager in every stage, so that a mistake does not wait for the first failover.
     bind(ServiceParts.class).asEagerSingleton();
     try {
-      ServiceConfig.parseCandidacies(settings).keySet().forEach(this::bindElection);
+      ServiceConfig.electionNames(settings).forEach(this::bindElection);
+      // Check now: if a wrong name leaves a binding missing, Guice stops before it calls config().
+      ServiceConfig.parseCandidacies(settings);
     } catch (ConfigurationException e) {
       e.problems().forEach(problem -> addError("%s", problem));
     }

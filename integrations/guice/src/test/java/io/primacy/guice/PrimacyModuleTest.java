@@ -204,7 +204,8 @@ final class PrimacyModuleTest {
   void aBadSettingIsACreationError(String key, String value) {
     settings.put(key, value);
 
-    assertThat(creationError()).contains(key + " = '" + value + "'");
+    assertThat(creationError(binder -> newBinder(binder).addComponent("ledger").to(Journal.class)))
+        .contains(key + " = '" + value + "'");
   }
 
   @Test
