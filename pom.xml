@@ -799,6 +799,12 @@
         <version>${spotless-plugin.version}</version>
         <configuration>
           <java>
+            <includes>
+              <include>src/main/java/**/*.java</include>
+              <include>src/test/java/**/*.java</include>
+              <!-- Not a module, because users copy it with its POM. -->
+              <include>examples/spring-boot/src/**/*.java</include>
+            </includes>
             <googleJavaFormat>
               <version>${googlejavaformat.version}</version>
             </googleJavaFormat>
@@ -820,6 +826,7 @@
       <modules>
         <module>examples/hot-cold</module>
         <module>tests/hot-cold</module>
+        <module>tests/ledger</module>
       </modules>
       <dependencies>
         <dependency>
