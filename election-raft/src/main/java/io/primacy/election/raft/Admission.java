@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import java.util.concurrent.atomic.AtomicLong;
 import io.primacy.election.spi.embedded.DataDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +18,7 @@ final class Admission {
 
   private final Path log;
   private volatile boolean admitted;
+private final AtomicLong firstVote = new AtomicLong(Long.MAX_VALUE); // Its term, in this run.
 
   private Admission(Path log) {
     this.log = log;
@@ -29,6 +31,15 @@ final class Admission {
 
   boolean isAdmitted() {
     return admitted;
+  }
+
+  void votedIn(long term) {
+    firstVote.accumulateAndGet(term, Math::min);
+  }
+
+  /** Whether this voter is new, and took part in the election with which a cluster began. */
+  boolean isFounderOf(ClusterId cluster) {
+    return !admitted && cluster.isOfFounding() && firstVote.get() <= cluster.term();
   }
 
   /** Stores the admission permanently. Idempotent. */

@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import org.jgroups.util.Util;
 import io.primacy.election.raft.Command.RequestId;
 import io.primacy.election.raft.Command.WriteResult;
 import io.primacy.election.raft.Wire.Frame;
@@ -47,51 +48,55 @@ final class ClientListener implements AutoCloseable {
 
   private static final int BACKLOG = 100;
 
-  private final ServerSocket listening;
+  private final int port;
   private final String cluster;
   private final ClientService voter;
   private final ConnectionGuard guard;
   private final Set<ClientConnection> conversations = ConcurrentHashMap.newKeySet();
   private final Map<InetAddress, Usage> usage = new HashMap<>(); // Guarded by this.
   private final Usage total = new Usage(); // Guarded by this.
-  private final Thread accepting;
+  private @Nullable ServerSocket listening; // Guarded by this.
+private boolean closed; // Guarded by this.
 
   private static final class Usage {
     private int clients;
     private long memory;
   }
 
-  private ClientListener(
-      ServerSocket listening, String cluster, ClientService voter, ConnectionGuard guard) {
-    this.listening = listening;
+  ClientListener(int port, String cluster, ClientService voter, ConnectionGuard guard) {
+    this.port = port;
     this.cluster = cluster;
     this.voter = voter;
     this.guard = guard;
-    this.accepting =
-        RaftThreads.daemon(
-            "raft-clients", () -> guard.checkAll(listening, listening::accept, this::greet));
   }
 
   /**
-   * Opens the port. Accepts no client before {@link #start}.
+   * Accepts clients at an address, instead of the previous one.
    *
    * @throws BackendException if the port is in use
    */
-  static ClientListener listen(
-      Stack stack, String cluster, ClientService voter, ConnectionGuard guard) {
-    ClientEndpoint own = ClientEndpoint.ofClients(stack.self());
-    String host = stack.settings().find(VoterSettings.BIND).orElse(own.host());
+  synchronized void listenAt(InetAddress address) {
+    if (closed || (listening != null && address.equals(listening.getInetAddress()))) {
+      return;
+    }
+    ServerSocket socket = bind(address);
+    Util.close(listening);
+    listening = socket;
+    RaftThreads.daemon("raft-clients", () -> guard.checkAll(socket, socket::accept, this::greet)).start();
+  }
+
+  private ServerSocket bind(InetAddress address) {
+    ServerSocket socket = null;
     try {
-      ServerSocket socket = new ServerSocket();
+      socket = new ServerSocket();
       socket.setReuseAddress(true);
-      socket.bind(new InetSocketAddress(InetAddress.getByName(host), own.port()), BACKLOG);
-      return new ClientListener(socket, cluster, voter, guard);
+      socket.bind(new InetSocketAddress(address, port), BACKLOG);
+      return socket;
     } catch (IOException e) {
+      Util.close(socket);
       throw new BackendException(
           "The voter cannot accept clients at "
-              + host
-              + ":"
-              + own.port()
+              + address.getHostAddress() + ":" + port
               + ", the port after its own: "
               + e.getMessage()
               + ". If this voter is already running, stop it; otherwise correct election.raft.members or"
@@ -100,17 +105,14 @@ final class ClientListener implements AutoCloseable {
     }
   }
 
-  void start() {
-    accepting.start();
-  }
+  
 
   @Override
   public void close() {
-    try {
-      listening.close();
-    } catch (IOException e) {
-      LOG.log(Level.DEBUG, "Could not close the socket: " + e);
-    }
+    synchronized (this) {
+closed = true;
+Util.close(listening);
+}
     conversations.forEach(ClientConnection::close);
   }
 
@@ -504,14 +506,7 @@ final class ClientListener implements AutoCloseable {
     }
 
     private void tellState(boolean open) {
-      String state = open ? "" : voter.state();
-      wire.send(
-          Frame.encode(
-              Frame.Kind.STATE,
-              out -> {
-                out.writeBoolean(open);
-                out.writeUTF(state);
-              }));
+      wire.send(voter.stateForClients(open).encode());
     }
 
     /*

@@ -15,8 +15,8 @@ interface ClientService {
   /** Writes a record. Under load, client writes are refused sooner than this process's own. */
   CompletableFuture<WriteResult> writeForClient(Command write);
 
-  /** A clause for error messages: why this voter is not serving, or which voters it sees. */
-  String state();
+  /** What to tell a client, given whether reads are answered. */
+VoterState stateForClients(boolean open);
 
   /** The highest version in the replica. */
   long counter();

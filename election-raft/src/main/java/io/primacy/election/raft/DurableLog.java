@@ -290,6 +290,28 @@ final class DurableLog implements Log {
     return this;
   }
 
+  /** Stores a commit index that must survive a power failure. */
+  synchronized void commitAndSync(long index) {
+    remember(new Metadata(Math.max(index, commitIndex()), metadata.term(), metadata.vote(), true), true);
+  }
+
+  /**
+   * Fails the log if a leader's entry differs from the one that is committed here. Raft rules that
+   * out, unless most voters have lost entries, for example because backups were restored.
+   */
+  synchronized void requireSameIfCommitted(long index, LogEntry leaders) {
+    LogEntry own = index <= commitIndex() ? get(index) : null;
+    if (own != null && own.length() > 0 && leaders.length() > 0 && !command(own).equals(command(leaders))) {
+      throw ended(
+          "its committed entry " + index + " differs from the leader's, so one of the two logs belongs to another cluster or was"
+              + " restored from a backup. Its records are unchanged. " + ForeignVoters.REMEDY, null);
+    }
+  }
+
+  private static ByteBuffer command(LogEntry entry) {
+    return ByteBuffer.wrap(entry.command(), entry.offset(), entry.length());
+  }
+
   @Override
   public synchronized long currentTerm() {
     return metadata.term();

@@ -71,9 +71,12 @@ final class Listing {
               List<String> paths =
                   new String(page.get().value(), StandardCharsets.UTF_8).lines().toList();
               found.addAll(paths);
-              return paths.isEmpty() || found.size() >= limit
-                  ? CompletableFuture.completedFuture(Optional.of(Set.copyOf(found)))
-                  : from(found, read, limit);
+              if (!paths.isEmpty() && found.size() <= limit) {
+                return from(found, read, limit);
+              }
+              // Removed only here, because its position counts on voters of all releases.
+              found.remove(ClusterId.PATH);
+              return CompletableFuture.completedFuture(Optional.of(Set.copyOf(found)));
             });
   }
 }

@@ -1,5 +1,11 @@
 package io.primacy.election.raft;
 
+import java.util.Set;
+import java.util.HashSet;
+import java.util.ArrayList;
+import org.jgroups.stack.Protocol;
+import java.net.UnknownHostException;
+import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.embedded.VoterAddress;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -37,6 +43,8 @@ final class RaftGroup {
   private static final int MAX_OBSERVATIONS = 3;
 
   private final Stack stack;
+private final AddressTracker ownAddress;
+private final ForeignVoters foreign;
   private final String cluster;
   private final LogApplier machine;
   private final DurableLog log;
@@ -65,7 +73,7 @@ final class RaftGroup {
    * @param leaderMayHaveChanged called often, on threads of the library
    */
   RaftGroup(
-      Stack stack,
+      Stack stack, AddressTracker ownAddress,
       String cluster,
       LogApplier machine,
       DurableLog log,
@@ -74,6 +82,8 @@ final class RaftGroup {
       Optional<RaftTls> tls,
       Runnable leaderMayHaveChanged) {
     this.stack = stack;
+this.ownAddress = ownAddress;
+this.foreign = new ForeignVoters(stack.self().id(), stack.names(), machine.records()::origin);
     this.cluster = cluster;
     this.machine = machine;
     this.log = log;
@@ -122,9 +132,7 @@ final class RaftGroup {
 
   /* The format of a command that is sent or appended now. */
   private int format(View connected) {
-    List<String> voters = stack.members().stream().map(VoterAddress::id).toList();
-    return Formats.next(
-        machine.records().format(), voters, Formats.announced(connected.getMembers()));
+    return Formats.next(machine.records().format(), stack.names(), Formats.announced(connected.getMembers()));
   }
 
   /**
@@ -148,6 +156,7 @@ final class RaftGroup {
       joinAgain(STUCK, null, now.over());
     } else {
       now.election().tend();
+ownAddress.whenMoved(leader().isPresent(), now.over()::countDown);
     }
   }
 
@@ -184,17 +193,28 @@ final class RaftGroup {
     if (now == null || now.raft().hasFailed() || view == null) {
       return self + " cannot serve: " + obstacle;
     }
-    return self
-        + " sees "
-        + view.getMembers().stream().map(Utils::extractRaftId).sorted().toList()
+    List<String> connected = connected();
+    Optional<String> outnumbered = foreign.obstacle(connected);
+    if (outnumbered.isPresent()) {
+      return self + " cannot serve: " + outnumbered.get();
+    }
+    List<String> ignored = foreign.names(connected);
+    return self + " sees " + connected
         + " of "
         + stack.members()
         + " and "
         + (leader().isPresent() ? "a leader" : "no leader")
-        + (stuck ? "; " + STUCK : "")
+        + (stuck ? "; " + STUCK : "") + (ignored.isEmpty() ? "" : "; the logs of " + ignored + " belong to another cluster")
         + (admission.isAdmitted()
             ? ""
             : "; its log is new, so its vote counts only if the logs of most voters are new");
+  }
+
+  /** The voters in this voter's view, sorted. */
+  List<String> connected() {
+    JChannel channel = channel();
+    View view = channel == null ? null : channel.getView();
+    return view == null ? List.of() : view.getMembers().stream().map(Utils::extractRaftId).sorted().toList();
   }
 
   void close() {
@@ -226,15 +246,15 @@ final class RaftGroup {
    * duplicate of this voter was detected.
    */
   private void keepJoined() {
-    boolean logged = false;
+    Set<Class<?>> logged = new HashSet<>(); // The kinds of failures since the last success.
     while (!isClosed() && !failed) {
       Inbox inbox = new Inbox();
       try {
         Joined now = join(inbox);
-        if (logged) {
+        if (!logged.isEmpty()) {
           LOG.log(Level.INFO, "The voter " + stack.self().id() + " has joined the others");
         }
-        logged = false;
+        logged.clear();
         if (failed) {
           inbox.over.countDown(); // The log has failed while joining.
         }
@@ -247,8 +267,7 @@ final class RaftGroup {
         if (!failed) {
           obstacle = reason(e);
         }
-        if (!logged && !isClosed()) {
-          logged = true;
+        if (!isClosed() && logged.add(e.getClass())) {
           LOG.log(
               Level.WARNING, "The voter " + stack.self().id() + ": " + obstacle + "; trying again");
         }
@@ -259,6 +278,7 @@ final class RaftGroup {
   }
 
   private Joined join(Inbox inbox) throws Exception {
+OwnAddress address = ownAddress.update();
     if (!machine.isComplete()) {
       log.replayInto(machine);
       machine.markComplete();
@@ -266,7 +286,9 @@ final class RaftGroup {
     SafeRaft raft = new SafeRaft(machine, log, leaderMayHaveChanged);
     SafeElection election = new SafeElection(raft, admission, stack.silence().multipliedBy(2));
     inbox.raft = raft;
-    JChannel channel = new JChannel(stack.protocols(raft, election));
+    List<Protocol> protocols = new ArrayList<>(stack.protocols(raft, election, address));
+    protocols.add(1, new ClusterFilter(machine.records()::origin, foreign, election.getId()));
+    JChannel channel = new JChannel(protocols);
     try {
       channel.name(stack.self().id());
       channel.setDiscardOwnMessages(true);
@@ -331,6 +353,9 @@ final class RaftGroup {
   }
 
   private String reason(Throwable error) {
+    if (error instanceof UnknownHostException || error instanceof BackendException) {
+      return String.valueOf(error.getMessage());
+    }
     for (Throwable cause = error; cause != null; cause = cause.getCause()) {
       if (cause instanceof SecurityException) {
         return "another process is "

@@ -326,6 +326,7 @@ final class RemoteStore implements RecordStore {
     private volatile @Nullable Wire wire;
     private volatile long lastMessageAt;
     private volatile long openSince;
+private String clusterId = ""; // The first one that served this client. Confined to the thread.
     private long leaseEnd; // When this node's lease ends at the latest. Confined to the thread.
     private volatile boolean greeted; // The voter refuses a client that sends PING before HELLO.
     private final Map<ClientEndpoint, String> notes =
@@ -460,8 +461,12 @@ final class RemoteStore implements RecordStore {
           store.received(frame);
           continue;
         }
-        boolean open = frame.content().readBoolean();
-        if (open) {
+        VoterState state = VoterState.decode(frame);
+        if (state.open() && !staysInCluster(state.clusterId())) {
+          note(endpoint, "serves another cluster (id " + state.clusterId() + ") than this process has used (id " + clusterId + "). If the voters have lost their logs, check the tokens and restart this process");
+          return;
+        }
+        if (state.open()) {
           openSince = lastMessageAt;
           leaseEnd = lastMessageAt + lease.toNanos();
           note(endpoint, "serves");
@@ -470,10 +475,18 @@ final class RemoteStore implements RecordStore {
             store.connected(to);
           }
         } else if (!connected || lastMessageAt - openSince > silenceTimeoutNanos()) {
-          note(endpoint, frame.content().readUTF());
+          note(endpoint, state.detail());
           return;
         }
       }
+    }
+
+    /* The versions that this client has seen would match unrelated writes in another cluster. */
+    private boolean staysInCluster(String offered) {
+      if (clusterId.isEmpty()) {
+        clusterId = offered;
+      }
+      return offered.isEmpty() || offered.equals(clusterId);
     }
 
     /* On the loop. Asks the voter for its state, and closes the connection if it is silent. */

@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import java.nio.ByteBuffer;
 import io.primacy.election.raft.Command.RequestId;
 import io.primacy.election.raft.Command.WriteResult;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
@@ -49,6 +50,7 @@ final class ReplicatedRecords {
   private long counter; // Guarded by this.
   private long index; // Guarded by this.
   private int format = Formats.UNANNOUNCED; // Guarded by this.
+  private volatile LogOrigin origin = LogOrigin.EMPTY;
 
   /**
    * @param newest the newest {@linkplain Formats format} that this voter reads
@@ -67,6 +69,15 @@ final class ReplicatedRecords {
   /** The last applied entry of the log. */
   synchronized long index() {
     return index;
+  }
+
+  /** The cluster that the applied entries belong to. Never waits, even during a snapshot. */
+  LogOrigin origin() {
+    return origin;
+  }
+
+  private synchronized void publishOrigin() {
+    origin = new LogOrigin(Optional.ofNullable(records.get(ClusterId.PATH)).flatMap(id -> ClusterId.decode(ByteBuffer.wrap(id.value()))), index);
   }
 
   /** The newest format that this voter reads. */
@@ -117,6 +128,12 @@ final class ReplicatedRecords {
   /** Applies the entry at an index of the log. */
   synchronized WriteResult apply(long at, Command command) {
     index = at;
+    WriteResult result = execute(command);
+    publishOrigin();
+    return result;
+  }
+
+  private synchronized WriteResult execute(Command command) {
     if (command.kind() == Command.Kind.BARRIER) {
       return new WriteResult(command.id(), "", 0, Optional.empty(), counter);
     }
@@ -174,6 +191,7 @@ final class ReplicatedRecords {
     counter = 0;
     index = 0;
     format = Formats.UNANNOUNCED;
+publishOrigin();
   }
 
   /** Replaces the whole state by a snapshot. Changes nothing if the snapshot cannot be read. */
@@ -208,6 +226,7 @@ final class ReplicatedRecords {
       counter = newCounter;
       index = newIndex;
       format = Math.max(newFormat, Formats.UNANNOUNCED);
+publishOrigin();
     }
   }
 

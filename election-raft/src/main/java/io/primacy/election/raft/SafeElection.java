@@ -1,5 +1,7 @@
 package io.primacy.election.raft;
 
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -28,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class SafeElection extends ELECTION2 {
 
-  private static final int LONGEST_ROUND = 16; // As a multiple of the first round's timeout.
+  private static final Logger LOG = System.getLogger(SafeElection.class.getName());
+private static final int LONGEST_ROUND = 16; // As a multiple of the first round's timeout.
 
   private final SafeRaft safe;
   private final Admission admission;
@@ -109,14 +112,13 @@ final class SafeElection extends ELECTION2 {
   @Override
   public @Nullable Object down(Message message) {
     RaftHeader header = message.getHeader(safe.getId());
-    boolean byLeader =
-        header instanceof AppendEntriesRequest || header instanceof InstallSnapshotRequest;
-    Address to =
-        message.getDest(); // Null for a broadcast, which voters without the previous entries
-    // reject.
-    boolean mayBeSent =
-        !byLeader || (safe.leadsIn(header.currTerm()) && (to == null || safe.maySendTo(to)));
-    return mayBeSent ? super.down(message) : null;
+    if (!SafeRaft.isOfLeader(header)) {
+      return super.down(message);
+    }
+    // Null for a broadcast, which voters without the previous entries reject.
+    Address to = message.getDest();
+    boolean mayBeSent = safe.leadsIn(header.currTerm()) && (to == null || safe.maySendTo(to));
+    return mayBeSent ? super.down(safe.originAsLeader().addTo(message)) : null;
   }
 
   @Override
@@ -199,7 +201,8 @@ final class SafeElection extends ELECTION2 {
 
   @Override
   protected void sendVoteResponse(Address to, long term, long lastTerm, long lastIndex) {
-    super.sendVoteResponse(to, admission.isAdmitted() ? term : -term, lastTerm, lastIndex);
+    admission.votedIn(term);
+super.sendVoteResponse(to, admission.isAdmitted() ? term : -term, lastTerm, lastIndex);
   }
 
   /*
@@ -223,6 +226,20 @@ final class SafeElection extends ELECTION2 {
     if (newcomers.size() >= safe.majority()) {
       newcomers.forEach(getVotes()::add);
     }
+  }
+
+  @Override
+  protected Address determineLeader() {
+    int withoutLog;
+    synchronized (safe.gate()) {
+      withoutLog = newcomersTerm == safe.currentTerm() ? newcomers.size() : 0;
+    }
+    if (withoutLog >= safe.majority() && getVotes().numberOfValidResponses() > withoutLog) {
+      LOG.log(Level.WARNING, "Most voters have started with empty directories, and the cluster continues with the log that"
+          + " is left. If that voter was behind, the latest tokens and job records are gone; see"
+          + " docs/operate/runbooks.md#the-store-is-lost");
+    }
+    return super.determineLeader();
   }
 
   /*

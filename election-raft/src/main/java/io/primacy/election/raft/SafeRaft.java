@@ -1,5 +1,8 @@
 package io.primacy.election.raft;
 
+import java.util.Optional;
+import java.util.ArrayList;
+import org.jgroups.protocols.raft.InstallSnapshotRequest;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
@@ -42,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A leader never gives two commands the same index in one term.
  *   <li>A voter whose disk has failed no longer takes part, and neither does one that could not
  *       apply an entry.
+ *   <li>Each log gets a {@link ClusterId}, and a voter follows no leader of another cluster.
  * </ul>
  */
 final class SafeRaft extends RAFT {
@@ -52,6 +56,7 @@ final class SafeRaft extends RAFT {
   private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final LogApplier machine;
+private final DurableLog disk;
   private final Runnable leaderMayHaveChanged;
   private final Object gate = new Object();
   private final Object views = new Object(); // Held while a new view is handled.
@@ -61,7 +66,8 @@ final class SafeRaft extends RAFT {
   private long caughtUpAt; // Used by the library's runner only.
   private final Map<Address, Stall> stalls = new HashMap<>(); // Used by the library's runner only.
   private @Nullable CommitTable stallsIn; // Used by the library's runner only.
-  private volatile boolean failed;
+  private volatile Optional<ClusterId> proposed = Optional.empty(); // Sent, but not appended yet.
+private volatile boolean failed;
   private long tasks; // Used by the library's runner only.
   private volatile long task; // The number of the runner's current task; 0 if it has none.
 
@@ -93,6 +99,7 @@ final class SafeRaft extends RAFT {
     this.machine = machine;
     this.leaderMayHaveChanged = leaderMayHaveChanged;
     this.log_impl = log;
+this.disk = log;
     this.impl = new SafeFollower(this);
     this.dynamic_view_changes = false;
     stateMachineLoaded(true);
@@ -153,6 +160,20 @@ final class SafeRaft extends RAFT {
   /** Whether a leader may send entries or a snapshot to a voter. */
   boolean maySendTo(Address voter) {
     return Formats.mayReceive(voter, machine.records().format());
+  }
+
+  /** The origin of this log for a leader's messages, which includes an uncommitted id. */
+  LogOrigin originAsLeader() {
+    LogOrigin applied = machine.records().origin();
+    Optional<ClusterId> found = applied.id().or(() -> proposed);
+    for (long index = commit_index + 1; found.isEmpty() && index <= last_appended; index++) {
+      found = clusterIdAt(index);
+    }
+    return new LogOrigin(found, applied.committed());
+  }
+
+  private Optional<ClusterId> clusterIdAt(long index) {
+    return Optional.ofNullable(log_impl.get(index)).flatMap(ClusterId::in);
   }
 
   boolean hasDuplicates(View in) {
@@ -229,6 +250,9 @@ final class SafeRaft extends RAFT {
    */
   @Override
   protected void applyCommit(long index, boolean serializeResponse) throws Exception {
+    if (machine.records().origin().id().isEmpty() && clusterIdAt(index).isPresent()) {
+      disk.commitAndSync(index); // A voter that has served a cluster must never forget which.
+    }
     machine.nextIs(index);
     super.applyCommit(index, serializeResponse);
     if (!machine.isComplete()) {
@@ -279,13 +303,26 @@ final class SafeRaft extends RAFT {
     long before = last_appended;
     boolean done = false;
     try {
-      super.process(commands);
+      super.process(commands.isEmpty() ? commands : withClusterId(commands));
       done = true;
     } finally {
+      proposed = Optional.empty();
       if (!done && leads && last_appended == before && isLeader() && !failed) {
         createNewTerm();
       }
     }
+  }
+
+  private List<Request> withClusterId(List<Request> commands) {
+    if (originAsLeader().id().isPresent()) {
+      return commands;
+    }
+    ClusterId next = ClusterId.random(last_appended + 1, currentTerm());
+    proposed = Optional.of(next);
+    byte[] write = next.command().encode(machine.records().format());
+    List<Request> all = new ArrayList<>(commands);
+    all.add(0, new DownRequest(new CompletableFuture<>(), write, 0, write.length, false, Options.create(true), false));
+    return all;
   }
 
   private static boolean isCommand(Request request) {
@@ -299,6 +336,9 @@ final class SafeRaft extends RAFT {
   @Override
   public long createNewTerm() {
     synchronized (gate) {
+      if (log_impl.lastAppended() == 0 && !ClusterId.isRandom(currentTerm())) {
+        currentTerm(ClusterId.randomTerm());
+      }
       return super.createNewTerm();
     }
   }
@@ -361,6 +401,15 @@ final class SafeRaft extends RAFT {
     return next == null || next.length() == 0;
   }
 
+  /* Includes the follower's last committed entry, so that it can compare the two histories. */
+  @Override
+  protected void resend(Address follower, long from, long to) {
+    CommitTable table = commit_table;
+    CommitTable.Entry state = table == null ? null : table.get(follower);
+    LogEntry common = state != null && state.commitIndex() == from - 1 ? log_impl.get(from - 1) : null;
+    super.resend(follower, common != null && common.length() > 0 ? from - 1 : from, to);
+  }
+
   private void sendSnapshot(Address follower) {
     try {
       sendSnapshotTo(follower);
@@ -397,6 +446,10 @@ final class SafeRaft extends RAFT {
   }
 
   private void handle(Message message, RaftHeader header) {
+    LogOrigin own = machine.records().origin();
+    if (isOfLeader(header) && !LogOrigin.of(message).map(own::mayFollow).orElse(true)) {
+      return;
+    }
     requestTerm = header.currTerm();
     try {
       super.handleUpRequest(message, header);
@@ -409,6 +462,10 @@ final class SafeRaft extends RAFT {
     if (header instanceof AppendEntriesResponse) {
       catchUp(message.getSrc());
     }
+  }
+
+  static boolean isOfLeader(@Nullable RaftHeader header) {
+    return header instanceof AppendEntriesRequest || header instanceof InstallSnapshotRequest;
   }
 
   /** Acknowledges the log up to an index; otherwise the leader would resend these entries. */
@@ -519,6 +576,7 @@ final class SafeRaft extends RAFT {
     }
 
     private boolean isSame(long index, LogEntry entry) {
+safe.disk.requireSameIfCommitted(index, entry);
       return index <= comparedTo
           || (index <= safe.lastAppended() && safe.termAt(index) == entry.term());
     }

@@ -51,26 +51,30 @@ record Stack(VoterAddress self, List<VoterAddress> members, Duration silence, Se
   private static final int RESEND_MILLIS = 100;
 
   /** From the bottom to the top. */
-  List<Protocol> protocols(RAFT raft, BaseElection election) {
-    raft.raftId(self.id()).members(members.stream().map(VoterAddress::id).toList());
+  List<Protocol> protocols(RAFT raft, BaseElection election, OwnAddress address) {
+raft.raftId(self.id()).members(names());
     raft.resendInterval(RESEND_MILLIS).maxLogSize(settings.get(RaftSettings.SNAPSHOT_AFTER));
     election.voteTimeout(Math.max(200, millis(0.5)));
     Optional<String> own = settings.find(RaftSettings.CONFIG_FILE);
     return own.isPresent()
         ? StackFile.read(own.get()).protocols(raft, election)
-        : typed(raft, election);
+        : typed(raft, election, address);
   }
 
-  /** The address of this machine where the voter listens. */
-  InetAddress listening() {
-    return address(settings.find(VoterSettings.BIND).orElse(self.host()));
+  /** The names of all voters. */
+  List<String> names() {
+    return members.stream().map(VoterAddress::id).toList();
   }
 
-  private List<Protocol> typed(RAFT raft, BaseElection election) {
-    InetAddress bind = listening();
+  /** See {@link OwnAddress#find}. */
+  OwnAddress ownAddress(Optional<OwnAddress> previous) throws UnknownHostException {
+    return OwnAddress.find(self, members, settings.find(VoterSettings.BIND), previous, OwnAddress.Network.SYSTEM);
+  }
+
+  private List<Protocol> typed(RAFT raft, BaseElection election, OwnAddress address) {
     List<Protocol> protocols = new ArrayList<>();
-    protocols.add(transport(bind));
-    protocols.add(new MemberDiscovery(members).setValue("async_discovery", true));
+    protocols.add(transport(address));
+    protocols.add(new MemberDiscovery(members.stream().filter(voter -> !voter.equals(self)).toList()).setValue("async_discovery", true));
     protocols.add(
         new MERGE3().setValue("min_interval", millis(0.5)).setValue("max_interval", millis(1)));
     protocols.add(new FD_ALL3().setTimeout(millis(1)).setInterval(millis(0.25)));
@@ -93,14 +97,13 @@ record Stack(VoterAddress self, List<VoterAddress> members, Duration silence, Se
     return protocols;
   }
 
-  private TCP transport(InetAddress bind) {
+  private TCP transport(OwnAddress address) {
     TCP tcp = new ParallelTcp();
-    tcp.setBindAddress(bind);
+    tcp.setBindAddress(address.listening());
     tcp.setBindPort(self.port());
     tcp.setPortRange(0);
-    InetAddress advertised = address(self.host());
-    if (!bind.equals(advertised)) {
-      tcp.setExternalAddr(advertised);
+    if (!address.listening().equals(address.advertised())) {
+tcp.setExternalAddr(address.advertised());
     }
     tcp.setValue("sock_conn_timeout", (int) millis(0.5));
     tcp.setValue("tcp_nodelay", true);
@@ -111,14 +114,7 @@ record Stack(VoterAddress self, List<VoterAddress> members, Duration silence, Se
     return Math.max(1, Math.round(silence.toMillis() * share));
   }
 
-  private static InetAddress address(String host) {
-    try {
-      return InetAddress.getByName(host);
-    } catch (UnknownHostException e) {
-      throw new BackendException(
-          "The host " + host + " has no address. Correct election.raft.members or bind.", e);
-    }
-  }
+  
 
   /**
    * A protocol stack from an operator's XML file. Its TCP, FRAG2, NO_DUPES, ELECTION2 and RAFT are
@@ -273,12 +269,17 @@ record Stack(VoterAddress self, List<VoterAddress> members, Duration silence, Se
    */
   static final class MemberDiscovery extends TCPPING {
 
-    private final List<VoterAddress> voters;
+    /** Bounds the former addresses that are still tried; each restart of a pod adds one. */
+private static final int ADDRESSES_PER_VOTER = 3;
+
+private final List<VoterAddress> others;
     private final AtomicBoolean resolving = new AtomicBoolean();
 
-    MemberDiscovery(List<VoterAddress> voters) {
+    MemberDiscovery(List<VoterAddress> others) {
       setId(ClassConfigurator.getProtocolId(TCPPING.class));
-      this.voters = voters;
+      this.others = others;
+max_dynamic_hosts = ADDRESSES_PER_VOTER * (others.size() + 1);
+initial_hosts_set_programmatically = true; // Even if no name resolves yet.
       setInitialHosts2(resolve());
       setPortRange(0);
     }
@@ -291,7 +292,7 @@ record Stack(VoterAddress self, List<VoterAddress> members, Duration silence, Se
     public void findMembers(List<Address> wanted, boolean initial, Responses responses) {
       super.findMembers(wanted, initial, responses);
       View now = view;
-      boolean complete = now != null && now.size() >= voters.size();
+      boolean complete = now != null && now.size() > others.size();
       if (!complete && !resolving.getAndSet(true)) {
         try {
           resolve().forEach(dynamic_hosts::addIfAbsent);
@@ -303,7 +304,7 @@ record Stack(VoterAddress self, List<VoterAddress> members, Duration silence, Se
 
     private List<PhysicalAddress> resolve() {
       List<PhysicalAddress> found = new ArrayList<>();
-      for (VoterAddress voter : voters) {
+      for (VoterAddress voter : others) {
         try {
           found.add(new IpAddress(InetAddress.getByName(voter.host()), voter.port()));
         } catch (UnknownHostException e) {

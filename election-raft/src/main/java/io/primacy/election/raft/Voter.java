@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import java.net.UnknownHostException;
 import io.primacy.election.raft.Command.RequestId;
 import io.primacy.election.raft.Command.WriteResult;
 import io.primacy.election.raft.PendingWrites.Barriers;
@@ -45,7 +46,8 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
   private static final Logger LOG = System.getLogger(Voter.class.getName());
   private static final Duration WARNING_INTERVAL = Duration.ofHours(1);
 
-  private final Duration silence;
+  private final String node;
+private final Duration silence;
   private final long storageLimit;
   private final TimeSource time;
   private final EventLoop loop;
@@ -63,6 +65,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
   // the records.
   private final ConnectionGuard guard;
   private final ClientListener clients;
+private final AddressTracker address;
 
   private final Object lock = new Object();
   private final List<Consumer<Boolean>> openListeners = new ArrayList<>(); // Guarded by lock.
@@ -79,11 +82,12 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
       throws Exception {
     Settings settings = context.settings();
     this.silence = RaftSettings.failureTimeout(settings, context.lease());
-    this.storageLimit = settings.get(RaftSettings.STORAGE_LIMIT);
+    this.node = context.node();
+this.storageLimit = settings.get(RaftSettings.STORAGE_LIMIT);
     this.time = context.environment().time();
     this.directory = directory;
     Stack stack = new Stack(self, settings.get(RaftSettings.MEMBERS), silence, settings);
-    requireTls(stack, tls);
+    
     settings.find(RaftSettings.CONFIG_FILE).ifPresent(StackFile::read);
     this.records = new ReplicatedRecords(newest);
     this.reads = new PendingReads(records);
@@ -98,9 +102,11 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
     this.guard =
         new ConnectionGuard(
             stack.members(), tls, settings.get(RaftSettings.HANDSHAKE_TIMEOUT), loop);
+    this.clients = new ClientListener(ClientEndpoint.ofClients(self).port(), settings.get(VoterSettings.CLUSTER), this, guard);
+    this.address = new AddressTracker(stack, tls.isPresent(), clients::listenAt);
     this.group =
         new RaftGroup(
-            stack,
+            stack, address,
             settings.get(VoterSettings.CLUSTER),
             machine,
             log,
@@ -111,28 +117,14 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
     this.barriers = new Barriers(context.environment().nonce(), group::submit, sending);
     this.writes = new PendingWrites(group::submit, sending, barriers);
     log.whenFailed(group::fail);
-    this.clients = listen(stack, settings.get(VoterSettings.CLUSTER), guard);
-  }
-
-  private static void requireTls(Stack stack, Optional<RaftTls> tls) {
-    InetAddress listening = stack.listening();
-    if (tls.isEmpty()
-        && !listening.isLoopbackAddress()
-        && !stack.settings().get(VoterSettings.INSECURE)) {
-      throw new BackendException(
-          "The voter "
-              + stack.self()
-              + " must not listen at "
-              + listening.getHostAddress()
-              + " without TLS: every program that reaches its ports can decide who leads. Set"
-              + " election.raft.tls-keystore and tls-truststore (see docs/operate/security.md), or"
-              + " election.raft.insecure = true if only nodes reach this network.");
     }
-  }
 
-  private ClientListener listen(Stack stack, String cluster, ConnectionGuard guard) {
+  /* Reports a wrong address or a port in use at once, unless the name has yet to appear. */
+  private void listen() {
     try {
-      return ClientListener.listen(stack, cluster, this, guard);
+      address.update();
+    } catch (UnknownHostException e) {
+      // The group keeps trying, and logs why.
     } catch (BackendException e) {
       loop.close();
       sending.close();
@@ -164,9 +156,9 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
         DataDirectory.open(Path.of(settings.get(RaftSettings.LOG_DIR)), owner, List.of());
     try {
       Voter voter = new Voter(context, self, directory, tls, newest);
-      voter.group.start();
+      voter.listen();
+voter.group.start();
       voter.loop.execute(voter::tend);
-      voter.clients.start();
       return voter;
     } catch (BackendException e) {
       directory.close();
@@ -270,7 +262,13 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
   }
 
   @Override
-  public String state() {
+  public VoterState stateForClients(boolean open) {
+    String clusterId = records.origin().id().map(ClusterId::toString).orElse("");
+    return new VoterState(open, open ? "" : state(), clusterId, node);
+  }
+
+  /** A clause for error messages: why this voter is not serving, or which voters it sees. */
+  String state() {
     return group.found();
   }
 
@@ -381,6 +379,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
    * elected. The admission must be on disk before the replica serves reads.
    */
   private boolean isAdmitted() {
+records.origin().id().filter(admission::isFounderOf).ifPresent(Voter::warnOfFounding);
     try {
       admission.admit();
       return true;
@@ -388,6 +387,12 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
       group.fail(DurableLog.unwritable(String.valueOf(e.getMessage())));
       return false;
     }
+  }
+
+  private static void warnOfFounding(ClusterId id) {
+    LOG.log(Level.WARNING, "Voters with empty directories have founded a new cluster (id " + id + "). This is normal at the very first start. Otherwise all earlier tokens and job records"
+        + " are gone: put election.raft.log-dir on a persistent disk, and see"
+        + " docs/operate/runbooks.md#the-store-is-lost");
   }
 
   private boolean setOpen(boolean now) {

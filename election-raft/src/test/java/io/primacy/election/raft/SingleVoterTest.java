@@ -94,9 +94,10 @@ final class SingleVoterTest {
 
       byte[] command = Command.barrier(new RequestId(1, 2)).encode(Formats.NEWEST);
       raft.setAsync(command, 0, command.length);
-      await("the leader's own entry is in the log").until(() -> raft.lastAppended() == 4);
-      acknowledge(raft, 4);
-      assertEquals(4, raft.commitIndex());
+      // The cluster id comes first.
+      await("the leader's own entry is in the log").until(() -> raft.lastAppended() == 5);
+      acknowledge(raft, 5);
+      assertEquals(5, raft.commitIndex());
     }
   }
 
@@ -296,7 +297,7 @@ final class SingleVoterTest {
       raft.setLeaderAndTerm(channel.getAddress(), 2);
       byte[] command = Command.barrier(new RequestId(1, 1)).encode(Formats.NEWEST);
       raft.setAsync(command, 0, command.length);
-      await("a command is in the log").until(() -> raft.lastAppended() == 11);
+      await("the cluster id and a command are in the log").until(() -> raft.lastAppended() == 12);
       Sent sent = Sent.by(channel);
 
       raft.sendAppendEntriesMessage(voter("b"), new CommitTable.Entry(10));
@@ -376,7 +377,7 @@ final class SingleVoterTest {
             new VoterAddress("b", "127.0.0.1", ports.get(1)),
             new VoterAddress("c", "127.0.0.1", ports.get(2)));
     JChannel channel =
-        new JChannel(StockVoters.stack(peers.get(0), peers).protocols(raft, election));
+        new JChannel(StockVoters.protocols(peers.get(0), peers, raft, election));
     channel.connect("alone");
     return channel;
   }

@@ -2,6 +2,8 @@ package io.primacy.election.raft;
 
 import static io.primacy.testing.Await.await;
 
+import java.util.Optional;
+import org.jgroups.protocols.raft.election.BaseElection;
 import io.primacy.election.spi.Settings;
 import io.primacy.election.spi.embedded.VoterAddress;
 import io.primacy.election.tck.wire.FreePorts;
@@ -68,9 +70,10 @@ final class StockVoters implements AutoCloseable {
     public void writeContentTo(DataOutput out) {}
   }
 
-  static Stack stack(VoterAddress self, List<VoterAddress> members) {
+  static List<Protocol> protocols(VoterAddress self, List<VoterAddress> members, RAFT raft, BaseElection election) throws IOException {
     Settings none = Settings.check("election.raft.", RaftSettings.ALL, Map.of(), new ArrayList<>());
-    return new Stack(self, members, SILENCE, none);
+    Stack stack = new Stack(self, members, SILENCE, none);
+return stack.protocols(raft, election, stack.ownAddress(Optional.empty()));
   }
 
   void startAll() throws Exception {
@@ -87,7 +90,7 @@ final class StockVoters implements AutoCloseable {
     raft.stateMachine(journal);
     JChannel channel =
         new JChannel(
-            stack(peers.get(id), List.copyOf(peers.values())).protocols(raft, new ELECTION2()));
+            protocols(peers.get(id), List.copyOf(peers.values()), raft, new ELECTION2()));
     channel.name(id);
     channel.connect("stock");
     channels.put(id, channel);

@@ -20,6 +20,9 @@ import org.jgroups.stack.ProtocolStack;
 /** Voters in this process, each as the provider opens it. */
 final class TestVoters extends LocalVoters<RaftBackend> {
 
+  /** The first write of a new cluster is its id. */
+  static final long FIRST_VERSION = 2;
+
   static final int PORTS_EACH = 2;
   static final Duration LEASE = Duration.ofSeconds(2);
 

@@ -67,10 +67,10 @@ final class TlsTest {
     certificates.selfSigned("voter", "CN=n1,OU=primacy-voter");
     certificates.trustStore("trusted", "voter");
     try (TestVoters voters = votersWith("voter")) {
-      assertEquals(1, TestVoters.commit(voters.voter("n1"), "x", 0, "first"));
+      assertEquals(TestVoters.FIRST_VERSION, TestVoters.commit(voters.voter("n1"), "x", 0, "first"));
 
       try (ElectionBackend client = client(voters, "voter")) {
-        assertEquals(2, TestVoters.commit(client, "x", 1, "second"));
+        assertEquals(TestVoters.FIRST_VERSION + 1, TestVoters.commit(client, "x", TestVoters.FIRST_VERSION, "second"));
       }
       try (ElectionBackend plain =
           TestVoters.open("plain", Map.of("members", voters.members()), Duration.ofMillis(700))) {
@@ -93,7 +93,7 @@ final class TlsTest {
         settings.put("connect", slow.connect());
         try (ElectionBackend client =
             TestVoters.open("client", settings, Duration.ofSeconds(15), Duration.ofSeconds(16))) {
-          assertEquals(1, TestVoters.commit(client, "x", 0, "first"));
+          assertEquals(TestVoters.FIRST_VERSION, TestVoters.commit(client, "x", 0, "first"));
         }
       }
     }
@@ -129,14 +129,14 @@ final class TlsTest {
     try (TestVoters voters = votersWith("voter");
         LogCapture log = TestVoters.captureLog()) {
       try (ElectionBackend writer = client(voters, "writer")) {
-        assertEquals(1, TestVoters.commit(writer, "x", 0, "first"));
+        assertEquals(TestVoters.FIRST_VERSION, TestVoters.commit(writer, "x", 0, "first"));
         awaitLog(log, "CN=backup,OU=primacy-writer,O=Bank at 127.0.0.1 changed test/tests/x to");
       }
       try (ElectionBackend reader = client(voters, "reader")) {
-        assertEquals(1, TestVoters.readAtLast(reader, "x").version());
+        assertEquals(TestVoters.FIRST_VERSION, TestVoters.readAtLast(reader, "x").version());
         WriteOutcome.Unknown refused =
             assertInstanceOf(
-                WriteOutcome.Unknown.class, TestVoters.write(reader, "x", 1, "by the reader"));
+                WriteOutcome.Unknown.class, TestVoters.write(reader, "x", TestVoters.FIRST_VERSION, "by the reader"));
         String reason = String.valueOf(refused.cause().getMessage());
         assertThat(reason).endsWith("Use one with OU=primacy-writer.");
         awaitLog(log, "Refused a write from 127.0.0.1");
@@ -147,7 +147,7 @@ final class TlsTest {
         awaitLog(log, "primacy-king");
       }
       requireNoVoter(voters.port("n1"), "writer", log);
-      assertEquals(1, TestVoters.read(voters.voter("n2"), "x").map(StoredRecord::version).get());
+      assertEquals(TestVoters.FIRST_VERSION, TestVoters.read(voters.voter("n2"), "x").map(StoredRecord::version).get());
     }
   }
 
@@ -199,7 +199,7 @@ final class TlsTest {
         }
       }
       try (ElectionBackend client = client(voters, "voter")) {
-        assertEquals(1, TestVoters.commit(client, "x", 0, "first"));
+        assertEquals(TestVoters.FIRST_VERSION, TestVoters.commit(client, "x", 0, "first"));
       }
     }
   }
@@ -259,7 +259,7 @@ final class TlsTest {
       certificates.trustStore("trusted", "voter"); // Nobody trusts the old certificate any more.
 
       try (ElectionBackend client = client(voters, "voter")) {
-        assertEquals(1, TestVoters.commit(client, "x", 0, "first"));
+        assertEquals(TestVoters.FIRST_VERSION, TestVoters.commit(client, "x", 0, "first"));
       }
       voters.stop("w");
       voters.start("w");
@@ -303,7 +303,7 @@ final class TlsTest {
 
     try (TestVoters voters = votersWith("n1");
         ElectionBackend client = client(voters, "n2")) {
-      assertEquals(1, TestVoters.commit(client, "x", 0, "first"));
+      assertEquals(TestVoters.FIRST_VERSION, TestVoters.commit(client, "x", 0, "first"));
     }
   }
 

@@ -244,6 +244,15 @@ public abstract class LocalVoters<B extends ElectionBackend> implements AutoClos
     return LogCapture.of(Level.INFO, "io.primacy.election", "primacy.audit");
   }
 
+  /** Copies a directory with everything in it. */
+  public static void copy(Path from, Path to) throws IOException {
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, to.resolve(from.relativize(file)));
+      }
+    }
+  }
+
   public static void delete(@Nullable Path directory) {
     if (directory == null) {
       return;

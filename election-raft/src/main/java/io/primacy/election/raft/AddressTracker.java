@@ -1,0 +1,108 @@
+package io.primacy.election.raft;
+
+import io.primacy.election.raft.OwnAddress.Network;
+import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.embedded.VoterSettings;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/**
+ * Follows a voter's own name, which can appear or change after the process has started, as a pod's
+ * does. Thread-safe.
+ */
+final class AddressTracker {
+
+  private static final Logger LOG = System.getLogger(AddressTracker.class.getName());
+
+  private final Stack stack;
+  private final boolean hasTls;
+  private final Consumer<InetAddress> listenForClients;
+  private final AtomicBoolean checking = new AtomicBoolean();
+  private volatile Optional<OwnAddress> current = Optional.empty();
+
+  AddressTracker(Stack stack, boolean hasTls, Consumer<InetAddress> listenForClients) {
+    this.stack = stack;
+    this.hasTls = hasTls;
+    this.listenForClients = listenForClients;
+  }
+
+  /**
+   * Looks up the address, and moves the port for clients there. Can block.
+   *
+   * @throws UnknownHostException if the voter has to wait for its name
+   * @throws BackendException if it must not or cannot listen there
+   */
+  OwnAddress update() throws UnknownHostException {
+    OwnAddress found = stack.ownAddress(current);
+    if (!current.equals(Optional.of(found))) {
+      requireTls(found.listening());
+      listenForClients.accept(found.listening());
+      current = Optional.of(found);
+      if (OwnAddress.isMachineName(stack.self().host())) {
+        LOG.log(
+            Level.INFO,
+            "The voter " + stack.self() + " has the address " + found.advertised().getHostAddress());
+      }
+    }
+    return found;
+  }
+
+  /**
+   * Checks in the background whether the voter should leave its address. A voter with a leader
+   * moves only from another machine's address to its own, so a wrong DNS answer cannot stop a
+   * working cluster.
+   */
+  void whenMoved(boolean hasLeader, Runnable leave) {
+    Optional<OwnAddress> used = current;
+    if (used.isEmpty()
+        || !OwnAddress.isMachineName(stack.self().host())
+        || (hasLeader && isLocal(used.get()))
+        || checking.getAndSet(true)) {
+      return;
+    }
+    try {
+      RaftThreads.daemon("raft-resolve", () -> check(used.get(), hasLeader, leave)).start();
+    } catch (OutOfMemoryError noThread) {
+      checking.set(false); // The next call tries again.
+    }
+  }
+
+  private void check(OwnAddress used, boolean hasLeader, Runnable leave) {
+    try {
+      OwnAddress found = stack.ownAddress(Optional.of(used));
+      if (!found.equals(used) && (!hasLeader || isLocal(found))) {
+        leave.run();
+      }
+    } catch (UnknownHostException anotherMachine) {
+      if (!hasLeader) {
+        leave.run();
+      }
+    } finally {
+      checking.set(false);
+    }
+  }
+
+  private static boolean isLocal(OwnAddress address) {
+    return Network.SYSTEM.isLocal(address.advertised());
+  }
+
+  private void requireTls(InetAddress listening) {
+    if (!hasTls
+        && !listening.isLoopbackAddress()
+        && !stack.settings().get(VoterSettings.INSECURE)) {
+      throw new BackendException(
+          "The voter "
+              + stack.self()
+              + " must not listen at "
+              + listening.getHostAddress()
+              + " without TLS: every program that reaches its ports can decide who leads. Set"
+              + " election.raft.tls-keystore and tls-truststore (see docs/operate/security.md), or"
+              + " election.raft.insecure = true if only nodes reach this network.");
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package io.primacy.election.raft;
+
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jgroups.Address;
+import org.jgroups.EmptyMessage;
+import org.jgroups.Message;
+import org.jgroups.protocols.PingHeader;
+import org.jgroups.protocols.raft.election.LeaderElected;
+import org.jgroups.stack.Protocol;
+import org.jgroups.util.MessageBatch;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Drops all messages of voters whose log belongs to another cluster. It sits directly above the
+ * transport, so to Raft such a voter is behind a network partition: it cannot vote, raise the term,
+ * confirm an entry or receive one.
+ */
+final class ClusterFilter extends Protocol {
+
+  private final Supplier<LogOrigin> own;
+  private final ForeignVoters foreign;
+  private final short electionId;
+
+  /** By voter, the process of an earlier release whose term fits this cluster. */
+  private final Map<String, Address> checked = new ConcurrentHashMap<>();
+
+  ClusterFilter(Supplier<LogOrigin> own, ForeignVoters foreign, short electionId) {
+    setId(LogOrigin.HEADER_ID);
+    this.own = own;
+    this.foreign = foreign;
+    this.electionId = electionId;
+  }
+
+  @Override
+  public @Nullable Object down(Message message) {
+    return down_prot.down(own.get().addTo(message));
+  }
+
+  @Override
+  public @Nullable Object up(Message message) {
+    return passes(message) ? up_prot.up(message) : null;
+  }
+
+  @Override
+  public void up(MessageBatch batch) {
+    for (Iterator<Message> messages = batch.iterator(); messages.hasNext(); ) {
+      if (!passes(messages.next())) {
+        messages.remove();
+      }
+    }
+    if (!batch.isEmpty()) {
+      up_prot.up(batch);
+    }
+  }
+
+  private boolean passes(Message message) {
+    Address sender = message.getSrc();
+    if (sender == null || foreign.heardFrom(sender)) {
+      return false;
+    }
+    LogOrigin here = own.get();
+    Optional<LogOrigin> there = LogOrigin.of(message);
+    if (there.isEmpty()) {
+      return passesByTerm(message, here);
+    }
+    boolean conflicts = here.conflictsWith(there.get());
+    if (conflicts) {
+      foreign.add(sender, there.get());
+    }
+    return !conflicts;
+  }
+
+  /*
+   * An earlier release sends no origin, but must be able to join after a rollback. If this cluster
+   * began at a random term, a voter that has counted its terms from 1 is from another one. It would
+   * adopt our term as soon as it joined, so only discovery passes until it has reported its own.
+   */
+  private boolean passesByTerm(Message message, LogOrigin here) {
+    Address sender = message.getSrc();
+    Optional<String> voter = foreign.nameOf(sender);
+    boolean beganAtRandom =
+        here.committedId()
+            .filter(known -> known.isOfFounding() && ClusterId.isRandom(known.term()))
+            .isPresent();
+    if (!beganAtRandom || voter.isEmpty() || sender.equals(checked.get(voter.get()))) {
+      return true;
+    }
+    if (!(message.getHeader(electionId) instanceof LeaderElected answer)) {
+      askForTerm(sender);
+      return message.getHeaders().values().stream().anyMatch(PingHeader.class::isInstance);
+    }
+    boolean fits = answer.currTerm() == 0 || ClusterId.isRandom(answer.currTerm());
+    if (fits) {
+      checked.put(voter.get(), sender);
+    } else {
+      foreign.add(sender, LogOrigin.EMPTY);
+    }
+    return fits;
+  }
+
+  /* All releases answer a message about an earlier term with their current term. */
+  private void askForTerm(Address voter) {
+    if (getTransport().getPhysicalAddressFromCache(voter) != null) {
+      down(
+          new EmptyMessage(voter)
+              .putHeader(electionId, new LeaderElected(null).currTerm(-1))
+              .setFlag(Message.Flag.OOB));
+    }
+  }
+}

@@ -1,0 +1,122 @@
+package io.primacy.election.raft;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jgroups.Address;
+import org.jgroups.raft.util.Utils;
+import org.jgroups.util.ExtendedUUID;
+
+/**
+ * Remembers the voters that run with another cluster's log, and tells the operator what to do.
+ * Thread-safe.
+ */
+final class ForeignVoters {
+
+  /** What to do with a voter whose log does not fit. */
+  static final String REMEDY =
+      "If the other voters were started with the wrong or with empty directories by mistake, stop"
+          + " them and give them back their own. Otherwise stop this voter, move its log-dir away,"
+          + " and start it with an empty directory. Check the tokens in either case; see"
+          + " docs/stores/raft.md#a-log-of-another-cluster";
+
+  private static final Logger LOG = System.getLogger(ForeignVoters.class.getName());
+
+  /** A running voter looks for the others several times within this period. */
+  private static final Duration REPORTED_FOR = Duration.ofMinutes(1);
+
+  private final String self;
+  private final List<String> members;
+  private final Supplier<LogOrigin> own;
+  private final Map<String, Sighting> sightings = new ConcurrentHashMap<>(); // Members only.
+
+  private record Sighting(Address process, LogOrigin origin, long at) {}
+
+  ForeignVoters(String self, List<String> members, Supplier<LogOrigin> own) {
+    this.self = self;
+    this.members = members;
+    this.own = own;
+  }
+
+  /** The member that a process claims to be. */
+  Optional<String> nameOf(Address process) {
+    return process instanceof ExtendedUUID
+        ? Optional.ofNullable(Utils.extractRaftId(process)).filter(members::contains)
+        : Optional.empty();
+  }
+
+  /** Notes a message, and returns whether its sender is known to have another cluster's log. */
+  boolean heardFrom(Address process) {
+    for (Map.Entry<String, Sighting> voter : sightings.entrySet()) {
+      Sighting last = voter.getValue();
+      if (last.process().equals(process)) {
+        sightings.replace(
+            voter.getKey(), last, new Sighting(process, last.origin(), System.nanoTime()));
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Notes a process with another cluster's log, and logs it once. */
+  synchronized void add(Address process, LogOrigin origin) {
+    Optional<String> voter = nameOf(process);
+    if (voter.isEmpty() || heardFrom(process)) {
+      return;
+    }
+    sightings.put(voter.get(), new Sighting(process, origin, System.nanoTime()));
+    Optional<String> obstacle = obstacle(List.of(self));
+    if (obstacle.isPresent()) {
+      LOG.log(Level.ERROR, "The voter " + self + " cannot serve: " + obstacle.get());
+    } else {
+      LOG.log(
+          Level.WARNING,
+          "The voter "
+              + self
+              + " ("
+              + own.get().describe()
+              + ") ignores "
+              + voter.get()
+              + " ("
+              + origin.describe()
+              + "), which has the log of another cluster. Whichever of them is in the minority"
+              + " cannot serve until it restarts with an empty directory; see"
+              + " docs/stores/raft.md#a-log-of-another-cluster");
+    }
+  }
+
+  /**
+   * The voters that were recently seen with another cluster's log, sorted.
+   *
+   * @param connected the voters in the view, which must have been repaired since
+   */
+  List<String> names(List<String> connected) {
+    long now = System.nanoTime();
+    return sightings.entrySet().stream()
+        .filter(voter -> now - voter.getValue().at() < REPORTED_FOR.toNanos())
+        .map(Map.Entry::getKey)
+        .filter(voter -> !connected.contains(voter))
+        .sorted()
+        .toList();
+  }
+
+  /** Why this voter cannot serve, if the voters that it does not ignore are not a majority. */
+  Optional<String> obstacle(List<String> connected) {
+    List<String> others = names(connected);
+    if (members.size() - others.size() > members.size() / 2) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "its log ("
+            + own.get().describe()
+            + ") belongs to another cluster than the logs of "
+            + others
+            + ", so it does not vote. Its records are unchanged. "
+            + REMEDY);
+  }
+}

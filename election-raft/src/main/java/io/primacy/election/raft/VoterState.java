@@ -1,0 +1,37 @@
+package io.primacy.election.raft;
+
+import io.primacy.election.raft.Wire.Frame;
+import java.io.DataInputStream;
+import java.io.IOException;
+
+/**
+ * What a voter tells its clients about itself. Earlier releases send and read only the first two
+ * fields.
+ *
+ * @param open whether it answers reads
+ * @param detail why it does not
+ * @param clusterId empty if it is not known
+ * @param node the name of the node that it runs in; empty if it is not known
+ */
+record VoterState(boolean open, String detail, String clusterId, String node) {
+
+  static VoterState decode(Frame frame) throws IOException {
+    DataInputStream in = frame.content();
+    return new VoterState(in.readBoolean(), textIfAny(in), textIfAny(in), textIfAny(in));
+  }
+
+  byte[] encode() {
+    return Frame.encode(
+        Frame.Kind.STATE,
+        out -> {
+          out.writeBoolean(open);
+          out.writeUTF(detail);
+          out.writeUTF(clusterId);
+          out.writeUTF(node);
+        });
+  }
+
+  private static String textIfAny(DataInputStream in) throws IOException {
+    return in.available() > 0 ? in.readUTF() : "";
+  }
+}
