@@ -1,7 +1,8 @@
 package io.primacy.election.raft;
 
-import io.primacy.election.raft.OwnAddress.Network;
 import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.embedded.OwnAddress;
+import io.primacy.election.spi.embedded.OwnAddress.Network;
 import io.primacy.election.spi.embedded.VoterSettings;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -46,7 +47,10 @@ final class AddressTracker {
       if (OwnAddress.isMachineName(stack.self().host())) {
         LOG.log(
             Level.INFO,
-            "The voter " + stack.self() + " has the address " + found.advertised().getHostAddress());
+            "The voter "
+                + stack.self()
+                + " has the address "
+                + found.advertised().getHostAddress());
       }
     }
     return found;

@@ -1,11 +1,11 @@
 package io.primacy.election.raft;
 
-import java.util.concurrent.atomic.AtomicLong;
 import io.primacy.election.spi.embedded.DataDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Records whether this voter's votes count. A voter with an empty log may have lost entries that it
@@ -18,7 +18,7 @@ final class Admission {
 
   private final Path log;
   private volatile boolean admitted;
-private final AtomicLong firstVote = new AtomicLong(Long.MAX_VALUE); // Its term, in this run.
+  private final AtomicLong firstVote = new AtomicLong(Long.MAX_VALUE); // Its term, in this run.
 
   private Admission(Path log) {
     this.log = log;

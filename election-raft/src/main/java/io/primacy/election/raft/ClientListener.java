@@ -1,6 +1,5 @@
 package io.primacy.election.raft;
 
-import org.jgroups.util.Util;
 import io.primacy.election.raft.Command.RequestId;
 import io.primacy.election.raft.Command.WriteResult;
 import io.primacy.election.raft.Wire.Frame;
@@ -8,7 +7,6 @@ import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.Hint;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.Registration;
-import io.primacy.election.spi.embedded.VoterSettings;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -29,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jgroups.util.Util;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,7 +55,7 @@ final class ClientListener implements AutoCloseable {
   private final Map<InetAddress, Usage> usage = new HashMap<>(); // Guarded by this.
   private final Usage total = new Usage(); // Guarded by this.
   private @Nullable ServerSocket listening; // Guarded by this.
-private boolean closed; // Guarded by this.
+  private boolean closed; // Guarded by this.
 
   private static final class Usage {
     private int clients;
@@ -82,7 +81,8 @@ private boolean closed; // Guarded by this.
     ServerSocket socket = bind(address);
     Util.close(listening);
     listening = socket;
-    RaftThreads.daemon("raft-clients", () -> guard.checkAll(socket, socket::accept, this::greet)).start();
+    RaftThreads.daemon("raft-clients", () -> guard.checkAll(socket, socket::accept, this::greet))
+        .start();
   }
 
   private ServerSocket bind(InetAddress address) {
@@ -96,7 +96,9 @@ private boolean closed; // Guarded by this.
       Util.close(socket);
       throw new BackendException(
           "The voter cannot accept clients at "
-              + address.getHostAddress() + ":" + port
+              + address.getHostAddress()
+              + ":"
+              + port
               + ", the port after its own: "
               + e.getMessage()
               + ". If this voter is already running, stop it; otherwise correct election.raft.members or"
@@ -105,14 +107,12 @@ private boolean closed; // Guarded by this.
     }
   }
 
-  
-
   @Override
   public void close() {
     synchronized (this) {
-closed = true;
-Util.close(listening);
-}
+      closed = true;
+      Util.close(listening);
+    }
     conversations.forEach(ClientConnection::close);
   }
 

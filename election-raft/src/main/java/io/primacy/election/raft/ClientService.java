@@ -16,7 +16,7 @@ interface ClientService {
   CompletableFuture<WriteResult> writeForClient(Command write);
 
   /** What to tell a client, given whether reads are answered. */
-VoterState stateForClients(boolean open);
+  VoterState stateForClients(boolean open);
 
   /** The highest version in the replica. */
   long counter();

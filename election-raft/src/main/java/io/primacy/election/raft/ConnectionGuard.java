@@ -41,7 +41,7 @@ final class ConnectionGuard {
   private final Optional<RaftTls> tls;
   private final Duration limit;
   private final EventLoop loop;
-  private final Set<InetAddress> members = ConcurrentHashMap.newKeySet();
+  private final Map<String, List<InetAddress>> members = new ConcurrentHashMap<>(); // By host.
   private final Map<InetAddress, Integer> checks = new HashMap<>(); // Guarded by this.
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet(); // Being checked.
   private final CountDownLatch closed = new CountDownLatch(1);
@@ -150,7 +150,15 @@ final class ConnectionGuard {
    * members can get new addresses.
    */
   boolean isMember(InetAddress address) {
-    return members.contains(address) || isOfThisMachine(address) || findMembers().contains(address);
+    if (isKnown(address) || isOfThisMachine(address)) {
+      return true;
+    }
+    findMembers();
+    return isKnown(address);
+  }
+
+  private boolean isKnown(InetAddress address) {
+    return members.values().stream().anyMatch(ofHost -> ofHost.contains(address));
   }
 
   private void greet(Socket socket, Greeting greeting) {
@@ -180,7 +188,7 @@ final class ConnectionGuard {
   private synchronized boolean begin(InetAddress from) {
     int total = checks.values().stream().mapToInt(Integer::intValue).sum();
     int same = checks.getOrDefault(from, 0);
-    if (same >= MAX_CHECKS_PER_ADDRESS || (total >= MAX_CHECKS && !members.contains(from))) {
+    if (same >= MAX_CHECKS_PER_ADDRESS || (total >= MAX_CHECKS && !isKnown(from))) {
       return false;
     }
     checks.put(from, same + 1);
@@ -206,15 +214,15 @@ final class ConnectionGuard {
     refusals.report(refusal, socket.getInetAddress(), socket.getLocalPort(), reason);
   }
 
-  private Set<InetAddress> findMembers() {
+  /* Forgets a member's former address, which may belong to anybody now. */
+  private void findMembers() {
     for (String host : hosts) {
       try {
-        members.addAll(List.of(InetAddress.getAllByName(host)));
+        members.put(host, List.of(InetAddress.getAllByName(host)));
       } catch (UnknownHostException e) {
         LOG.log(Level.DEBUG, "The member host " + host + " cannot be resolved at the moment");
       }
     }
-    return members;
   }
 
   private static boolean isOfThisMachine(InetAddress address) {

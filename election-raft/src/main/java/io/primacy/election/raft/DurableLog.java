@@ -292,7 +292,8 @@ final class DurableLog implements Log {
 
   /** Stores a commit index that must survive a power failure. */
   synchronized void commitAndSync(long index) {
-    remember(new Metadata(Math.max(index, commitIndex()), metadata.term(), metadata.vote(), true), true);
+    remember(
+        new Metadata(Math.max(index, commitIndex()), metadata.term(), metadata.vote(), true), true);
   }
 
   /**
@@ -301,10 +302,17 @@ final class DurableLog implements Log {
    */
   synchronized void requireSameIfCommitted(long index, LogEntry leaders) {
     LogEntry own = index <= commitIndex() ? get(index) : null;
-    if (own != null && own.length() > 0 && leaders.length() > 0 && !command(own).equals(command(leaders))) {
+    if (own != null
+        && own.length() > 0
+        && leaders.length() > 0
+        && !command(own).equals(command(leaders))) {
       throw ended(
-          "its committed entry " + index + " differs from the leader's, so one of the two logs belongs to another cluster or was"
-              + " restored from a backup. Its records are unchanged. " + ForeignVoters.REMEDY, null);
+          "its committed entry "
+              + index
+              + " differs from the leader's, so one of the two logs belongs to another cluster or was"
+              + " restored from a backup. Its records are unchanged. "
+              + ForeignVoters.REMEDY,
+          null);
     }
   }
 

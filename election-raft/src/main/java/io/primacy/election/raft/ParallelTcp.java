@@ -134,6 +134,7 @@ public final class ParallelTcp extends TCP {
    */
   @Override
   public void retainAll(Collection<Address> members) {
+    outboxes.values().removeIf(outbox -> outbox.isIdle() && !members.contains(outbox.to));
     TcpServer server = srv;
     server.forAllConnections(
         (address, connection) -> {
@@ -364,6 +365,10 @@ public final class ParallelTcp extends TCP {
           abandon();
         }
       }
+    }
+
+    synchronized boolean isIdle() {
+      return !sending;
     }
 
     void stop() {

@@ -3,6 +3,7 @@ package io.primacy.election.raft;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.StoreStatus;
+import io.primacy.election.VoterStatus;
 import io.primacy.election.raft.Command.RequestId;
 import io.primacy.election.raft.Command.WriteResult;
 import io.primacy.election.raft.ReplicatedRecords.Authors;
@@ -159,6 +160,17 @@ final class RaftBackend implements EmbeddedBackend {
   @Override
   public CompletionStage<Optional<Set<String>>> listRecords(int limit) {
     return Listing.all(page -> read(page, ReplicatedRecords.Reading::record), limit);
+  }
+
+  @Override
+  public CompletionStage<List<VoterStatus>> voters() {
+    return calls.follow(
+        "ask the voters",
+        store.voters(),
+        voters -> voters,
+        failure -> {
+          throw failure;
+        });
   }
 
   @Override

@@ -1,26 +1,29 @@
 package io.primacy.election.raft;
 
-import java.util.Set;
-import java.util.HashSet;
-import java.util.ArrayList;
-import org.jgroups.stack.Protocol;
-import java.net.UnknownHostException;
 import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.embedded.OwnAddress;
 import io.primacy.election.spi.embedded.VoterAddress;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jgroups.Address;
 import org.jgroups.BytesMessage;
+import org.jgroups.Event;
 import org.jgroups.JChannel;
 import org.jgroups.Message;
 import org.jgroups.Receiver;
 import org.jgroups.View;
 import org.jgroups.raft.Options;
 import org.jgroups.raft.util.Utils;
+import org.jgroups.stack.IpAddress;
+import org.jgroups.stack.Protocol;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,8 +46,8 @@ final class RaftGroup {
   private static final int MAX_OBSERVATIONS = 3;
 
   private final Stack stack;
-private final AddressTracker ownAddress;
-private final ForeignVoters foreign;
+  private final AddressTracker ownAddress;
+  private final ForeignVoters foreign;
   private final String cluster;
   private final LogApplier machine;
   private final DurableLog log;
@@ -73,7 +76,8 @@ private final ForeignVoters foreign;
    * @param leaderMayHaveChanged called often, on threads of the library
    */
   RaftGroup(
-      Stack stack, AddressTracker ownAddress,
+      Stack stack,
+      AddressTracker ownAddress,
       String cluster,
       LogApplier machine,
       DurableLog log,
@@ -82,8 +86,8 @@ private final ForeignVoters foreign;
       Optional<RaftTls> tls,
       Runnable leaderMayHaveChanged) {
     this.stack = stack;
-this.ownAddress = ownAddress;
-this.foreign = new ForeignVoters(stack.self().id(), stack.names(), machine.records()::origin);
+    this.ownAddress = ownAddress;
+    this.foreign = new ForeignVoters(stack.self().id(), stack.names(), machine.records()::origin);
     this.cluster = cluster;
     this.machine = machine;
     this.log = log;
@@ -132,7 +136,8 @@ this.foreign = new ForeignVoters(stack.self().id(), stack.names(), machine.recor
 
   /* The format of a command that is sent or appended now. */
   private int format(View connected) {
-    return Formats.next(machine.records().format(), stack.names(), Formats.announced(connected.getMembers()));
+    return Formats.next(
+        machine.records().format(), stack.names(), Formats.announced(connected.getMembers()));
   }
 
   /**
@@ -156,7 +161,7 @@ this.foreign = new ForeignVoters(stack.self().id(), stack.names(), machine.recor
       joinAgain(STUCK, null, now.over());
     } else {
       now.election().tend();
-ownAddress.whenMoved(leader().isPresent(), now.over()::countDown);
+      ownAddress.whenMoved(leader().isPresent(), now.over()::countDown);
     }
   }
 
@@ -199,12 +204,15 @@ ownAddress.whenMoved(leader().isPresent(), now.over()::countDown);
       return self + " cannot serve: " + outnumbered.get();
     }
     List<String> ignored = foreign.names(connected);
-    return self + " sees " + connected
+    return self
+        + " sees "
+        + connected
         + " of "
         + stack.members()
         + " and "
         + (leader().isPresent() ? "a leader" : "no leader")
-        + (stuck ? "; " + STUCK : "") + (ignored.isEmpty() ? "" : "; the logs of " + ignored + " belong to another cluster")
+        + (stuck ? "; " + STUCK : "")
+        + (ignored.isEmpty() ? "" : "; the logs of " + ignored + " belong to another cluster")
         + (admission.isAdmitted()
             ? ""
             : "; its log is new, so its vote counts only if the logs of most voters are new");
@@ -214,7 +222,25 @@ ownAddress.whenMoved(leader().isPresent(), now.over()::countDown);
   List<String> connected() {
     JChannel channel = channel();
     View view = channel == null ? null : channel.getView();
-    return view == null ? List.of() : view.getMembers().stream().map(Utils::extractRaftId).sorted().toList();
+    return view == null
+        ? List.of()
+        : view.getMembers().stream().map(Utils::extractRaftId).sorted().toList();
+  }
+
+  /** A voter at the address where it is connected, which a cached name may not show yet. */
+  VoterAddress locate(VoterAddress voter) {
+    JChannel channel = channel();
+    View view = channel == null ? null : channel.getView();
+    if (channel == null || view == null) {
+      return voter;
+    }
+    for (Address member : view) {
+      if (voter.id().equals(Utils.extractRaftId(member))
+          && channel.down(new Event(Event.GET_PHYSICAL_ADDRESS, member)) instanceof IpAddress at) {
+        return new VoterAddress(voter.id(), at.getIpAddress().getHostAddress(), at.getPort());
+      }
+    }
+    return voter;
   }
 
   void close() {
@@ -278,7 +304,7 @@ ownAddress.whenMoved(leader().isPresent(), now.over()::countDown);
   }
 
   private Joined join(Inbox inbox) throws Exception {
-OwnAddress address = ownAddress.update();
+    OwnAddress address = ownAddress.update();
     if (!machine.isComplete()) {
       log.replayInto(machine);
       machine.markComplete();

@@ -1,9 +1,11 @@
 package io.primacy.election.raft;
 
+import io.primacy.election.VoterStatus;
 import io.primacy.election.raft.Command.RequestId;
 import io.primacy.election.raft.Command.WriteResult;
 import io.primacy.election.spi.ElectionBackend.Hint;
 import io.primacy.election.spi.Registration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -20,6 +22,9 @@ interface RecordStore {
 
   /** Registers a hint, which must not block. */
   Registration watch(String path, Hint hint);
+
+  /** The state of each voter. Completes normally within the call timeout. */
+  CompletableFuture<List<VoterStatus>> voters();
 
   /** Describes the state of the voters in a sentence. */
   String found();

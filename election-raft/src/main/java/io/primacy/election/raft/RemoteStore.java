@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import io.primacy.election.VoterStatus;
 import io.primacy.election.raft.Command.RequestId;
 import io.primacy.election.raft.Command.WriteResult;
 import io.primacy.election.raft.Wire.Frame;
@@ -11,6 +12,7 @@ import io.primacy.election.spi.ReconnectPause;
 import io.primacy.election.spi.Registration;
 import io.primacy.election.spi.TimeSource;
 import io.primacy.election.spi.Watchers;
+import io.primacy.election.spi.embedded.VoterAddress;
 import io.primacy.election.spi.embedded.VoterSettings;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -46,6 +48,9 @@ final class RemoteStore implements RecordStore {
   private final AtomicLong floor = new AtomicLong();
   private final EventLoop loop;
   private final VoterConnector connector;
+  private final BackendContext context;
+  private final VoterProbe probe;
+  private final VoterSurvey survey;
 
   private final Object lock = new Object();
   private final Map<Long, Read> reads = new LinkedHashMap<>(); // Guarded by lock.
@@ -69,6 +74,10 @@ final class RemoteStore implements RecordStore {
 
   private RemoteStore(BackendContext context, Optional<RaftTls> tls) {
     this.loop = context.environment().newLoop("raft-keep-" + context.node());
+    this.context = context;
+    this.probe = new VoterProbe(context.settings().get(VoterSettings.CLUSTER), tls, loop);
+    this.survey =
+        new VoterSurvey(context.settings().find(RaftSettings.MEMBERS).orElse(List.of()), this::ask);
     this.connector =
         new VoterConnector(
             RaftSettings.endpoints(context.settings()),
@@ -153,6 +162,39 @@ final class RemoteStore implements RecordStore {
         }
       }
     };
+  }
+
+  /*
+   * Prefers a voter's report, which takes at most half the call timeout. Without a majority, or
+   * with a voter of an earlier release, there is none, and this client asks each voter itself.
+   */
+  @Override
+  public CompletableFuture<List<VoterStatus>> voters() {
+    CompletableFuture<ReplicatedRecords.Reading> report =
+        read(context.clientOnly() ? VoterReport.FRESH : VoterReport.RECENT);
+    Registration timer = loop.schedule(tenthsOfACall(6), () -> report.cancel(false));
+    return report
+        .thenApply(reading -> reading.record().flatMap(VoterReport::decode))
+        .exceptionally(unanswered -> Optional.empty())
+        .thenCompose(
+            reported -> {
+              timer.close();
+              return reported
+                  .map(CompletableFuture::completedFuture)
+                  .orElseGet(() -> survey.result(Duration.ZERO));
+            });
+  }
+
+  private CompletableFuture<VoterStatus> ask(VoterAddress voter) {
+    ClientEndpoint at = ClientEndpoint.ofClients(voter);
+    boolean isForThisClient = RaftSettings.endpoints(context.settings()).contains(at);
+    return probe
+        .ask(voter.id(), at, floor.get(), tenthsOfACall(3))
+        .thenApply(answer -> isForThisClient ? answer : VoterSurvey.withDoubt(answer));
+  }
+
+  private Duration tenthsOfACall(int tenths) {
+    return context.callTimeout().multipliedBy(tenths).dividedBy(10);
   }
 
   @Override
@@ -265,15 +307,7 @@ final class RemoteStore implements RecordStore {
    * changes.
    */
   private void send(Wire to, long call, Read read) {
-    long from = floor.get();
-    to.send(
-        Frame.encode(
-            Frame.Kind.READ,
-            out -> {
-              out.writeLong(call);
-              out.writeUTF(read.path);
-              out.writeLong(from);
-            }));
+    to.send(Frame.read(call, read.path, floor.get()));
   }
 
   private void raiseFloor(long counter) {
@@ -326,7 +360,7 @@ final class RemoteStore implements RecordStore {
     private volatile @Nullable Wire wire;
     private volatile long lastMessageAt;
     private volatile long openSince;
-private String clusterId = ""; // The first one that served this client. Confined to the thread.
+    private String clusterId = ""; // The first one that served this client. Confined to the thread.
     private long leaseEnd; // When this node's lease ends at the latest. Confined to the thread.
     private volatile boolean greeted; // The voter refuses a client that sends PING before HELLO.
     private final Map<ClientEndpoint, String> notes =
@@ -427,13 +461,7 @@ private String clusterId = ""; // The first one that served this client. Confine
         try {
           RaftTls.connect(socket);
           RaftTls.requireVoter(socket);
-          to.send(
-              Frame.encode(
-                  Frame.Kind.HELLO,
-                  out -> {
-                    out.writeLong(Frame.MAGIC);
-                    out.writeUTF(cluster);
-                  }));
+          to.send(Frame.hello(cluster));
           greeted = true;
           listen(endpoint, to);
         } finally {
@@ -463,7 +491,13 @@ private String clusterId = ""; // The first one that served this client. Confine
         }
         VoterState state = VoterState.decode(frame);
         if (state.open() && !staysInCluster(state.clusterId())) {
-          note(endpoint, "serves another cluster (id " + state.clusterId() + ") than this process has used (id " + clusterId + "). If the voters have lost their logs, check the tokens and restart this process");
+          note(
+              endpoint,
+              "serves another cluster (id "
+                  + state.clusterId()
+                  + ") than this process has used (id "
+                  + clusterId
+                  + "). If the voters have lost their logs, check the tokens and restart this process");
           return;
         }
         if (state.open()) {

@@ -1,12 +1,12 @@
 package io.primacy.election.raft;
 
-import java.nio.ByteBuffer;
 import io.primacy.election.raft.Command.RequestId;
 import io.primacy.election.raft.Command.WriteResult;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collections;
@@ -77,7 +77,11 @@ final class ReplicatedRecords {
   }
 
   private synchronized void publishOrigin() {
-    origin = new LogOrigin(Optional.ofNullable(records.get(ClusterId.PATH)).flatMap(id -> ClusterId.decode(ByteBuffer.wrap(id.value()))), index);
+    origin =
+        new LogOrigin(
+            Optional.ofNullable(records.get(ClusterId.PATH))
+                .flatMap(id -> ClusterId.decode(ByteBuffer.wrap(id.value()))),
+            index);
   }
 
   /** The newest format that this voter reads. */
@@ -191,7 +195,7 @@ final class ReplicatedRecords {
     counter = 0;
     index = 0;
     format = Formats.UNANNOUNCED;
-publishOrigin();
+    publishOrigin();
   }
 
   /** Replaces the whole state by a snapshot. Changes nothing if the snapshot cannot be read. */
@@ -226,7 +230,7 @@ publishOrigin();
       counter = newCounter;
       index = newIndex;
       format = Math.max(newFormat, Formats.UNANNOUNCED);
-publishOrigin();
+      publishOrigin();
     }
   }
 

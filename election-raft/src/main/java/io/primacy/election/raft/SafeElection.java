@@ -9,9 +9,7 @@ import org.jgroups.Address;
 import org.jgroups.EmptyMessage;
 import org.jgroups.Message;
 import org.jgroups.View;
-import org.jgroups.protocols.raft.AppendEntriesRequest;
 import org.jgroups.protocols.raft.ELECTION2;
-import org.jgroups.protocols.raft.InstallSnapshotRequest;
 import org.jgroups.protocols.raft.RaftHeader;
 import org.jgroups.protocols.raft.election.LeaderElected;
 import org.jgroups.protocols.raft.election.VoteRequest;
@@ -31,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class SafeElection extends ELECTION2 {
 
   private static final Logger LOG = System.getLogger(SafeElection.class.getName());
-private static final int LONGEST_ROUND = 16; // As a multiple of the first round's timeout.
+  private static final int LONGEST_ROUND = 16; // As a multiple of the first round's timeout.
 
   private final SafeRaft safe;
   private final Admission admission;
@@ -202,7 +200,7 @@ private static final int LONGEST_ROUND = 16; // As a multiple of the first round
   @Override
   protected void sendVoteResponse(Address to, long term, long lastTerm, long lastIndex) {
     admission.votedIn(term);
-super.sendVoteResponse(to, admission.isAdmitted() ? term : -term, lastTerm, lastIndex);
+    super.sendVoteResponse(to, admission.isAdmitted() ? term : -term, lastTerm, lastIndex);
   }
 
   /*
@@ -235,9 +233,11 @@ super.sendVoteResponse(to, admission.isAdmitted() ? term : -term, lastTerm, last
       withoutLog = newcomersTerm == safe.currentTerm() ? newcomers.size() : 0;
     }
     if (withoutLog >= safe.majority() && getVotes().numberOfValidResponses() > withoutLog) {
-      LOG.log(Level.WARNING, "Most voters have started with empty directories, and the cluster continues with the log that"
-          + " is left. If that voter was behind, the latest tokens and job records are gone; see"
-          + " docs/operate/runbooks.md#the-store-is-lost");
+      LOG.log(
+          Level.WARNING,
+          "Most voters have started with empty directories, and the cluster continues with the log that"
+              + " is left. If that voter was behind, the latest tokens and job records are gone; see"
+              + " docs/operate/runbooks.md#the-store-is-lost");
     }
     return super.determineLeader();
   }

@@ -1,12 +1,11 @@
 package io.primacy.election.raft;
 
-import java.util.Optional;
-import java.util.ArrayList;
-import org.jgroups.protocols.raft.InstallSnapshotRequest;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jgroups.Address;
@@ -18,6 +17,7 @@ import org.jgroups.protocols.raft.AppendEntriesRequest;
 import org.jgroups.protocols.raft.AppendEntriesResponse;
 import org.jgroups.protocols.raft.AppendResult;
 import org.jgroups.protocols.raft.Follower;
+import org.jgroups.protocols.raft.InstallSnapshotRequest;
 import org.jgroups.protocols.raft.Leader;
 import org.jgroups.protocols.raft.LogEntries;
 import org.jgroups.protocols.raft.LogEntry;
@@ -56,7 +56,7 @@ final class SafeRaft extends RAFT {
   private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final LogApplier machine;
-private final DurableLog disk;
+  private final DurableLog disk;
   private final Runnable leaderMayHaveChanged;
   private final Object gate = new Object();
   private final Object views = new Object(); // Held while a new view is handled.
@@ -67,7 +67,7 @@ private final DurableLog disk;
   private final Map<Address, Stall> stalls = new HashMap<>(); // Used by the library's runner only.
   private @Nullable CommitTable stallsIn; // Used by the library's runner only.
   private volatile Optional<ClusterId> proposed = Optional.empty(); // Sent, but not appended yet.
-private volatile boolean failed;
+  private volatile boolean failed;
   private long tasks; // Used by the library's runner only.
   private volatile long task; // The number of the runner's current task; 0 if it has none.
 
@@ -99,7 +99,7 @@ private volatile boolean failed;
     this.machine = machine;
     this.leaderMayHaveChanged = leaderMayHaveChanged;
     this.log_impl = log;
-this.disk = log;
+    this.disk = log;
     this.impl = new SafeFollower(this);
     this.dynamic_view_changes = false;
     stateMachineLoaded(true);
@@ -321,7 +321,10 @@ this.disk = log;
     proposed = Optional.of(next);
     byte[] write = next.command().encode(machine.records().format());
     List<Request> all = new ArrayList<>(commands);
-    all.add(0, new DownRequest(new CompletableFuture<>(), write, 0, write.length, false, Options.create(true), false));
+    all.add(
+        0,
+        new DownRequest(
+            new CompletableFuture<>(), write, 0, write.length, false, Options.create(true), false));
     return all;
   }
 
@@ -406,7 +409,8 @@ this.disk = log;
   protected void resend(Address follower, long from, long to) {
     CommitTable table = commit_table;
     CommitTable.Entry state = table == null ? null : table.get(follower);
-    LogEntry common = state != null && state.commitIndex() == from - 1 ? log_impl.get(from - 1) : null;
+    LogEntry common =
+        state != null && state.commitIndex() == from - 1 ? log_impl.get(from - 1) : null;
     super.resend(follower, common != null && common.length() > 0 ? from - 1 : from, to);
   }
 
@@ -576,7 +580,7 @@ this.disk = log;
     }
 
     private boolean isSame(long index, LogEntry entry) {
-safe.disk.requireSameIfCommitted(index, entry);
+      safe.disk.requireSameIfCommitted(index, entry);
       return index <= comparedTo
           || (index <= safe.lastAppended() && safe.termAt(index) == entry.term());
     }

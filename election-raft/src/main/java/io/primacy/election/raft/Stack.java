@@ -3,6 +3,7 @@ package io.primacy.election.raft;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.Settings;
 import io.primacy.election.spi.ShortFile;
+import io.primacy.election.spi.embedded.OwnAddress;
 import io.primacy.election.spi.embedded.VoterAddress;
 import io.primacy.election.spi.embedded.VoterSettings;
 import java.io.ByteArrayInputStream;
@@ -52,7 +53,7 @@ record Stack(VoterAddress self, List<VoterAddress> members, Duration silence, Se
 
   /** From the bottom to the top. */
   List<Protocol> protocols(RAFT raft, BaseElection election, OwnAddress address) {
-raft.raftId(self.id()).members(names());
+    raft.raftId(self.id()).members(names());
     raft.resendInterval(RESEND_MILLIS).maxLogSize(settings.get(RaftSettings.SNAPSHOT_AFTER));
     election.voteTimeout(Math.max(200, millis(0.5)));
     Optional<String> own = settings.find(RaftSettings.CONFIG_FILE);
@@ -68,13 +69,16 @@ raft.raftId(self.id()).members(names());
 
   /** See {@link OwnAddress#find}. */
   OwnAddress ownAddress(Optional<OwnAddress> previous) throws UnknownHostException {
-    return OwnAddress.find(self, members, settings.find(VoterSettings.BIND), previous, OwnAddress.Network.SYSTEM);
+    return OwnAddress.find(
+        self, members, settings.find(VoterSettings.BIND), previous, OwnAddress.Network.SYSTEM);
   }
 
   private List<Protocol> typed(RAFT raft, BaseElection election, OwnAddress address) {
     List<Protocol> protocols = new ArrayList<>();
     protocols.add(transport(address));
-    protocols.add(new MemberDiscovery(members.stream().filter(voter -> !voter.equals(self)).toList()).setValue("async_discovery", true));
+    protocols.add(
+        new MemberDiscovery(members.stream().filter(voter -> !voter.equals(self)).toList())
+            .setValue("async_discovery", true));
     protocols.add(
         new MERGE3().setValue("min_interval", millis(0.5)).setValue("max_interval", millis(1)));
     protocols.add(new FD_ALL3().setTimeout(millis(1)).setInterval(millis(0.25)));
@@ -103,7 +107,7 @@ raft.raftId(self.id()).members(names());
     tcp.setBindPort(self.port());
     tcp.setPortRange(0);
     if (!address.listening().equals(address.advertised())) {
-tcp.setExternalAddr(address.advertised());
+      tcp.setExternalAddr(address.advertised());
     }
     tcp.setValue("sock_conn_timeout", (int) millis(0.5));
     tcp.setValue("tcp_nodelay", true);
@@ -113,8 +117,6 @@ tcp.setExternalAddr(address.advertised());
   private long millis(double share) {
     return Math.max(1, Math.round(silence.toMillis() * share));
   }
-
-  
 
   /**
    * A protocol stack from an operator's XML file. Its TCP, FRAG2, NO_DUPES, ELECTION2 and RAFT are
@@ -270,16 +272,16 @@ tcp.setExternalAddr(address.advertised());
   static final class MemberDiscovery extends TCPPING {
 
     /** Bounds the former addresses that are still tried; each restart of a pod adds one. */
-private static final int ADDRESSES_PER_VOTER = 3;
+    private static final int ADDRESSES_PER_VOTER = 3;
 
-private final List<VoterAddress> others;
+    private final List<VoterAddress> others;
     private final AtomicBoolean resolving = new AtomicBoolean();
 
     MemberDiscovery(List<VoterAddress> others) {
       setId(ClassConfigurator.getProtocolId(TCPPING.class));
       this.others = others;
-max_dynamic_hosts = ADDRESSES_PER_VOTER * (others.size() + 1);
-initial_hosts_set_programmatically = true; // Even if no name resolves yet.
+      max_dynamic_hosts = ADDRESSES_PER_VOTER * (others.size() + 1);
+      initial_hosts_set_programmatically = true; // Even if no name resolves yet.
       setInitialHosts2(resolve());
       setPortRange(0);
     }
@@ -312,23 +314,6 @@ initial_hosts_set_programmatically = true; // Even if no name resolves yet.
         }
       }
       return found;
-    }
-  }
-
-  /**
-   * Refuses a second process with the same id. The library also refuses the first process when it
-   * repeats its request because the answer was late; this class does not.
-   */
-  static final class NoDuplicates extends NO_DUPES {
-
-    @Override
-    protected boolean handleGmsHeader(GMS.GmsHeader header, Address sender) {
-      boolean join =
-          header.getType() == GMS.GmsHeader.JOIN_REQ
-              || header.getType() == GMS.GmsHeader.JOIN_REQ_WITH_STATE_TRANSFER;
-      View now = view;
-      return (join && (now == null || now.containsMember(header.getMember())))
-          || super.handleGmsHeader(header, sender);
     }
   }
 }

@@ -1,6 +1,6 @@
 package io.primacy.election.raft;
 
-import java.net.UnknownHostException;
+import io.primacy.election.VoterStatus;
 import io.primacy.election.raft.Command.RequestId;
 import io.primacy.election.raft.Command.WriteResult;
 import io.primacy.election.raft.PendingWrites.Barriers;
@@ -19,7 +19,7 @@ import io.primacy.election.spi.embedded.VoterSettings;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
   private static final Duration WARNING_INTERVAL = Duration.ofHours(1);
 
   private final String node;
-private final Duration silence;
+  private final Duration silence;
   private final long storageLimit;
   private final TimeSource time;
   private final EventLoop loop;
@@ -65,7 +65,8 @@ private final Duration silence;
   // the records.
   private final ConnectionGuard guard;
   private final ClientListener clients;
-private final AddressTracker address;
+  private final AddressTracker address;
+  private final VoterSurvey survey;
 
   private final Object lock = new Object();
   private final List<Consumer<Boolean>> openListeners = new ArrayList<>(); // Guarded by lock.
@@ -83,11 +84,11 @@ private final AddressTracker address;
     Settings settings = context.settings();
     this.silence = RaftSettings.failureTimeout(settings, context.lease());
     this.node = context.node();
-this.storageLimit = settings.get(RaftSettings.STORAGE_LIMIT);
+    this.storageLimit = settings.get(RaftSettings.STORAGE_LIMIT);
     this.time = context.environment().time();
     this.directory = directory;
     Stack stack = new Stack(self, settings.get(RaftSettings.MEMBERS), silence, settings);
-    
+
     settings.find(RaftSettings.CONFIG_FILE).ifPresent(StackFile::read);
     this.records = new ReplicatedRecords(newest);
     this.reads = new PendingReads(records);
@@ -102,11 +103,17 @@ this.storageLimit = settings.get(RaftSettings.STORAGE_LIMIT);
     this.guard =
         new ConnectionGuard(
             stack.members(), tls, settings.get(RaftSettings.HANDSHAKE_TIMEOUT), loop);
-    this.clients = new ClientListener(ClientEndpoint.ofClients(self).port(), settings.get(VoterSettings.CLUSTER), this, guard);
+    this.clients =
+        new ClientListener(
+            ClientEndpoint.ofClients(self).port(),
+            settings.get(VoterSettings.CLUSTER),
+            this,
+            guard);
     this.address = new AddressTracker(stack, tls.isPresent(), clients::listenAt);
     this.group =
         new RaftGroup(
-            stack, address,
+            stack,
+            address,
             settings.get(VoterSettings.CLUSTER),
             machine,
             log,
@@ -117,7 +124,13 @@ this.storageLimit = settings.get(RaftSettings.STORAGE_LIMIT);
     this.barriers = new Barriers(context.environment().nonce(), group::submit, sending);
     this.writes = new PendingWrites(group::submit, sending, barriers);
     log.whenFailed(group::fail);
-    }
+    VoterProbe probe = new VoterProbe(settings.get(VoterSettings.CLUSTER), tls, loop);
+    Duration limit = context.callTimeout().dividedBy(2);
+    this.survey =
+        new VoterSurvey(
+            stack.members(),
+            voter -> voter.equals(self) ? ownStatus(self) : ask(voter, probe, limit));
+  }
 
   /* Reports a wrong address or a port in use at once, unless the name has yet to appear. */
   private void listen() {
@@ -157,7 +170,7 @@ this.storageLimit = settings.get(RaftSettings.STORAGE_LIMIT);
     try {
       Voter voter = new Voter(context, self, directory, tls, newest);
       voter.listen();
-voter.group.start();
+      voter.group.start();
       voter.loop.execute(voter::tend);
       return voter;
     } catch (BackendException e) {
@@ -181,7 +194,42 @@ voter.group.start();
           new ReplicatedRecords.Reading(
               Optional.of(StorageUsage.record(storageUsed())), records.counter()));
     }
+    if (path.equals(VoterReport.FRESH) || path.equals(VoterReport.RECENT)) {
+      return survey
+          .result(path.equals(VoterReport.FRESH) ? Duration.ZERO : silence)
+          .thenApply(
+              voters ->
+                  new ReplicatedRecords.Reading(
+                      Optional.of(VoterReport.encode(voters)), records.counter()));
+    }
     return reads.read(path, floor);
+  }
+
+  @Override
+  public CompletableFuture<List<VoterStatus>> voters() {
+    return survey.result(Duration.ZERO);
+  }
+
+  private CompletableFuture<VoterStatus> ownStatus(VoterAddress self) {
+    return CompletableFuture.completedFuture(
+        isOpen()
+            ? new VoterStatus(self.id(), Optional.of(node), VoterStatus.State.UP_TO_DATE, "")
+            : new VoterStatus(self.id(), Optional.of(node), VoterStatus.State.NOT_READY, state()));
+  }
+
+  /* The versions and the view of this voter say something about others only while it serves. */
+  private CompletableFuture<VoterStatus> ask(VoterAddress voter, VoterProbe probe, Duration limit) {
+    return probe
+        .ask(
+            voter.id(),
+            ClientEndpoint.ofClients(group.locate(voter)),
+            isOpen() ? counter() : 0,
+            limit)
+        .thenApply(
+            answer ->
+                isOpen()
+                    ? VoterSurvey.withView(answer, group.connected().contains(voter.id()))
+                    : answer);
   }
 
   @Override
@@ -379,7 +427,7 @@ voter.group.start();
    * elected. The admission must be on disk before the replica serves reads.
    */
   private boolean isAdmitted() {
-records.origin().id().filter(admission::isFounderOf).ifPresent(Voter::warnOfFounding);
+    records.origin().id().filter(admission::isFounderOf).ifPresent(Voter::warnOfFounding);
     try {
       admission.admit();
       return true;
@@ -390,9 +438,13 @@ records.origin().id().filter(admission::isFounderOf).ifPresent(Voter::warnOfFoun
   }
 
   private static void warnOfFounding(ClusterId id) {
-    LOG.log(Level.WARNING, "Voters with empty directories have founded a new cluster (id " + id + "). This is normal at the very first start. Otherwise all earlier tokens and job records"
-        + " are gone: put election.raft.log-dir on a persistent disk, and see"
-        + " docs/operate/runbooks.md#the-store-is-lost");
+    LOG.log(
+        Level.WARNING,
+        "Voters with empty directories have founded a new cluster (id "
+            + id
+            + "). This is normal at the very first start. Otherwise all earlier tokens and job records"
+            + " are gone: put election.raft.log-dir on a persistent disk, and see"
+            + " docs/operate/runbooks.md#the-store-is-lost");
   }
 
   private boolean setOpen(boolean now) {

@@ -158,8 +158,7 @@ final class Wire {
       /** Voter: why it refuses the client. */
       REFUSED('x'),
       /**
-       * Voter: whether it answers reads, and if not, its state. Answers HELLO and PING, and is also
-       * sent after each change.
+       * Voter: its {@link VoterState}. Answers HELLO and PING, and is also sent after each change.
        */
       STATE('s'),
       /** Client. */
@@ -232,6 +231,25 @@ final class Wire {
         throw new UncheckedIOException(e);
       }
       return bytes.toByteArray();
+    }
+
+    static byte[] hello(String cluster) {
+      return encode(
+          Kind.HELLO,
+          out -> {
+            out.writeLong(MAGIC);
+            out.writeUTF(cluster);
+          });
+    }
+
+    static byte[] read(long call, String path, long floor) {
+      return encode(
+          Kind.READ,
+          out -> {
+            out.writeLong(call);
+            out.writeUTF(path);
+            out.writeLong(floor);
+          });
     }
 
     static void send(DataOutputStream out, byte[] frame) throws IOException {

@@ -55,7 +55,8 @@ final class BadInputTest extends RefusedVoters<TestVoters> {
       voters.startAll();
       voters.awaitLeader();
 
-      assertEquals(TestVoters.FIRST_VERSION, TestVoters.commit(voters.voter("n1"), "x", 0, "first"));
+      assertEquals(
+          TestVoters.FIRST_VERSION, TestVoters.commit(voters.voter("n1"), "x", 0, "first"));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import io.primacy.testing.NeedsLinux;
 import io.primacy.voters.ChangingAddresses;
 import io.primacy.voters.VoterProcesses;
 import java.io.IOException;
@@ -7,6 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 
 @Tag("service")
+@NeedsLinux("uses loopback addresses other than 127.0.0.1")
 final class ChangingAddressesTest extends ChangingAddresses {
 
   @Override

@@ -5,11 +5,9 @@ import static io.primacy.voters.LocalVoters.commit;
 import static io.primacy.voters.LocalVoters.readAtLast;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.function.Predicate;
-import org.jgroups.JChannel;
-import io.primacy.election.spi.embedded.VoterAddress;
 import io.primacy.election.raft.Command.RequestId;
 import io.primacy.election.spi.ElectionBackend;
+import io.primacy.election.spi.embedded.VoterAddress;
 import io.primacy.testing.LogCapture;
 import io.primacy.voters.ReturningVoters;
 import java.io.IOException;
@@ -18,7 +16,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.logging.Level;
+import org.jgroups.JChannel;
 import org.jgroups.protocols.raft.LogEntries;
 import org.jgroups.protocols.raft.LogEntry;
 import org.junit.jupiter.api.Tag;
@@ -195,15 +195,22 @@ final class ReturningVotersTest extends ReturningVoters<TestVoters> {
   }
 
   /* Like an earlier release, it does not say which cluster its log belongs to. */
-  private static void runN1WithoutFilter(TestVoters voters, Predicate<ReplicatedRecords> until) throws Exception {
+  private static void runN1WithoutFilter(TestVoters voters, Predicate<ReplicatedRecords> until)
+      throws Exception {
     DurableLog log = DurableLog.open(logOf(voters, "n1"), Formats.NEWEST);
-    LogApplier machine = new LogApplier(new ReplicatedRecords(Formats.NEWEST), new SingleVoterTest.Silent());
+    LogApplier machine =
+        new LogApplier(new ReplicatedRecords(Formats.NEWEST), new SingleVoterTest.Silent());
     log.replayInto(machine);
     SafeRaft raft = new SafeRaft(machine, log, () -> {});
-    SafeElection election = new SafeElection(raft, Admission.in(logOf(voters, "n1")), TestVoters.LEASE);
-    List<VoterAddress> members = voters.ids().stream().map(id -> new VoterAddress(id, "127.0.0.1", voters.port(id))).toList();
+    SafeElection election =
+        new SafeElection(raft, Admission.in(logOf(voters, "n1")), TestVoters.LEASE);
+    List<VoterAddress> members =
+        voters.ids().stream()
+            .map(id -> new VoterAddress(id, "127.0.0.1", voters.port(id)))
+            .toList();
     await("n1 has left").until(() -> voters.channel("n2").getView().size() == 2);
-    try (JChannel channel = new JChannel(StockVoters.protocols(members.get(0), members, raft, election))) {
+    try (JChannel channel =
+        new JChannel(StockVoters.protocols(members.get(0), members, raft, election))) {
       channel.connect("primacy/2");
       await().until(machine::records, until);
     } finally {

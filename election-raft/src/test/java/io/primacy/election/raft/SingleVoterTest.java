@@ -376,8 +376,7 @@ final class SingleVoterTest {
             new VoterAddress("a", "127.0.0.1", ports.get(0)),
             new VoterAddress("b", "127.0.0.1", ports.get(1)),
             new VoterAddress("c", "127.0.0.1", ports.get(2)));
-    JChannel channel =
-        new JChannel(StockVoters.protocols(peers.get(0), peers, raft, election));
+    JChannel channel = new JChannel(StockVoters.protocols(peers.get(0), peers, raft, election));
     channel.connect("alone");
     return channel;
   }

@@ -57,7 +57,8 @@ final class StackFileTest {
       }
       voters.awaitLeader();
 
-      assertEquals(TestVoters.FIRST_VERSION, TestVoters.commit(voters.voter("n1"), "x", 0, "first"));
+      assertEquals(
+          TestVoters.FIRST_VERSION, TestVoters.commit(voters.voter("n1"), "x", 0, "first"));
       // Whatever its bundler, it does not wait for a machine that lost power.
       TP transport = voters.channel("n1").getProtocolStack().getTransport();
       assertInstanceOf(ParallelTcp.class, transport);

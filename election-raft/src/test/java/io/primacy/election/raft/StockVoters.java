@@ -2,8 +2,6 @@ package io.primacy.election.raft;
 
 import static io.primacy.testing.Await.await;
 
-import java.util.Optional;
-import org.jgroups.protocols.raft.election.BaseElection;
 import io.primacy.election.spi.Settings;
 import io.primacy.election.spi.embedded.VoterAddress;
 import io.primacy.election.tck.wire.FreePorts;
@@ -19,6 +17,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -30,6 +29,7 @@ import org.jgroups.View;
 import org.jgroups.protocols.VERIFY_SUSPECT2;
 import org.jgroups.protocols.raft.ELECTION2;
 import org.jgroups.protocols.raft.RAFT;
+import org.jgroups.protocols.raft.election.BaseElection;
 import org.jgroups.raft.StateMachine;
 import org.jgroups.raft.util.Utils;
 import org.jgroups.stack.Protocol;
@@ -70,10 +70,12 @@ final class StockVoters implements AutoCloseable {
     public void writeContentTo(DataOutput out) {}
   }
 
-  static List<Protocol> protocols(VoterAddress self, List<VoterAddress> members, RAFT raft, BaseElection election) throws IOException {
+  static List<Protocol> protocols(
+      VoterAddress self, List<VoterAddress> members, RAFT raft, BaseElection election)
+      throws IOException {
     Settings none = Settings.check("election.raft.", RaftSettings.ALL, Map.of(), new ArrayList<>());
     Stack stack = new Stack(self, members, SILENCE, none);
-return stack.protocols(raft, election, stack.ownAddress(Optional.empty()));
+    return stack.protocols(raft, election, stack.ownAddress(Optional.empty()));
   }
 
   void startAll() throws Exception {
@@ -89,8 +91,7 @@ return stack.protocols(raft, election, stack.ownAddress(Optional.empty()));
     raft.logUseFsync(true);
     raft.stateMachine(journal);
     JChannel channel =
-        new JChannel(
-            protocols(peers.get(id), List.copyOf(peers.values()), raft, new ELECTION2()));
+        new JChannel(protocols(peers.get(id), List.copyOf(peers.values()), raft, new ELECTION2()));
     channel.name(id);
     channel.connect("stock");
     channels.put(id, channel);

@@ -67,10 +67,13 @@ final class TlsTest {
     certificates.selfSigned("voter", "CN=n1,OU=primacy-voter");
     certificates.trustStore("trusted", "voter");
     try (TestVoters voters = votersWith("voter")) {
-      assertEquals(TestVoters.FIRST_VERSION, TestVoters.commit(voters.voter("n1"), "x", 0, "first"));
+      assertEquals(
+          TestVoters.FIRST_VERSION, TestVoters.commit(voters.voter("n1"), "x", 0, "first"));
 
       try (ElectionBackend client = client(voters, "voter")) {
-        assertEquals(TestVoters.FIRST_VERSION + 1, TestVoters.commit(client, "x", TestVoters.FIRST_VERSION, "second"));
+        assertEquals(
+            TestVoters.FIRST_VERSION + 1,
+            TestVoters.commit(client, "x", TestVoters.FIRST_VERSION, "second"));
       }
       try (ElectionBackend plain =
           TestVoters.open("plain", Map.of("members", voters.members()), Duration.ofMillis(700))) {
@@ -136,7 +139,8 @@ final class TlsTest {
         assertEquals(TestVoters.FIRST_VERSION, TestVoters.readAtLast(reader, "x").version());
         WriteOutcome.Unknown refused =
             assertInstanceOf(
-                WriteOutcome.Unknown.class, TestVoters.write(reader, "x", TestVoters.FIRST_VERSION, "by the reader"));
+                WriteOutcome.Unknown.class,
+                TestVoters.write(reader, "x", TestVoters.FIRST_VERSION, "by the reader"));
         String reason = String.valueOf(refused.cause().getMessage());
         assertThat(reason).endsWith("Use one with OU=primacy-writer.");
         awaitLog(log, "Refused a write from 127.0.0.1");
@@ -147,7 +151,9 @@ final class TlsTest {
         awaitLog(log, "primacy-king");
       }
       requireNoVoter(voters.port("n1"), "writer", log);
-      assertEquals(TestVoters.FIRST_VERSION, TestVoters.read(voters.voter("n2"), "x").map(StoredRecord::version).get());
+      assertEquals(
+          TestVoters.FIRST_VERSION,
+          TestVoters.read(voters.voter("n2"), "x").map(StoredRecord::version).get());
     }
   }
 

@@ -1,6 +1,5 @@
-package io.primacy.election.raft;
+package io.primacy.election.spi.embedded;
 
-import io.primacy.election.spi.embedded.VoterAddress;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.DatagramSocket;
@@ -17,11 +16,12 @@ import java.util.Optional;
  * @param listening the address that it binds its ports to
  * @param advertised the address at which it tells the other voters to reach it
  */
-record OwnAddress(InetAddress listening, InetAddress advertised) {
+public record OwnAddress(InetAddress listening, InetAddress advertised) {
 
   /** Looks up names and routes. Can block. */
-  interface Network {
+  public interface Network {
 
+    /** The resolver and the routes of this machine. */
     Network SYSTEM = new SystemNetwork();
 
     /** Empty if the name does not resolve at the moment. */
@@ -41,7 +41,7 @@ record OwnAddress(InetAddress listening, InetAddress advertised) {
    * @param previous is kept while a name does not resolve, or still includes it
    * @throws UnknownHostException if a name does not lead to this machine, which may be temporary
    */
-  static OwnAddress find(
+  public static OwnAddress find(
       VoterAddress self,
       List<VoterAddress> members,
       Optional<String> bind,
@@ -71,13 +71,13 @@ record OwnAddress(InetAddress listening, InetAddress advertised) {
               + listening.getHostAddress()
               + ", which is not an address of this machine. If another machine has replaced this"
               + " one, stop this voter for good. Otherwise wait for DNS, or correct"
-              + " election.raft.members or bind");
+              + " the setting members or bind");
     }
     return new OwnAddress(listening, advertised);
   }
 
   /** False for IP addresses and localhost, whose meaning never changes. */
-  static boolean isMachineName(String host) {
+  public static boolean isMachineName(String host) {
     return !host.contains(":") && !host.matches("[\\d.]+") && !host.equalsIgnoreCase("localhost");
   }
 
@@ -92,7 +92,7 @@ record OwnAddress(InetAddress listening, InetAddress advertised) {
                 new UnknownHostException(
                     "its name "
                         + host
-                        + " has no address. Wait for DNS, or correct election.raft.members or"
+                        + " has no address. Wait for DNS, or correct the setting members or"
                         + " bind. On Kubernetes, the headless Service needs"
                         + " publishNotReadyAddresses: true"));
   }

@@ -1,0 +1,73 @@
+package io.primacy.election.raft;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jgroups.Address;
+import org.jgroups.Event;
+import org.jgroups.View;
+import org.jgroups.protocols.pbcast.GMS;
+import org.jgroups.protocols.raft.NO_DUPES;
+import org.jgroups.raft.util.Utils;
+import org.jgroups.util.ExtendedUUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Refuses a second process with the same id. The library also refuses the first process when it
+ * repeats its request because the answer was late; this class does not.
+ */
+final class NoDuplicates extends NO_DUPES {
+
+  private static final Logger LOG = System.getLogger(NoDuplicates.class.getName());
+
+  private volatile @Nullable Address reported;
+
+  /*
+   * A second process that started while it was cut off arrives by a merge, not by a join. Both
+   * would then leave, and a replaced voter could take the place of its successor. Larger groups
+   * still merge, because they may each have a leader.
+   */
+  @Override
+  public @Nullable Object up(Event event) {
+    if (event.getType() != Event.MERGE) {
+      return super.up(event);
+    }
+    Map<Address, View> views = new HashMap<>(event.<Map<Address, View>>getArg());
+    List<View> groups = views.values().stream().filter(group -> group.size() > 1).toList();
+    for (View alone : List.copyOf(views.values())) {
+      if (alone.size() == 1
+          && alone.getCoord() instanceof ExtendedUUID process
+          && groups.stream()
+              .anyMatch(group -> !group.containsMember(process) && contains(group, process))) {
+        views.remove(process);
+        report(process);
+      }
+    }
+    return views.size() < 2 ? null : super.up(new Event(Event.MERGE, views));
+  }
+
+  private void report(Address second) {
+    if (!second.equals(reported)) {
+      reported = second;
+      LOG.log(
+          Level.WARNING,
+          "The process at "
+              + getTransport().getPhysicalAddressFromCache(second)
+              + " cannot join, because another process is "
+              + Utils.extractRaftId(second)
+              + " already. If it is a voter that was replaced, stop it for good");
+    }
+  }
+
+  @Override
+  protected boolean handleGmsHeader(GMS.GmsHeader header, Address sender) {
+    boolean join =
+        header.getType() == GMS.GmsHeader.JOIN_REQ
+            || header.getType() == GMS.GmsHeader.JOIN_REQ_WITH_STATE_TRANSFER;
+    View now = view;
+    return (join && (now == null || now.containsMember(header.getMember())))
+        || super.handleGmsHeader(header, sender);
+  }
+}

@@ -1,0 +1,91 @@
+package io.primacy.election.raft;
+
+import io.primacy.election.VoterStatus;
+import io.primacy.election.VoterStatus.State;
+import io.primacy.election.raft.Wire.Frame;
+import io.primacy.election.spi.EventLoop;
+import io.primacy.election.spi.Registration;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jgroups.util.Util;
+
+/**
+ * Finds out a voter's state by connecting as a client and reading, which works with all releases.
+ *
+ * @param loop ends a probe at its time limit
+ */
+record VoterProbe(String cluster, Optional<RaftTls> tls, EventLoop loop) {
+
+  private static final String ANY_RECORD = "primacy/voters.probe/none";
+
+  /**
+   * Asks a voter on a thread of its own. Always completes normally within the limit.
+   *
+   * @param floor the version that the voter must reach to count as up to date
+   */
+  CompletableFuture<VoterStatus> ask(String voter, ClientEndpoint at, long floor, Duration limit) {
+    AtomicReference<VoterStatus> soFar =
+        new AtomicReference<>(
+            new VoterStatus(
+                voter,
+                State.UNREACHABLE,
+                "no answer from " + at + " within " + limit.toMillis() + " ms"));
+    CompletableFuture<VoterStatus> result = new CompletableFuture<>();
+    Registration timer = loop.schedule(limit, () -> result.complete(soFar.get()));
+    result.thenRun(timer::close);
+    int millis = (int) Math.max(1, limit.toMillis());
+    Runnable probe =
+        () -> {
+          try (Socket connection = at.connect(millis)) {
+            connection.setSoTimeout(2 * millis); // In case the loop is closed.
+            connection.setTcpNoDelay(true);
+            result.thenRun(() -> Util.close(connection));
+            result.complete(converse(voter, connection, floor, soFar::set));
+          } catch (IOException e) {
+            result.complete(
+                new VoterStatus(voter, State.UNREACHABLE, at + ": " + RaftTls.reason(e)));
+          }
+        };
+    try {
+      RaftThreads.daemon("raft-probe-" + voter, probe).start();
+    } catch (OutOfMemoryError e) {
+      result.complete(new VoterStatus(voter, State.UNKNOWN, "no thread can be created to ask it"));
+    }
+    return result;
+  }
+
+  private VoterStatus converse(
+      String voter, Socket connection, long floor, Consumer<VoterStatus> soFar) throws IOException {
+    Socket socket = tls.isPresent() ? tls.get().over(connection) : connection;
+    RaftTls.connect(socket);
+    RaftTls.requireVoter(socket);
+    DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
+    Frame.send(out, Frame.hello(cluster));
+    Frame.send(out, Frame.read(1, ANY_RECORD, floor));
+    out.flush();
+    DataInputStream in = new DataInputStream(socket.getInputStream());
+    Optional<String> node = Optional.empty();
+    Frame frame = Frame.receive(in);
+    for (; frame.kind() == Frame.Kind.STATE; frame = Frame.receive(in)) {
+      VoterState state = VoterState.decode(frame);
+      node = Optional.of(state.node()).filter(name -> !name.isEmpty());
+      if (!state.open()) {
+        return new VoterStatus(voter, node, State.NOT_READY, state.detail());
+      }
+      soFar.accept(new VoterStatus(voter, node, State.NOT_READY, "it is catching up"));
+    }
+    return switch (frame.kind()) {
+      case READING -> new VoterStatus(voter, node, State.UP_TO_DATE, "");
+      case REFUSED -> throw new IOException(frame.content().readUTF());
+      default -> throw new IOException("it answered a read with " + frame.kind());
+    };
+  }
+}

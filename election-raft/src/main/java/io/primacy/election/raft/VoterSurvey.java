@@ -1,0 +1,67 @@
+package io.primacy.election.raft;
+
+import io.primacy.election.VoterStatus;
+import io.primacy.election.VoterStatus.State;
+import io.primacy.election.spi.embedded.VoterAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Asks all voters for their state. Callers share a survey that is under way. Thread-safe. */
+final class VoterSurvey {
+
+  private final List<VoterAddress> members;
+  private final Function<VoterAddress, CompletableFuture<VoterStatus>> ask;
+  private @Nullable CompletableFuture<List<VoterStatus>> last; // Guarded by this.
+  private long lastBegan; // Guarded by this.
+
+  /**
+   * @param ask must not block, and must complete within a time limit
+   */
+  VoterSurvey(
+      List<VoterAddress> members, Function<VoterAddress, CompletableFuture<VoterStatus>> ask) {
+    this.members = members;
+    this.ask = ask;
+  }
+
+  /**
+   * @param maxAge how long ago a finished survey may have begun
+   */
+  synchronized CompletableFuture<List<VoterStatus>> result(Duration maxAge) {
+    long now = System.nanoTime();
+    if (last == null || (last.isDone() && now - lastBegan >= maxAge.toNanos())) {
+      List<CompletableFuture<VoterStatus>> answers = members.stream().map(ask).toList();
+      lastBegan = now;
+      last =
+          CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+              .thenApply(done -> answers.stream().map(CompletableFuture::join).toList());
+    }
+    return last.copy();
+  }
+
+  /**
+   * Corrects a voter's answer by the view of one that serves. An isolated voter answers reads for a
+   * moment, and a firewall may close only the port for clients.
+   */
+  static VoterStatus withView(VoterStatus answer, boolean isInView) {
+    if (answer.state() == State.UP_TO_DATE && !isInView) {
+      return new VoterStatus(
+          answer.name(), answer.node(), State.NOT_READY, "it is cut off from the other voters");
+    }
+    return isInView ? withDoubt(answer) : answer;
+  }
+
+  /** For a voter that may be working although its port for clients cannot be reached from here. */
+  static VoterStatus withDoubt(VoterStatus answer) {
+    return answer.state() == State.UNREACHABLE
+        ? new VoterStatus(
+            answer.name(),
+            Optional.empty(),
+            State.UNKNOWN,
+            "its port for clients cannot be reached (" + answer.detail() + ")")
+        : answer;
+  }
+}
