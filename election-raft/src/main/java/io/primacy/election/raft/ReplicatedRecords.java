@@ -267,6 +267,9 @@ final class ReplicatedRecords {
   }
 
   private static long size(String path, byte[] value) {
+    if (path.equals(ClusterId.PATH)) {
+      return 0; // The storage limit is for the records of users.
+    }
     return (long) path.length() + Math.max(SMALLEST_SIZE, value.length);
   }
 
