@@ -802,7 +802,8 @@
             <includes>
               <include>src/main/java/**/*.java</include>
               <include>src/test/java/**/*.java</include>
-              <!-- Not a module, because users copy it with its POM. -->
+              <!-- These do not inherit from this POM, because users copy them. -->
+              <include>examples/hot-cold/src/**/*.java</include>
               <include>examples/spring-boot/src/**/*.java</include>
             </includes>
             <googleJavaFormat>
