@@ -14,6 +14,13 @@ import java.util.function.IntConsumer;
  * Administrative operations on the elections in a namespace. See {@link Elections#operations}. They
  * work in any process that can reach the store; it need not be a candidate.
  *
+ * <pre>{@code
+ * elections
+ *     .operations()
+ *     .handOver("ledger", "n2", new Actor("alice", "patching n1"))
+ *     .thenAccept(System.out::println);
+ * }</pre>
+ *
  * <p>All methods can be called from all threads and none waits. Stages complete on a thread for
  * user code. They fail with {@link ElectionException} if the store does not confirm within {@value
  * #CALL_TIMEOUTS_PER_CHANGE} call timeouts or the elections are closed, and with {@link

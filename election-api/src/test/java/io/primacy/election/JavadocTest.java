@@ -29,6 +29,7 @@ class JavadocTest {
           "LeaderElection",
           "Leadership",
           "Locks",
+          "Operations",
           "Shards");
 
   /* What the examples assume that the application has. */
