@@ -9,6 +9,9 @@ interface ManagedServer {
   /** Where clients reach it. A restart does not change this. */
   InetSocketAddress address();
 
+  /** Where the server itself must listen for that, as {@code host:port}. */
+  String listenAddress();
+
   /** Starts it with the data that it had, without waiting until it is ready. */
   void start() throws Exception;
 

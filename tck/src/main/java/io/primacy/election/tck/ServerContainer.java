@@ -97,6 +97,11 @@ final class ServerContainer implements ManagedServer {
   }
 
   @Override
+  public String listenAddress() {
+    return "0.0.0.0:" + clientPort.getPort();
+  }
+
+  @Override
   public InetSocketAddress address() {
     return new InetSocketAddress(engine.get().host(), hostPort);
   }

@@ -132,7 +132,9 @@ final class ServerGroup<S> {
           }
         }
         if (isLate) {
-          String problem = "is not ready after " + START_LIMIT.toSeconds() + " s";
+          String problem =
+              "is not ready after %d s: check that it listens on %s"
+                  .formatted(START_LIMIT.toSeconds(), managed.apply(server).listenAddress());
           throw new IllegalStateException(managed.apply(server).log().explain(problem));
         }
         TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);

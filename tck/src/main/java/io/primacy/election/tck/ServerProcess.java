@@ -50,6 +50,11 @@ final class ServerProcess implements ManagedServer {
   }
 
   @Override
+  public String listenAddress() {
+    return "127.0.0.1:" + port(CLIENTS);
+  }
+
+  @Override
   public InetSocketAddress address() {
     return new InetSocketAddress(InetAddress.getLoopbackAddress(), port(CLIENTS));
   }
