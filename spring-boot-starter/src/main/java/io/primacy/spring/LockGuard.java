@@ -2,12 +2,13 @@ package io.primacy.spring;
 
 import io.primacy.election.HeldLock;
 import io.primacy.fence.jdbc.LockEntry;
-import io.primacy.fence.jdbc.LockFence;
 import io.primacy.fence.jdbc.StaleTokenException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.PessimisticLockingFailureException;
@@ -38,11 +39,11 @@ public final class LockGuard {
   private static final Logger LOG = System.getLogger(LockGuard.class.getName());
 
   private final FencedDatabase database;
-  private final LockFence fence;
+  private final @Nullable LockEntries entries; // Null if the database has no fence.
 
   LockGuard(FencedDatabase database) {
     this.database = database;
-    this.fence = LockFence.of(database.source()).withDurability(database.durability());
+    this.entries = database.hasFence() ? new LockEntries(database) : null;
   }
 
   /**
@@ -50,7 +51,8 @@ public final class LockGuard {
    * its own, or it cannot commit. Call this before the transaction reads what the lock protects. A
    * transaction with {@code REQUIRES_NEW} needs a call of its own.
    *
-   * <p>After a node has started or lost a lock, this briefly needs a second connection of the pool.
+   * <p>After a node has started or lost a lock, this briefly needs a second connection. It is
+   * opened outside the pool if the pool's URL and credentials lead to the same fence table.
    *
    * @throws PessimisticLockingFailureException if the lock has ended, or its holder has been shut
    *     out. The commit can throw it, too. The transaction cannot commit after any exception of
@@ -65,28 +67,52 @@ public final class LockGuard {
           "LockGuard.guard needs a transaction of the default transaction manager. Call it inside"
               + " @Transactional or a TransactionTemplate.");
     }
-    Guard guard = new Guard(holder.getConnection());
+    Guard guard = new Guard(holder.getConnection(), lock);
     TransactionSynchronizationManager.registerSynchronization(guard);
-    FenceScope.outside(() -> guard.begin(lock));
+    TransactionEnd.ofThread().then(status -> FenceScope.outside(() -> guard.end(status)));
+    FenceScope.outside(guard::begin);
   }
 
   private final class Guard implements TransactionSynchronization {
 
     private final Connection connection;
+    private final HeldLock lock;
     private LockEntry.@Nullable Transaction transaction;
     private boolean isGuarded;
+    private boolean isUnguardedReader;
+    private boolean isCommitting;
 
-    Guard(Connection connection) {
+    Guard(Connection connection, HeldLock lock) {
       this.connection = connection;
+      this.lock = lock;
     }
 
-    void begin(HeldLock lock) {
-      if (database.hasFence()) {
-        translated(() -> transaction = fence.enter(lock).guard(connection));
+    void begin() {
+      if (entries != null) {
+        translated(() -> guardWith(entries.enter(lock, connection)));
       } else if (!lock.isHeld()) {
         throw new PessimisticLockingFailureException("The " + lock + " was released or lost.");
       }
       isGuarded = true;
+    }
+
+    private void guardWith(LockEntry entry) throws SQLException, StaleTokenException {
+      isUnguardedReader = isReadOnlyInPostgres();
+      if (!isUnguardedReader) {
+        transaction = entry.guard(connection);
+      }
+    }
+
+    /* Such a transaction cannot lock the fence's row, but it cannot write either. */
+    private boolean isReadOnlyInPostgres() throws SQLException {
+      if (!TransactionSynchronizationManager.isCurrentTransactionReadOnly()
+          || !"PostgreSQL".equals(connection.getMetaData().getDatabaseProductName())) {
+        return false;
+      }
+      try (Statement statement = connection.createStatement();
+          ResultSet rows = statement.executeQuery("show transaction_read_only")) {
+        return rows.next() && rows.getString(1).equals("on");
+      }
     }
 
     @Override
@@ -95,30 +121,46 @@ public final class LockGuard {
         throw new PessimisticLockingFailureException(
             "This transaction cannot commit, because LockGuard.guard has failed in it.");
       }
+      if (isUnguardedReader
+          && lock.ended().toCompletableFuture().getNow(null) == HeldLock.End.LOST) {
+        throw new PessimisticLockingFailureException("The " + lock + " was lost.");
+      }
       if (transaction != null) {
         translated(transaction::check);
       }
+      isCommitting = true;
     }
 
-    /* Spring also reports a rollback if JPA has lost the connection during the commit. */
-    @Override
-    public void afterCompletion(int status) {
+    /*
+     * After a failed commit, the status proves nothing: Spring reports an unknown one for a failed
+     * validation, and a rollback if JPA has lost the connection.
+     */
+    void end(int status) {
       if (transaction == null) {
         return;
       }
-      if (status == STATUS_COMMITTED) {
+      if (status == STATUS_COMMITTED && commitRest()) {
         transaction.committed();
-      } else if (status == STATUS_UNKNOWN) {
-        abort(); // Or a driver that has reconnected would confirm a rollback.
+      } else if (isCommitting || status != STATUS_ROLLED_BACK) {
+        transaction.inDoubt();
       }
       transaction.close();
     }
 
-    private void abort() {
+    /*
+     * Work in another transaction's callbacks joins it although it is over. Spring reports a commit,
+     * but commits only when it resets the connection, which would be after the release.
+     */
+    private boolean commitRest() {
       try {
-        connection.abort(Runnable::run);
+        if (!connection.isClosed() && !connection.getAutoCommit()) {
+          connection.commit();
+        }
+        return true;
       } catch (SQLException | RuntimeException e) {
-        LOG.log(Level.DEBUG, "The connection of a failed commit was closed already", e);
+        LOG.log(
+            Level.WARNING, "A guarded connection failed after its transaction had committed", e);
+        return false;
       }
     }
   }

@@ -21,7 +21,8 @@ record PrimacyLockRegistry(Locks locks) implements LockRegistry {
               + (lockKey == null ? "null" : "a " + lockKey.getClass().getName())
               + ".");
     }
-    return locks.asLock(key.length() <= Locks.LONGEST_TEXT ? key : shortened(key));
+    return DistributedLocks.adapt(
+        locks.asLock(key.length() <= Locks.LONGEST_TEXT ? key : shortened(key)));
   }
 
   /** Spring Integration's components choose the keys, and its registries accept any length. */

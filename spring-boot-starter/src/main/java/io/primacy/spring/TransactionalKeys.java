@@ -3,6 +3,7 @@ package io.primacy.spring;
 import io.primacy.election.Locks;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -121,6 +122,7 @@ final class TransactionalKeys {
 
     private boolean count(boolean isLocked) {
       if (isLocked) {
+        TransactionEnd.watch();
         holds.merge(new Owner(Thread.currentThread(), key), 1, Integer::sum);
       }
       return isLocked;
@@ -133,8 +135,11 @@ final class TransactionalKeys {
         throw new IllegalMonitorStateException("This thread does not hold the " + this + ".");
       }
       holds.computeIfPresent(owner, (same, count) -> count == 1 ? null : count - 1);
-      if (TransactionalLocks.isInTransaction()) {
-        TransactionSynchronizationManager.registerSynchronization(new Unlock(lockOfKey()));
+      Optional<TransactionEnd> end = TransactionEnd.watch();
+      if (end.isPresent()) {
+        Unlock unlock = new Unlock(lockOfKey());
+        TransactionSynchronizationManager.registerSynchronization(unlock);
+        end.get().then(status -> unlock.run());
         DEFERRED.merge(Thread.currentThread(), 1, Integer::sum);
       } else {
         lockOfKey().unlock();
@@ -170,8 +175,7 @@ final class TransactionalKeys {
       }
     }
 
-    @Override
-    public void afterCompletion(int status) {
+    void run() {
       DEFERRED.computeIfPresent(thread, (same, count) -> count == 1 ? null : count - 1);
       lock.unlock();
     }

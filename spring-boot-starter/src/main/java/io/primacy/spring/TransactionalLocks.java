@@ -10,8 +10,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.Lock;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Locks whose release waits for the end of the thread's transaction. A {@code @Transactional}
@@ -27,11 +25,6 @@ final class TransactionalLocks implements Locks {
     this.keys = new TransactionalKeys(locks, TransactionalKeys.DEADLOCK_LIMIT);
   }
 
-  static boolean isInTransaction() {
-    return TransactionSynchronizationManager.isSynchronizationActive()
-        && TransactionSynchronizationManager.isActualTransactionActive();
-  }
-
   @Override
   public String name() {
     return locks.name();
@@ -40,12 +33,14 @@ final class TransactionalLocks implements Locks {
   @Override
   public Optional<HeldLock> tryLock(Set<String> wanted, String owner, Duration wait)
       throws InterruptedException {
+    TransactionEnd.watch();
     return locks.tryLock(wanted, owner, wait).map(Held::new);
   }
 
   @Override
   public CompletionStage<Optional<HeldLock>> tryLockAsync(
       Set<String> wanted, String owner, Duration wait) {
+    TransactionEnd.watch();
     CompletableFuture<Optional<HeldLock>> answer =
         locks.tryLockAsync(wanted, owner, wait).toCompletableFuture();
     // A stage made by thenApply would neither pass on a cancellation nor release a late lock.
@@ -81,12 +76,10 @@ final class TransactionalLocks implements Locks {
       lock.close();
     }
 
+    /* A guarded transaction has a pin of its own, which handles a commit with an unknown outcome. */
     private void pinUntilTheTransactionEnds() {
-      if (isInTransaction()) {
-        lock.pin()
-            .map(Unpin::new)
-            .ifPresent(TransactionSynchronizationManager::registerSynchronization);
-      }
+      TransactionEnd.watch()
+          .ifPresent(end -> lock.pin().ifPresent(pin -> end.then(status -> pin.close())));
     }
 
     @Override
@@ -122,14 +115,6 @@ final class TransactionalLocks implements Locks {
     @Override
     public String toString() {
       return lock.toString();
-    }
-  }
-
-  /** A guarded transaction has a pin of its own, which handles a commit with an unknown outcome. */
-  private record Unpin(HeldLock.Pin pin) implements TransactionSynchronization {
-    @Override
-    public void afterCompletion(int status) {
-      pin.close();
     }
   }
 }

@@ -5,6 +5,7 @@ import static java.time.Duration.ofMinutes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.primacy.election.Elections;
 import io.primacy.election.HeldLock;
@@ -33,6 +34,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.ClassUtils;
 
 // LockRegistry is generic only from Spring Integration 7, and each unlock is a step of a test.
 @SuppressWarnings({"rawtypes", "LockNotBeforeTry"})
@@ -113,6 +115,24 @@ final class LocksTest {
                       }))
           .hasMessageContaining("was lost");
       assertThatIllegalArgumentException().isThrownBy(() -> registry.obtain(17));
+    }
+  }
+
+  @Test
+  void theRegistryHasTheDistributedLocksOfSpringIntegration7() throws Exception {
+    String name = "org.springframework.integration.support.locks.DistributedLock";
+    assumeTrue(ClassUtils.isPresent(name, null), "needs Spring Boot 4");
+    try (Instance instance =
+        Instance.start(store, "n1", Plain.class, LONG_LEASE, "primacy.lock-registry=true")) {
+      Lock lock = instance.bean(LockRegistry.class).obtain("a");
+      Class<?> type = Class.forName(name);
+      type.getMethod("lock", Duration.class).invoke(lock, ZERO);
+      assertThat(type.getMethod("tryLock", Duration.class, Duration.class).invoke(lock, ZERO, ZERO))
+          .isEqualTo(true);
+      lock.unlock();
+      assertThat(isFreeForAnotherThread(lock)).isFalse();
+      lock.unlock();
+      assertThat(isFreeForAnotherThread(lock)).isTrue();
     }
   }
 

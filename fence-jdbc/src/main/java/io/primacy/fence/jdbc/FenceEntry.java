@@ -176,7 +176,11 @@ public final class FenceEntry {
     }
   }
 
-  private FenceTable.Transaction guarded(FenceTable table, Connection connection)
+  boolean isOver(Connection connection, FenceTable.Transaction transaction) throws SQLException {
+    return FenceTables.of(connection).isOver(connection, transaction, row);
+  }
+
+  FenceTable.Transaction guarded(FenceTable table, Connection connection)
       throws SQLException, StaleTokenException {
     requireTransaction(connection);
     try {

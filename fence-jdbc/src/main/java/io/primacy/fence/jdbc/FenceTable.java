@@ -56,7 +56,7 @@ interface FenceTable {
 
   /**
    * A guarded transaction: its id, and the server run (since the last restart or crash) in which
-   * that id is unique.
+   * that id is unique. MySQL has only the id of its connection.
    */
   record Transaction(long id, String run) {}
 
@@ -219,6 +219,9 @@ interface FenceTable {
    * aborted.
    */
   boolean isOutcomeUnknown(SQLException e);
+
+  /** Whether a transaction has certainly ended, given that this connection has rolled back. */
+  boolean isOver(Connection connection, Transaction transaction, Row mine) throws SQLException;
 
   /** What became of a transaction whose commit failed. Asks the database if it knows. */
   Outcome outcomeOf(Connection connection, Transaction transaction, SQLException failure)

@@ -7,6 +7,7 @@ import io.primacy.election.HeldLock;
 import io.primacy.election.LockHolder;
 import java.sql.Connection;
 import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The permission of one lock to write to a database. Returned by {@link LockFence#enter}.
@@ -78,7 +79,9 @@ public final class LockEntry {
 
     private final Connection connection;
     private final HeldLock.Pin pin;
+    private FenceTable.@Nullable Transaction lastChecked;
     private boolean isCommitted;
+    private boolean isInDoubt;
 
     private Transaction(Connection connection, HeldLock.Pin pin) {
       this.connection = connection;
@@ -93,7 +96,7 @@ public final class LockEntry {
      */
     public void check() throws SQLException, StaleTokenException {
       try {
-        entry.guardUntilReleased(connection);
+        lastChecked = entry.guarded(FenceTables.of(connection), connection);
       } catch (StaleTokenException e) {
         throw abandon(pin, e);
       }
@@ -104,14 +107,36 @@ public final class LockEntry {
       isCommitted = true;
     }
 
+    /**
+     * Declares that the commit has failed, or that its outcome is unknown. {@link #close} then
+     * keeps the lock only if the database confirms that this very transaction is over. A successful
+     * rollback is not enough, because the driver may have reconnected.
+     */
+    public void inDoubt() {
+      isInDoubt = true;
+    }
+
     /** Rolls back unless it was committed. If that fails, the lock is lost. */
     @Override
     public void close() {
-      if (!isCommitted && !Jdbc.hasRolledBack(connection)) {
+      if (!isCommitted && !(Jdbc.hasRolledBack(connection) && (!isInDoubt || isOver()))) {
         pin.abandon();
       }
       entry.release(connection);
       pin.close();
+    }
+
+    private boolean isOver() {
+      try {
+        boolean isOver = entry.isOver(connection, requireNonNull(lastChecked));
+        if (!connection.getAutoCommit()) {
+          connection.rollback(); // The question began a transaction.
+        }
+        return isOver;
+      } catch (SQLException | RuntimeException e) {
+        Jdbc.discard(connection);
+        return false;
+      }
     }
   }
 

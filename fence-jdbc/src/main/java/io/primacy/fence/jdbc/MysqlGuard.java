@@ -48,7 +48,7 @@ final class MysqlGuard {
   /**
    * @param work what {@link MysqlMark#take} has returned for the mark of the work
    */
-  private record Marks(int work, boolean everGuarded) {}
+  private record Marks(int work, boolean everGuarded, long session) {}
 
   private MysqlGuard() {}
 
@@ -61,14 +61,29 @@ final class MysqlGuard {
   }
 
   private static String query(String ifAccepted, String everGuarded) {
-    return ("select token, node, process, %s, if(token = ? and process = ?, %s, null), %s"
+    return ("select token, node, process, %s, if(token = ? and process = ?, %s, null), %s, connection_id()"
             + " from primacy_fence where election = ? lock in share mode")
         .formatted(ROW.take(0), ifAccepted, everGuarded);
   }
 
-  static void untilRelease(Connection connection, String election, Row mine)
+  /** Returns the id of the connection. */
+  static long untilRelease(Connection connection, String election, Row mine)
       throws SQLException, StaleTokenException {
-    requireMarked(lock(connection, GUARD_UNTIL_RELEASE, election, mine), election);
+    Marks marks = lock(connection, GUARD_UNTIL_RELEASE, election, mine);
+    requireMarked(marks, election);
+    return marks.session;
+  }
+
+  /**
+   * Whether this is still the guarded session. Another server can repeat its id, but not its mark.
+   */
+  static boolean isSession(Connection connection, long id, Row mine) throws SQLException {
+    String mark = EVER_GUARDED.prefix(mine.process()) + id;
+    try (PreparedStatement statement =
+            MysqlSession.prepared(connection, "select is_used_lock(?) <=> connection_id()", mark);
+        ResultSet rows = statement.executeQuery()) {
+      return rows.next() && rows.getBoolean(1);
+    }
   }
 
   static void untilCommit(Connection connection, String election, Row mine, CommitTracker tracker)
@@ -135,7 +150,7 @@ final class MysqlGuard {
         throw mine.missing(election);
       }
       last = read(rows);
-      marks = new Marks(rows.getInt(5), rows.getBoolean(6));
+      marks = new Marks(rows.getInt(5), rows.getBoolean(6), rows.getLong(7));
     } catch (SQLException e) {
       throw e.getErrorCode() == CHANGED_SINCE_SNAPSHOT
           ? new SQLTransactionRollbackException(

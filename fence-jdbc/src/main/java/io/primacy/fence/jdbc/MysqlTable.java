@@ -167,8 +167,13 @@ final class MysqlTable implements FenceTable {
   @Override
   public Transaction guard(Connection connection, String election, Row mine)
       throws SQLException, StaleTokenException {
-    MysqlGuard.untilRelease(connection, election, mine);
-    return new Transaction(0, "");
+    return new Transaction(MysqlGuard.untilRelease(connection, election, mine), "");
+  }
+
+  @Override
+  public boolean isOver(Connection connection, Transaction transaction, Row mine)
+      throws SQLException {
+    return MysqlGuard.isSession(connection, transaction.id(), mine);
   }
 
   @Override

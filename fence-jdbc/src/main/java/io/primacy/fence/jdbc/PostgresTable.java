@@ -160,6 +160,9 @@ final class PostgresTable implements FenceTable {
 
   private static final String STATUS = "select txid_status(?), coalesce(" + RUN + " = ?, false)";
 
+  private static final String IS_OVER =
+      "select txid_status(?) <> 'in progress' and " + RUN + " = ?";
+
   private PostgresTable() {}
 
   @Override
@@ -486,6 +489,12 @@ final class PostgresTable implements FenceTable {
         return status.equals("aborted") ? Outcome.ABORTED : Outcome.UNKNOWN;
       }
     }
+  }
+
+  @Override
+  public boolean isOver(Connection connection, Transaction transaction, Row mine)
+      throws SQLException {
+    return Postgres.isTrue(connection, IS_OVER, transaction.id(), transaction.run());
   }
 
   private static Row read(ResultSet rows) throws SQLException {
