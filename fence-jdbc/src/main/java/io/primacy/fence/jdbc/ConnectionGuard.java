@@ -218,12 +218,28 @@ final class ConnectionGuard {
     return execute(List.of("savepoint"), call, (kinds, result) -> false);
   }
 
-  /** Hands out an object of the driver, for example for {@code COPY}. That counts as work. */
+  /**
+   * Hands out an object of the driver, for example for {@code COPY}. Unless a transaction is known
+   * to be under way, its guard waits for the next statement or the commit: beginning one now would
+   * hold back notifications, and make {@code setReadOnly} fail.
+   */
   @Nullable Object expose(Call call) throws Throwable {
     isExposed = true;
-    return connection.isClosed()
-        ? call.run()
-        : execute(List.of("copy"), call, (kinds, result) -> false);
+    if (connection.isClosed()) {
+      return call.run();
+    }
+    Caller caller = caller();
+    boolean isOpen = isInTransaction();
+    if (isOpen && transaction.isEnlisted()) {
+      guard();
+    } else if (caller != null && !transaction.isChecked()) {
+      requireLeading(caller, false);
+    }
+    if (isOpen) {
+      transaction.join(caller);
+      transaction.sawWork();
+    }
+    return call.run();
   }
 
   @Nullable Object commit(Call call) throws Throwable {

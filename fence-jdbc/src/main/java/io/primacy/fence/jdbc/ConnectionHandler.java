@@ -51,6 +51,7 @@ final class ConnectionHandler implements InvocationHandler {
         connect();
         yield StatementHandler.wrap(statement, arguments, proxy, isOuter ? null : guard);
       }
+      case "getMetaData" -> metaData(Forwarding.get(target, method, arguments), proxy);
       case "isWrapperFor" -> own(proxy, arguments[0]) != null ? true : call.run();
       case "unwrap" -> {
         Object own = own(proxy, arguments[0]);
@@ -63,6 +64,15 @@ final class ConnectionHandler implements InvocationHandler {
       }
       default -> isOuter ? call.run() : transactionControl(method.getName(), arguments, call);
     };
+  }
+
+  private static Object metaData(Object real, Object connection) {
+    return Forwarding.proxyLike(
+        real,
+        (proxy, method, arguments) ->
+            method.getName().equals("getConnection")
+                ? connection
+                : Forwarding.call(real, method, arguments));
   }
 
   /* Not for Connection itself: callers cast that result to their driver's class. */

@@ -12,33 +12,44 @@ import java.util.concurrent.ConcurrentHashMap;
 final class FenceLocation {
 
   /** Whichever table the connection finds by itself. */
-  static final FenceLocation DEFAULT = new FenceLocation("", "", "");
+  static final FenceLocation DEFAULT = new FenceLocation("", "", "", "");
 
   private final String url;
   private final String catalog;
   private final String schema;
+  private final String user;
   private final Map<String, String> qualified = new ConcurrentHashMap<>();
 
-  private FenceLocation(String url, String catalog, String schema) {
+  private FenceLocation(String url, String catalog, String schema, String user) {
     this.url = url;
     this.catalog = catalog;
     this.schema = schema;
+    this.user = user;
   }
 
   /**
-   * @param schemaQuery returns the schema of the fence's tables, quoted for SQL
+   * @param schemaQuery returns the schema of the fence's tables, quoted for SQL, and the user that
+   *     has logged in
    */
   static FenceLocation of(Connection connection, String schemaQuery) throws SQLException {
     try (var statement = connection.prepareStatement(schemaQuery);
         var rows = statement.executeQuery()) {
       rows.next();
       return new FenceLocation(
-          urlOf(connection), String.valueOf(connection.getCatalog()), rows.getString(1));
+          urlOf(connection),
+          String.valueOf(connection.getCatalog()),
+          rows.getString(1),
+          rows.getString(2));
     }
   }
 
   String schema() {
     return schema;
+  }
+
+  /** The next leader will log in as this user, too, and can end only the sessions that it may. */
+  String user() {
+    return user;
   }
 
   /** Adds the schema to the fence's tables in a constant query. */

@@ -18,15 +18,17 @@ import org.jspecify.annotations.Nullable;
 final class GuardedTransaction {
 
   private static final String OUT_OF_REACH =
-      "ran a transaction that is not fenced, because its connection cannot lock the leader's row in"
-          + " primacy_fence: it uses another database, a role without the fence's permissions, or"
-          + " LOCK TABLES. A former leader can still commit it. If it only reads, make it read-only.";
+      "ran a transaction that is not fenced, so a former leader can still commit it. Its connection"
+          + " uses another database, a role without the fence's permissions, a login that the next"
+          + " leader may not disconnect, or LOCK TABLES. Write with the database and login of the"
+          + " default transaction manager. If the transaction only reads, make it read-only.";
 
   private final Connection connection;
   private final Map<FenceEntry, Caller> callers = new LinkedHashMap<>();
   private final Set<FenceEntry> checked = new HashSet<>();
   private final Set<FenceEntry> guarded = new HashSet<>();
 
+  private boolean isEnlisted;
   private boolean isRequired;
   private boolean isDeclaredReadOnly;
   private boolean hasMode;
@@ -46,7 +48,8 @@ final class GuardedTransaction {
   }
 
   void enlist(Caller caller, boolean readOnly) {
-    if (!isRequired) {
+    if (!isEnlisted) {
+      isEnlisted = true;
       isRequired = true;
       isDeclaredReadOnly = readOnly;
       checked.retainAll(guarded);
@@ -61,6 +64,10 @@ final class GuardedTransaction {
   /** Any of the callers that have worked in it. */
   @Nullable Caller caller() {
     return callers.isEmpty() ? null : callers.values().iterator().next();
+  }
+
+  boolean isEnlisted() {
+    return isEnlisted;
   }
 
   boolean isRequired() {
@@ -136,7 +143,9 @@ final class GuardedTransaction {
     if (table != null) {
       try {
         // Asking first costs a round trip, but a guard that fails can abort the transaction.
-        Access access = mustReachFence && !hasMode ? Access.FULL : entry.access(table, connection);
+        boolean isRecheck = table.canLoseGuard() && guarded.contains(entry);
+        boolean mustAsk = !isRecheck && (hasMode || !mustReachFence);
+        Access access = mustAsk ? entry.access(table, connection) : Access.FULL;
         if (access == Access.FULL) {
           guarded.add(entry); // First, because even a guard that fails must be released.
           entry.guardUntilReleased(table, connection);
@@ -162,7 +171,8 @@ final class GuardedTransaction {
     return new SQLException(
         ("Cannot guard a transaction of election %s, because its connection cannot lock the leader's"
                 + " row in primacy_fence. A fence protects one database: write to others without"
-                + " fencing. In that database, grant the fence's permissions to every role.")
+                + " fencing. In that database, use the leader's login and a role with the"
+                + " fence's permissions.")
             .formatted(entry.election()),
         "25000",
         cause);

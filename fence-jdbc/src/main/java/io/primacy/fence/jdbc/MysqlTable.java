@@ -43,7 +43,9 @@ final class MysqlTable implements FenceTable {
   private static final Set<Integer> OUT_OF_REACH =
       Set.of(NO_SUCH_TABLE, PERMISSION_DENIED, 1044, 1049, 1100);
 
-  private static final String SCHEMA = "select concat('`', replace(database(), '`', '``'), '`')";
+  private static final String USER = "substring_index(user(), '@', 1)";
+  private static final String SCHEMA =
+      "select concat('`', replace(database(), '`', '``'), '`'), " + USER;
 
   private static final Duration MIGRATION_WAIT = Duration.ofSeconds(5);
 
@@ -147,6 +149,12 @@ final class MysqlTable implements FenceTable {
   public Access access(Connection connection, String election, Row mine) throws SQLException {
     if (!mine.location().schema().startsWith("`")) {
       return Access.NONE; // The fence is in PostgreSQL.
+    }
+    try (PreparedStatement statement = connection.prepareStatement("select " + USER);
+        ResultSet rows = statement.executeQuery()) {
+      if (!rows.next() || !mine.location().user().equals(rows.getString(1))) {
+        return Access.NONE; // The next leader could not end this session, and so could not enter.
+      }
     }
     return mine.location().hasUrlOf(connection)
         ? Access.FULL

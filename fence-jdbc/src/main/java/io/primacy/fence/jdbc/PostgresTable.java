@@ -36,11 +36,21 @@ final class PostgresTable implements FenceTable {
       "select token, node, process from primacy_fence where election = ?";
 
   private static final String SCHEMA =
-      "select relnamespace::regnamespace::text from pg_class where oid = 'primacy_fence'::regclass";
+      "select relnamespace::regnamespace::text, session_user from pg_class"
+          + " where oid = 'primacy_fence'::regclass";
+
+  /* A guard in a session that the next leader cannot end would keep that leader out. */
+  private static final String CAN_BE_ENDED =
+      "exists (select from pg_roles leader, pg_roles own where leader.rolname = ?::name"
+          + " and own.rolname = session_user and (leader.rolsuper or not own.rolsuper"
+          + " and (pg_has_role(leader.oid, own.oid, 'usage')"
+          + " or pg_has_role(leader.oid, 'pg_signal_backend', 'usage'))))";
 
   /* Reads only the catalog, so that it cannot fail. */
   private static final String ACCESS =
-      "select current_setting('transaction_read_only') = 'on', count(*) = ? from pg_class c,"
+      "select current_setting('transaction_read_only') = 'on', "
+          + CAN_BE_ENDED
+          + " and count(*) = ? from pg_class c,"
           + " pg_namespace n where n.oid = relnamespace and quote_ident(nspname) = ?"
           + " and relname in ('primacy_fence', ?::name) and has_schema_privilege(n.oid, 'usage')"
           + " and has_table_privilege(c.oid, 'select') and has_table_privilege(c.oid, 'update')";
@@ -197,7 +207,7 @@ final class PostgresTable implements FenceTable {
     int tables = mine.hasSlots() ? 2 : 1;
     String slots = mine.hasSlots() ? "primacy_fence_slot" : "";
     try (PreparedStatement statement =
-            prepared(connection, ACCESS, tables, location.schema(), slots);
+            prepared(connection, ACCESS, location.user(), tables, location.schema(), slots);
         ResultSet rows = statement.executeQuery()) {
       rows.next();
       if (rows.getBoolean(1)) {

@@ -283,6 +283,36 @@ class FencedDataSourceTest {
     }
 
     @Test
+    void unwrappingBeginsNoTransaction() throws Exception {
+      try (Connection connection = fenced.getConnection()) {
+        commit(connection, "listen outbox");
+        PGConnection driver = connection.unwrap(PGConnection.class);
+        connection.setReadOnly(true);
+        ledger.run("notify outbox");
+        assertThat(driver.getNotifications(60_000)).hasSize(1);
+        assertThat(connection.getMetaData().getConnection()).isSameAs(connection);
+      }
+    }
+
+    @Test
+    void aLoginThatTheNextLeaderCannotDisconnectDoesNotBlockIt() throws Exception {
+      ledger.run("create role bank login; create role reports login");
+      ledger.run("grant all on all tables in schema public to bank, reports");
+      JdbcFence fence = Ledger.as(server, "bank").fence();
+      caller = new Lenient(List.of(fence.enter(token(2), "n1")), warnings);
+      try (Connection reports =
+          FencedDataSource.wrap(Ledger.as(server, "reports").open(), () -> caller)) {
+        run(reports, "table line");
+        fence.enter(token(3), "n2");
+        assertThat(warnings).singleElement().asString().contains("may not disconnect");
+        reports.rollback();
+
+        ledger.run("grant pg_signal_backend to bank");
+        assertRefused(() -> run(reports, "table line"));
+      }
+    }
+
+    @Test
     void autocommitStatementsRunUnchanged() throws Exception {
       try (Connection connection = lenient(pool)) {
         run(connection, "vacuum line", "create index concurrently on line (word)");
@@ -340,6 +370,15 @@ class FencedDataSourceTest {
             connection.setCatalog("information_schema");
             commit(connection, INSERT.replace("line", "app.line"));
           });
+    }
+
+    @Test
+    void anotherUserDoesNotBlockTheNextLeader() throws Exception {
+      try (Connection other = lenient(MysqlServer.dataSource(server.administratorUrl()))) {
+        run(other, "begin", "select * from app.line");
+        replaceLeader();
+      }
+      assertThat(warnings).singleElement().asString().contains("may not disconnect");
     }
 
     @Test
