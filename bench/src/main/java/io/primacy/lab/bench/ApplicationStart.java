@@ -56,7 +56,8 @@ final class ApplicationStart extends Measurement {
   @Override
   String about() {
     return """
-        The application of the README, which also reads its database at start-up, with Java's \
+        The application of the Spring Boot quick start, \
+        which also reads its database at start-up, with Java's \
         default options. The time runs from the start of the process until the application is \
         ready, or with Primacy until its first leadership, for which it creates its tables. Each \
         start has a new process and a database without those tables. The difference comes from \
