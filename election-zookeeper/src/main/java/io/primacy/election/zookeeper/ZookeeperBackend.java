@@ -2,6 +2,7 @@ package io.primacy.election.zookeeper;
 
 import static java.util.Objects.requireNonNull;
 
+import io.primacy.election.VoterStatus;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.Calls;
 import io.primacy.election.spi.ElectionBackend;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.zookeeper.client.ZKClientConfig;
 
 /** Reads, writes and watches records in ZooKeeper. */
 final class ZookeeperBackend implements ElectionBackend {
@@ -29,11 +31,15 @@ final class ZookeeperBackend implements ElectionBackend {
   private final ZnodeReader reader;
   private final ConditionalWrite.Context writes;
   private final NamespaceAccess access;
+  private final ServerSurvey survey;
 
   private ZookeeperBackend(BackendContext context) {
     this.layout = new Layout(context.settings().get(ZookeeperSettings.ROOT), context.namespace());
     this.loop = context.environment().newLoop("zookeeper-" + context.node());
-    this.errors = new ZookeeperErrors(layout.root());
+    ZKClientConfig client = ZookeeperSettings.clientConfig(context);
+    this.errors = new ZookeeperErrors(layout.root(), new SaslSetup(client));
+    this.survey =
+        new ServerSurvey(context.settings().get(ZookeeperSettings.CONNECT), client, context.callTimeout().multipliedBy(3).dividedBy(4), loop);
     this.watches = new RecordWatches(errors, loop);
     this.connection = new ZookeeperConnection(context, loop, errors, watches::connected);
     this.calls = new Calls(context.callTimeout(), loop, connection::describe);
@@ -96,6 +102,13 @@ final class ZookeeperBackend implements ElectionBackend {
         call,
         session ->
             new RecordListing(session.zooKeeper(), errors, layout.root(), limit).begin(call));
+    return call;
+  }
+
+  @Override
+  public CompletionStage<List<VoterStatus>> voters() {
+    CompletableFuture<List<VoterStatus>> call = beginRead("ask the servers");
+    survey.run().thenAccept(call::complete);
     return call;
   }
 

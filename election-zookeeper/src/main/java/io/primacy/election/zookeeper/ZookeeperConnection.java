@@ -253,7 +253,7 @@ final class ZookeeperConnection {
   String describe() {
     synchronized (lock) {
       if (authenticationFailed) {
-        return authenticationWarning();
+        return errors.authenticationFailed(servers);
       }
       if (!usable && tlsProblem.isPresent()) {
         return tlsProblem.get() + ".";
@@ -324,7 +324,7 @@ final class ZookeeperConnection {
       }
       if ((rejected || event.getState() == KeeperState.AuthFailed) && !authenticationFailed) {
         authenticationFailed = true;
-        LOG.log(Level.WARNING, authenticationWarning());
+        LOG.log(Level.WARNING, errors.authenticationFailed(servers));
       }
       logChange(before, connected, event.getState());
       unconfirmed = authenticationFailed;
@@ -364,13 +364,6 @@ final class ZookeeperConnection {
     }
     LOG.log(Level.INFO, "Connected to " + servers + " after a failed authentication");
     errors.connected();
-  }
-
-  private String authenticationWarning() {
-    return "Authentication with "
-        + servers
-        + " failed. Correct election.zookeeper.auth-scheme and auth, or the SASL configuration, or"
-        + " start its key server. Still trying.";
   }
 
   /*

@@ -31,9 +31,11 @@ final class ZookeeperErrors {
       EnumSet.of(Code.NOAUTH, Code.INVALIDACL, Code.AUTHFAILED);
 
   private final String root;
+  private final SaslSetup sasl;
   private final Set<String> logged = new HashSet<>(); // Guarded by itself.
 
-  ZookeeperErrors(String root) {
+  ZookeeperErrors(String root, SaslSetup sasl) {
+    this.sasl = sasl;
     this.root = root;
   }
 
@@ -93,8 +95,16 @@ final class ZookeeperErrors {
                   + " Set election.zookeeper.auth, correct election.zookeeper.writers and readers,"
                   + " or set election.zookeeper.acl = open.";
           case AUTHFAILED ->
-              "the server rejects this client's credentials (AuthFailed). Correct"
-                  + " election.zookeeper.auth-scheme and auth, or the SASL configuration.";
+              sasl.obstacle()
+                  .map(why -> "this client cannot log in (AuthFailed). " + why)
+                  .orElse(
+                      "the server rejects this client's credentials (AuthFailed). Correct"
+                          + " election.zookeeper.auth-scheme and auth, or the SASL configuration."
+                          + sasl.hintAboutServers());
+          case SESSIONCLOSEDREQUIRESASLAUTH ->
+              "the server requires a SASL login (SessionClosedRequireAuth). Add or correct the"
+                  + " section Client in the JAAS configuration."
+                  + sasl.hintAboutServers();
           case CONNECTIONLOSS, OPERATIONTIMEOUT, REQUESTTIMEOUT, SESSIONEXPIRED, SESSIONMOVED ->
               "the connection ended without an answer (" + code + "). Read the record back.";
           case UNIMPLEMENTED ->
@@ -107,6 +117,17 @@ final class ZookeeperErrors {
           default -> "the server answered " + code + ". See the logs of the ZooKeeper servers.";
         };
     return "Request '" + verb + " " + path + "' failed: " + reason;
+  }
+
+  /** Explains a failed authentication. */
+  String authenticationFailed(String servers) {
+    String advice =
+        sasl.obstacle()
+            .orElse(
+                "Correct election.zookeeper.auth-scheme and auth, or the SASL configuration, or"
+                    + " start its key server."
+                    + sasl.hintAboutServers());
+    return "Authentication with " + servers + " failed. " + advice + " Still trying.";
   }
 
   /** Explains that the root, or the chroot that contains it, cannot be created. */

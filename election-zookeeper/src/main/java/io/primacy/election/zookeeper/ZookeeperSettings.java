@@ -239,6 +239,9 @@ final class ZookeeperSettings {
       }
     }
     settings.below(CLIENT).forEach(config::setProperty);
+    if (new SaslSetup(config).isForOthers()) {
+      config.setProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, "false");
+    }
     return config;
   }
 
@@ -247,19 +250,9 @@ final class ZookeeperSettings {
    * section for it, the client is authenticated by its certificate instead.
    */
   static boolean requiresLogin(Settings settings, ZKClientConfig config) {
-    if (settings.get(ACL) == Access.OPEN
-        || settings.find(AUTH).isPresent()
-        || !config.isSaslClientEnabled()) {
-      return false;
-    }
-    String section =
-        config.getProperty(
-            ZKClientConfig.LOGIN_CONTEXT_NAME_KEY, ZKClientConfig.LOGIN_CONTEXT_NAME_KEY_DEFAULT);
-    try {
-      return Configuration.getConfiguration().getAppConfigurationEntry(section) != null;
-    } catch (SecurityException | IllegalArgumentException e) {
-      return false; // ZooKeeper's client treats this as a missing configuration, too.
-    }
+    return settings.get(ACL) != Access.OPEN
+        && settings.find(AUTH).isEmpty()
+        && new SaslSetup(config).hasLogin();
   }
 
   /**

@@ -112,8 +112,11 @@ final class AuthenticationTest {
             Nodes.SHORT_TIMEOUT,
             "client.zookeeper.sasl.clientconfig",
             SECTION)) {
-      await("the refusal")
-          .until(() -> failure(backend).contains("the server rejects this client's credentials"));
+      String refusal =
+          await("the refusal").until(() -> failure(backend), why -> why.contains("(AuthFailed)"));
+      assertThat(refusal)
+          .contains("election.zookeeper.client.zookeeper.fips-mode = false")
+          .doesNotContain("credentials");
     }
     try (var backend =
         Nodes.open(
@@ -125,6 +128,20 @@ final class AuthenticationTest {
             "client.zookeeper.fips-mode",
             "false")) {
       await("a write").until(() -> isStored(backend, "one"));
+    }
+  }
+
+  @Test
+  void aJaasFileWithoutASectionForZookeeperIsNoFailure() {
+    String property = "java.security.auth.login.config";
+    System.setProperty(property, "kafka-jaas.conf"); // Sections stands for its content.
+    try (var logged = Nodes.captureWarnings();
+        var backend = Nodes.open(ensemble.connect(), namespace, Nodes.CALL_TIMEOUT)) {
+      await("a write").until(() -> isStored(backend, "one"));
+
+      assertThat(logged.messages()).noneMatch(text -> text.startsWith("Authentication"));
+    } finally {
+      System.clearProperty(property);
     }
   }
 

@@ -19,7 +19,7 @@ final class ManyWatchesTest {
 
   private final VirtualTime time = VirtualTime.seeded(1);
   private final RecordWatches watches =
-      new RecordWatches(new ZookeeperErrors("/primacy"), time.newLoop("test"));
+      new RecordWatches(Nodes.errors(), time.newLoop("test"));
   private final List<String> hints = new ArrayList<>();
   private ScriptedZookeeper zooKeeper;
   private ZookeeperSession session;

@@ -415,7 +415,7 @@ final class NamespaceAccessTest {
     CompletableFuture<List<String>> warnings = new CompletableFuture<>();
     new NamespaceAccess(
             backend.connection(),
-            new ZookeeperErrors("/primacy"),
+            Nodes.errors(),
             new Layout("/primacy", namespace),
             context)
         .check(space + "/sessions/n1", warnings);

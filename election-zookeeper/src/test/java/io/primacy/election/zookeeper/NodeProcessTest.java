@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.tck.wire.TcpProxy;
 import io.primacy.testing.JavaCommand;
+import io.primacy.testing.NeedsLinux;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
@@ -49,6 +50,7 @@ final class NodeProcessTest {
   }
 
   @Test
+  @NeedsLinux("prlimit limits the number of threads")
   void aLeaderIsRevokedWhenNoThreadCanBeCreatedAndLeadsAgainLater() throws Exception {
     Node node = new Node();
     assertEquals("granted", node.next());

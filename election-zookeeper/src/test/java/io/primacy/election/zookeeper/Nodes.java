@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.logging.Level;
+import org.apache.zookeeper.client.ZKClientConfig;
 
 /** Opens backends, and waits for the results of their operations. */
 final class Nodes {
@@ -64,6 +65,10 @@ final class Nodes {
     }
     return new BackendContext(
         namespace, "n1", checked, callTimeout, Duration.ofSeconds(4), Environment.system());
+  }
+
+  static ZookeeperErrors errors() {
+    return new ZookeeperErrors("/primacy", new SaslSetup(new ZKClientConfig()));
   }
 
   static RecordKey key(String name) {

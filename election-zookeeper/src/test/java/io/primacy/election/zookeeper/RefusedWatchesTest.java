@@ -19,7 +19,7 @@ final class RefusedWatchesTest {
 
   private final VirtualTime time = VirtualTime.seeded(1);
   private final RecordWatches watches =
-      new RecordWatches(new ZookeeperErrors("/primacy"), time.newLoop("test"));
+      new RecordWatches(Nodes.errors(), time.newLoop("test"));
   private final AtomicInteger hints = new AtomicInteger();
   private ScriptedZookeeper zooKeeper;
   private ZookeeperSession session;

@@ -11,8 +11,12 @@ import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.primacy.election.VoterStatus;
+import io.primacy.election.VoterStatus.State;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -50,6 +54,8 @@ final class ThreeServersTest {
     assertThat(commit(a, "ledger", version, "two")).isGreaterThan(version);
     await("the other node sees it").until(() -> sees(b, "two"));
     assertThat(hints.get()).isGreaterThan(0);
+    assertThat(Nodes.get(a.voters())).hasSize(3);
+    awaitServers(killed, State.UNREACHABLE, State.UP_TO_DATE);
     ensemble.start(killed);
     ensemble.awaitServing();
   }
@@ -64,6 +70,7 @@ final class ThreeServersTest {
     try (var hasty = Nodes.open(ensemble.connect(), namespace, Nodes.SHORT_TIMEOUT)) {
       unknown(write(hasty, "ledger", version, "never"));
     }
+    awaitServers((leader + 2) % 3, State.NOT_READY, State.UNREACHABLE);
     ensemble.start(leader);
     ensemble.start(other);
     ensemble.awaitServing();
@@ -82,6 +89,15 @@ final class ThreeServersTest {
       version = committed(write(i % 2 == 0 ? a : b, "ledger", version, "v" + i));
     }
     assertThat(version).isGreaterThan(0);
+  }
+
+  private void awaitServers(int server, State ofServer, State ofOthers) {
+    List<State> expected =
+        IntStream.range(0, 3).mapToObj(i -> i == server ? ofServer : ofOthers).toList();
+    await("the servers are " + expected)
+        .until(
+            () -> Nodes.get(a.voters()).stream().map(VoterStatus::state).toList(),
+            expected::equals);
   }
 
   private static boolean sees(ZookeeperBackend backend, String value) {

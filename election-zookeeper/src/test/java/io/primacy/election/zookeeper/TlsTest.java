@@ -10,6 +10,8 @@ import static io.primacy.testing.Certificates.PASSWORD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.primacy.election.VoterStatus;
+import io.primacy.election.VoterStatus.State;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.Settings;
 import io.primacy.election.tck.wire.FreePorts;
@@ -85,6 +87,8 @@ final class TlsTest {
     try (var backend = open(trusted, Nodes.CALL_TIMEOUT)) {
       committed(write(backend, "ledger", 0, "sealed"));
       assertEquals("sealed", text(read(backend, "ledger").orElseThrow()));
+      assertThat(Nodes.get(backend.voters()))
+          .containsExactly(new VoterStatus(secure, State.UP_TO_DATE, ""));
     }
   }
 
