@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.atomix.cluster.MemberId;
 import io.atomix.protocols.raft.partition.impl.RaftClientCommunicator;
 import io.primacy.election.StoreStatus;
+import io.primacy.election.VoterStatus;
 import io.primacy.election.atomix.Network.StaticMembership;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;
@@ -18,12 +19,11 @@ import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.Registration;
 import io.primacy.election.spi.Settings;
 import io.primacy.election.spi.embedded.DataDirectory;
+import io.primacy.election.spi.embedded.OwnAddress;
 import io.primacy.election.spi.embedded.VoterAddress;
 import io.primacy.election.spi.embedded.VoterSettings;
 import java.io.IOException;
-import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
 import java.util.ArrayDeque;
@@ -42,35 +42,37 @@ import org.jspecify.annotations.Nullable;
 /** Reads, writes and watches records, with a time limit for each call. */
 final class AtomixBackend implements EmbeddedBackend {
 
-  private static final String DANGER =
-      "any program that connects can decide who leads and delete all records";
-
   private final String namespace;
   private final Network network;
   private final @Nullable AtomixVoter voter;
+  private final @Nullable VoterPort port;
   private final List<VoterAddress> exposed;
   private final Optional<AtomixTls> tls;
   private final VoterClient client;
   private final RecordMap records;
   private final Calls calls;
+  private final VoterSurvey survey;
 
   private AtomixBackend(
       BackendContext context,
       EventLoop loop,
       Optional<AtomixTls> tls,
       Network network,
-      @Nullable AtomixVoter voter) {
+      @Nullable AtomixVoter voter,
+      @Nullable VoterPort port) {
     Settings settings = context.settings();
     this.namespace = context.namespace();
     this.network = network;
     this.voter = voter;
+    this.port = port;
     this.exposed = AtomixSettings.exposed(settings, context.node());
     this.tls = tls;
     MemberId self = network.membership().getLocalMember().id();
+    List<MemberId> members = StaticMembership.ids(settings.get(VoterSettings.MEMBERS));
     this.client =
         new VoterClient(
             new RaftClientCommunicator(AtomixVoter.GROUP, KnownTypes.PROTOCOL, network.messenger()),
-            StaticMembership.ids(settings.get(VoterSettings.MEMBERS)),
+            members,
             self,
             settings.get(AtomixSettings.SESSION_TIMEOUT),
             context.lease(),
@@ -78,6 +80,7 @@ final class AtomixBackend implements EmbeddedBackend {
             this::refusal);
     this.records = new RecordMap(client, loop, AtomixSettings.poll(settings, context.lease()));
     this.calls = new Calls(context.callTimeout(), loop, this::found);
+    this.survey = new VoterSurvey(network, members, context.callTimeout(), loop);
   }
 
   static AtomixBackend open(BackendContext context) {
@@ -87,26 +90,37 @@ final class AtomixBackend implements EmbeddedBackend {
     Deque<Runnable> opened = new ArrayDeque<>(); // What to close on failure, in reverse order.
     opened.push(loop::close);
     try {
-      Network network;
-      AtomixVoter voter = null;
-      if (self.isPresent()) {
-        requireTls(context.settings(), context.node());
-        DataDirectory directory = AtomixVoter.directory(context.settings(), self.get());
-        opened.push(directory::close);
-        network = openVoter(context, loop, tls, self.get());
+      if (self.isEmpty()) {
+        Network network = openClient(context, loop, tls);
         opened.push(network::close);
-        voter = AtomixVoter.open(context, self.get(), directory, network, loop);
-        opened.push(voter::close);
-      } else {
-        network = openClient(context, loop, tls);
-        opened.push(network::close);
+        AtomixBackend client = new AtomixBackend(context, loop, tls, network, null, null);
+        client.records.start();
+        return client;
       }
-      AtomixBackend backend = new AtomixBackend(context, loop, tls, network, voter);
-      if (voter == null) {
-        backend.records.start();
-      } else {
-        voter.usable().thenRun(backend.records::start);
-      }
+      Settings settings = context.settings();
+      AtomixSettings.exposed(settings, context.node())
+          .forEach(at -> AtomixSettings.requireTls(settings, at));
+      DataDirectory directory = AtomixVoter.directory(context.settings(), self.get());
+      opened.push(directory::close);
+      ClusterId cluster = new ClusterId(directory.path());
+      Network network =
+          Network.create(
+              settings.get(VoterSettings.CLUSTER),
+              StaticMembership.ofVoter(self.get(), settings.get(VoterSettings.MEMBERS)),
+              tls,
+              context.callTimeout(),
+              loop);
+      opened.push(network::close);
+      network.identify(cluster::value);
+      VoterPort port = new VoterPort(network, settings, self.get());
+      opened.push(port::close);
+      port.open();
+      AtomixVoter voter = AtomixVoter.open(context, self.get(), directory, network, loop);
+      opened.push(voter::close);
+      AtomixBackend backend = new AtomixBackend(context, loop, tls, network, voter, port);
+      port.follow(() -> !voter.isUpToDate());
+      cluster.agree(backend.records, loop, context.environment().nonce());
+      voter.usable().thenRun(backend.records::start);
       return backend;
     } catch (RuntimeException e) {
       opened.forEach(Runnable::run);
@@ -165,12 +179,23 @@ final class AtomixBackend implements EmbeddedBackend {
           "Atomix voters accept connections without TLS at "
               + exposed.stream().map(VoterAddress::where).collect(Collectors.joining(", "))
               + "; "
-              + DANGER
+              + AtomixSettings.DANGER_WITHOUT_TLS
               + ". Set election.atomix.tls-keystore and tls-truststore for all voters and clients,"
               + " and remove election.atomix.insecure.");
     }
     tls.flatMap(used -> used.files().expiryWarning()).ifPresent(warnings::add);
     return CompletableFuture.completedFuture(warnings);
+  }
+
+  @Override
+  public CompletionStage<List<VoterStatus>> voters() {
+    return calls.follow(
+        "ask the voters",
+        survey.run(),
+        Function.identity(),
+        why -> {
+          throw why;
+        });
   }
 
   /** Reports no storage usage, because Atomix has no storage limit. */
@@ -194,29 +219,13 @@ final class AtomixBackend implements EmbeddedBackend {
 
   private void closeParts() {
     client.close();
+    if (port != null) {
+      port.close();
+    }
     if (voter != null) {
       voter.close();
     }
     network.close();
-  }
-
-  private static void requireTls(Settings settings, String node) {
-    List<VoterAddress> exposed = AtomixSettings.exposed(settings, node);
-    if (!exposed.isEmpty() && !settings.get(VoterSettings.INSECURE)) {
-      throw new BackendException(
-          "This voter must not listen at "
-              + exposed.get(0).where()
-              + " without TLS; "
-              + DANGER
-              + ". Set election.atomix.tls-keystore and tls-truststore, or"
-              + " election.atomix.insecure = true for a trial in a trusted network.");
-    }
-  }
-
-  private static Network openVoter(
-      BackendContext context, EventLoop loop, Optional<AtomixTls> tls, VoterAddress self) {
-    List<VoterAddress> members = context.settings().get(VoterSettings.MEMBERS);
-    return network(context, loop, tls, StaticMembership.ofVoter(self, members), self.host());
   }
 
   private static Network openClient(
@@ -227,23 +236,14 @@ final class AtomixBackend implements EmbeddedBackend {
             .settings()
             .find(AtomixSettings.ADDRESS)
             .map(AtomixBackend::withoutName)
-            .orElseGet(() -> towards(members.get(0)));
+            .orElseGet(() -> towards(members));
     String name =
         "client-" + context.node() + "-" + Long.toHexString(context.environment().nonce());
-    return network(context, loop, tls, StaticMembership.ofClient(name, at, members), at.host());
-  }
-
-  private static Network network(
-      BackendContext context,
-      EventLoop loop,
-      Optional<AtomixTls> tls,
-      StaticMembership membership,
-      String host) {
     Settings settings = context.settings();
     return Network.open(
         settings.get(VoterSettings.CLUSTER),
-        membership,
-        settings.find(VoterSettings.BIND).orElse(host),
+        StaticMembership.ofClient(name, at, members),
+        settings.find(VoterSettings.BIND).orElse(at.host()),
         tls,
         context.callTimeout(),
         loop);
@@ -265,26 +265,33 @@ final class AtomixBackend implements EmbeddedBackend {
     }
   }
 
-  /* The local address of the route to a voter, and a free port. */
-  private static VoterAddress towards(VoterAddress voter) {
-    try (DatagramSocket route = new DatagramSocket()) {
-      route.connect(new InetSocketAddress(voter.host(), voter.port()));
-      try (ServerSocket free = new ServerSocket(0, 1, route.getLocalAddress())) {
-        return new VoterAddress(
-            "client", route.getLocalAddress().getHostAddress(), free.getLocalPort());
-      }
-    } catch (IOException | RuntimeException e) {
+  /*
+   * The local address of the route to the voters, and a free port. Any name may be missing at the
+   * moment, or be loopback only on this machine. A client that the voters cannot reach polls.
+   */
+  private static VoterAddress towards(List<VoterAddress> voters) {
+    OwnAddress.Network system = OwnAddress.Network.SYSTEM;
+    InetAddress local =
+        voters.stream()
+            .flatMap(voter -> system.resolve(voter.host()).stream().limit(1))
+            .flatMap(voter -> system.sourceFor(voter).stream())
+            .filter(source -> !source.isLoopbackAddress())
+            .findFirst()
+            .orElseGet(InetAddress::getLoopbackAddress);
+    try (ServerSocket free = new ServerSocket(0, 1, local)) {
+      return new VoterAddress("client", local.getHostAddress(), free.getLocalPort());
+    } catch (IOException e) {
       throw new BackendException(
-          "This client has no address from which it reaches "
-              + voter
-              + ": "
-              + e
-              + ". Correct election.atomix.members, or set election.atomix.address = host:port.",
+          "This client finds no free port at %s: %s. Set election.atomix.address = host:port."
+              .formatted(local.getHostAddress(), e),
           e);
     }
   }
 
   private String found() {
+    if (port != null && !port.problem().isEmpty()) {
+      return port.problem();
+    }
     String problems = network.problems();
     return (voter == null
             ? "no voter answered for a majority. A majority of the members has to run and be reachable"

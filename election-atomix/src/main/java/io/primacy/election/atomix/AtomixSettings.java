@@ -1,7 +1,9 @@
 package io.primacy.election.atomix;
 
+import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.Settings;
+import io.primacy.election.spi.embedded.OwnAddress;
 import io.primacy.election.spi.embedded.TlsFiles;
 import io.primacy.election.spi.embedded.VoterAddress;
 import io.primacy.election.spi.embedded.VoterSettings;
@@ -74,6 +76,9 @@ final class AtomixSettings {
   /** The largest record that the SPI permits, plus its name and the library's overhead. */
   static final int LARGEST_ENTRY = 80 * 1024;
 
+  static final String DANGER_WITHOUT_TLS =
+      "any program that connects can decide who leads and delete all records";
+
   private static final int SMALLEST_SEGMENT = 128 * 1024;
   private static final int LARGEST_SEGMENT = 1024 * 1024 * 1024;
 
@@ -98,7 +103,25 @@ final class AtomixSettings {
                         id, settings.find(VoterSettings.BIND).orElse(peer.host()), peer.port()))
             .toList();
     List<VoterAddress> voters = own.isEmpty() ? members : own;
-    return voters.stream().allMatch(AtomixSettings::isLocal) ? List.of() : voters;
+    // A name that is loopback only on its own machine stands for the address that the others reach.
+    boolean isLocal =
+        voters.stream().allMatch(AtomixSettings::isLocal)
+            && (own.stream().noneMatch(voter -> OwnAddress.isMachineName(voter.host()))
+                || members.stream().allMatch(AtomixSettings::isLocal));
+    return isLocal ? List.of() : voters;
+  }
+
+  /** Refuses to listen where other machines can connect, unless with TLS or on request. */
+  static void requireTls(Settings settings, VoterAddress exposed) {
+    if (settings.find(TlsFiles.KEYSTORE).isEmpty() && !settings.get(VoterSettings.INSECURE)) {
+      throw new BackendException(
+          "This voter must not listen at "
+              + exposed.where()
+              + " without TLS; "
+              + DANGER_WITHOUT_TLS
+              + ". Set election.atomix.tls-keystore and tls-truststore, or"
+              + " election.atomix.insecure = true for a trial in a trusted network.");
+    }
   }
 
   static Duration failureTimeout(Settings settings, Duration lease) {

@@ -4,6 +4,7 @@ import io.atomix.cluster.MemberId;
 import io.atomix.primitive.PrimitiveType;
 import io.atomix.primitive.PrimitiveTypeRegistry;
 import io.atomix.protocols.raft.RaftServer;
+import io.atomix.protocols.raft.cluster.RaftMember;
 import io.atomix.protocols.raft.impl.RaftContext;
 import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
 import io.atomix.protocols.raft.storage.RaftStorage;
@@ -29,9 +30,11 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -47,12 +50,14 @@ final class AtomixVoter implements AutoCloseable {
   private static final Logger LOG = System.getLogger(AtomixVoter.class.getName());
   private static final int THREADS = 4;
   private static final int HEARTBEATS = 5;
+  private static final Duration CATCH_UP_POLL = Duration.ofMillis(25);
 
   private final DataDirectory directory;
   private final Readmission readmission;
   private final SafeMessages messages;
   private final SafeRaftContext raft;
   private final LeaderWatch watch;
+  private final CompletableFuture<Void> usable = new CompletableFuture<>();
 
   private AtomixVoter(
       DataDirectory directory,
@@ -131,6 +136,14 @@ final class AtomixVoter implements AutoCloseable {
     raft.setSessionTimeout(settings.get(AtomixSettings.SESSION_TIMEOUT));
     LeaderWatch watch = new LeaderWatch(network, loop, raft, readmission, stagger);
     AtomixVoter voter = new AtomixVoter(directory, readmission, messages, raft, watch);
+    network
+        .messenger()
+        .subscribe(
+            VoterSurvey.SUBJECT,
+            Function.identity(),
+            question -> voter.report(context.node()),
+            Function.identity());
+    readmission.usable().thenRun(() -> raft.getThreadContext().execute(voter::awaitCatchUp));
     watch.begin();
     readmission.begin(raft, () -> voter.takePart(members));
     return voter;
@@ -149,20 +162,59 @@ final class AtomixVoter implements AutoCloseable {
     return readmission.mayVote(raft);
   }
 
-  /** Completes when its process may use the store, see {@link Readmission}. */
+  /**
+   * Completes when its process may use the store. The other voters could serve it before it has
+   * caught up, but operators stop the next voter as soon as this one appears to work.
+   */
   CompletionStage<Void> usable() {
-    return readmission.usable();
+    return usable;
   }
 
-  /** Describes the state of the voters in a sentence. */
-  String found() {
+  /* A voter that takes no part cannot catch up, and has logged why. Its node can still lead. */
+  private void awaitCatchUp() {
+    if (readmission.isAsking() || !raft.failure().isEmpty() || isUpToDate()) {
+      usable.complete(null);
+    } else {
+      raft.getThreadContext().schedule(CATCH_UP_POLL, this::awaitCatchUp);
+    }
+  }
+
+  private CompletableFuture<byte[]> report(String node) {
+    return CompletableFuture.supplyAsync(
+        () ->
+            VoterSurvey.Report.encode(
+                raft.localMemberId().id(),
+                node,
+                new Readmission.Reached(raft.getTerm(), raft.getLogWriter().getLastIndex()),
+                obstacle()),
+        raft.getThreadContext());
+  }
+
+  boolean isUpToDate() {
+    return obstacle().isEmpty();
+  }
+
+  /** Why the others cannot rely on this voter; empty if they can. */
+  private String obstacle() {
     String why = raft.failure().isEmpty() ? readmission.found() : raft.failure();
     if (!why.isEmpty()) {
       return why;
     }
-    return raft.getLeader() == null
-        ? "this voter knows no leader of the voters. A majority of them has to run and be reachable"
-        : "this voter follows " + raft.getLeader().memberId();
+    if (raft.getLeader() == null) {
+      return "this voter knows no leader of the voters. A majority of them has to run and be reachable";
+    }
+    Duration longestLag = raft.getElectionTimeout().multipliedBy(2);
+    boolean hasEntries = raft.isLeader() || messages.lag().isBelow(longestLag, System.nanoTime());
+    return hasEntries && raft.getState() == RaftContext.State.READY
+        ? ""
+        : "this voter has not caught up with the others";
+  }
+
+  /** Describes the state of the voters in a sentence. */
+  String found() {
+    RaftMember leader = raft.getLeader();
+    String why = obstacle();
+    return why.isEmpty() && leader != null ? "this voter follows " + leader.memberId() : why;
   }
 
   /** Can block for the failure timeout. */
@@ -195,6 +247,7 @@ final class AtomixVoter implements AutoCloseable {
   private void takePart(List<MemberId> members) {
     messages.serve(raft);
     raft.getCluster().bootstrap(members);
+    FirstCommit.watch(raft);
   }
 
   private static RaftStorage storage(Settings settings, DataDirectory directory) {

@@ -1,5 +1,7 @@
 package io.primacy.election.atomix;
 
+import static java.util.Objects.requireNonNull;
+
 import io.atomix.cluster.ClusterMembershipEventListener;
 import io.atomix.cluster.ClusterMembershipService;
 import io.atomix.cluster.Member;
@@ -28,6 +30,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -63,15 +66,38 @@ final class Network implements AutoCloseable {
       Optional<AtomixTls> tls,
       Duration defaultTimeout,
       EventLoop loop) {
-    NettyTransport connections =
-        new NettyTransport(cluster, membership.getLocalMember().address(), tls, loop);
+    Network network = create(cluster, membership, tls, defaultTimeout, loop);
+    try {
+      network.listen(bind);
+    } catch (BackendException e) {
+      network.close();
+      throw e;
+    }
+    return network;
+  }
+
+  /** The same, but does not listen yet. */
+  static Network create(
+      String cluster,
+      StaticMembership membership,
+      Optional<AtomixTls> tls,
+      Duration defaultTimeout,
+      EventLoop loop) {
+    Address self = membership.getLocalMember().address();
+    return new Network(new NettyTransport(cluster, self, tls, loop), membership, defaultTimeout);
+  }
+
+  /**
+   * Listens at this address from now on.
+   *
+   * @throws BackendException if it cannot
+   */
+  void listen(String bind) {
     try {
       connections.listen(bind);
     } catch (IOException e) {
-      connections.close();
       throw cannotListen(bind, membership.getLocalMember().address().port(), e);
     }
-    return new Network(connections, membership, defaultTimeout);
   }
 
   StaticMembership membership() {
@@ -93,24 +119,46 @@ final class Network implements AutoCloseable {
         .send(subject, question, Function.identity(), Function.identity(), whom, null);
   }
 
+  /** The same for a request without content. */
+  CompletableFuture<byte[]> ask(MemberId whom, String subject, Duration limit) {
+    return messenger()
+        .send(subject, new byte[0], Function.identity(), Function.identity(), whom, limit);
+  }
+
   /**
-   * The other voters that are unreachable because of TLS, with the reasons; empty if there are
-   * none.
+   * Makes this voter check whom its connections lead to. Call this before the first message.
+   *
+   * @param cluster its {@link ClusterId}
+   */
+  void identify(Supplier<String> cluster) {
+    connections.identify(
+        new VoterIdentity(
+            membership.getLocalMember().id().id(),
+            others().collect(Collectors.toMap(Member::address, voter -> voter.id().id())),
+            cluster));
+  }
+
+  /**
+   * The other voters that are unreachable because of TLS, DNS or their identity, with the reasons;
+   * empty if there are none.
    */
   String problems() {
     return others()
-        .flatMap(voter -> problem(voter).map(why -> voter.id() + ": " + why).stream())
+        .flatMap(voter -> problem(voter.id()).map(why -> voter.id() + ": " + why).stream())
         .sorted()
         .collect(Collectors.joining("; "));
   }
 
   /** Whether TLS prevents connections to all other voters, which lasts until an operator acts. */
   boolean isRefused() {
-    return others().findAny().isPresent() && others().allMatch(voter -> problem(voter).isPresent());
+    return others().findAny().isPresent()
+        && others().allMatch(voter -> connections.problem(voter.address()).isPresent());
   }
 
-  private Optional<String> problem(Member voter) {
-    return connections.problem(voter.address());
+  /** Why connections to a voter are refused, as a clause about that voter. */
+  Optional<String> problem(MemberId voter) {
+    Address at = requireNonNull(membership.getMember(voter)).address();
+    return connections.problem(at).or(() -> connections.mismatch(at));
   }
 
   private Stream<Member> others() {

@@ -16,7 +16,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -24,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
@@ -39,7 +39,7 @@ import java.util.zip.CRC32C;
 final class Readmission {
 
   private static final Logger LOG = System.getLogger(Readmission.class.getName());
-  private static final String SUBJECT = "primacy-how-far";
+  static final String SUBJECT = "primacy-how-far";
   private static final Duration CATCH_UP_POLL = Duration.ofMillis(25); // Polling interval during
   // catch-up.
 
@@ -50,8 +50,8 @@ final class Readmission {
 
   private final CompletableFuture<Void> usable = new CompletableFuture<>();
 
-  // The next three fields are confined to the loop.
-  private final Map<MemberId, Reached> answers = new HashMap<>();
+  // Only the loop changes the next three fields.
+  private final Map<MemberId, Reached> answers = new ConcurrentHashMap<>();
   private final ReconnectPause pause = new ReconnectPause(Duration.ofMillis(100));
   private int earlyQuestions; // How many more early queries are allowed during this pause.
 
@@ -126,6 +126,11 @@ final class Readmission {
       file.write(new Reached(term, index).toString());
       remembered = term;
     }
+  }
+
+  /** Whether it still waits for another voter's answer, and so takes no part yet. */
+  boolean isAsking() {
+    return asking;
   }
 
   /** Whether this voter has all entries that it may have acknowledged. */

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,7 +74,10 @@ final class RecordMap implements VoterClient.Listener {
     return client.query(
         MapOperations.query("keySet"),
         (index, answer) -> true,
-        answer -> Set.copyOf(SERIALIZER.<Set<String>>decode(requireNonNull(answer))));
+        answer ->
+            SERIALIZER.<Set<String>>decode(requireNonNull(answer)).stream()
+                .filter(path -> !path.equals(ClusterId.NAME))
+                .collect(Collectors.toUnmodifiableSet()));
   }
 
   CompletableFuture<WriteOutcome> write(String path, long expected, byte[] value) {

@@ -2,12 +2,15 @@ package io.primacy.election.atomix;
 
 import io.atomix.cluster.MemberId;
 import io.atomix.protocols.raft.RaftError;
+import io.atomix.protocols.raft.cluster.impl.RaftMemberContext;
 import io.atomix.protocols.raft.impl.RaftContext;
 import io.atomix.protocols.raft.partition.impl.RaftServerCommunicator;
 import io.atomix.protocols.raft.protocol.AppendRequest;
 import io.atomix.protocols.raft.protocol.AppendResponse;
 import io.atomix.protocols.raft.protocol.CommandRequest;
 import io.atomix.protocols.raft.protocol.CommandResponse;
+import io.atomix.protocols.raft.protocol.JoinRequest;
+import io.atomix.protocols.raft.protocol.JoinResponse;
 import io.atomix.protocols.raft.protocol.OpenSessionRequest;
 import io.atomix.protocols.raft.protocol.OpenSessionResponse;
 import io.atomix.protocols.raft.protocol.PollRequest;
@@ -39,10 +42,16 @@ import org.jspecify.annotations.Nullable;
  *       Here such a message commits nothing, and adds entries only after a snapshot.
  *   <li>It continues to read entries that a new leader has replaced. {@link LogReaders} prevents
  *       that.
+ *   <li>It waits up to a minute before it contacts a voter that was away. Here that wait ends when
+ *       the voter is heard from.
  * </ul>
  */
 final class SafeMessages extends RaftServerCommunicator {
 
+  /** After this many failed requests to a voter, the library backs off. */
+  private static final int BACKOFF_FAILURES = 5;
+
+  private final FollowerLag lag = new FollowerLag();
   private final VoteGuard voteGuard;
   private final MemberId self;
   private final Readmission readmission;
@@ -67,6 +76,10 @@ final class SafeMessages extends RaftServerCommunicator {
   /** Requests that arrive before this call are refused. */
   void serve(SafeRaftContext context) {
     raft = context;
+  }
+
+  FollowerLag lag() {
+    return lag;
   }
 
   @Override
@@ -133,11 +146,37 @@ final class SafeMessages extends RaftServerCommunicator {
                 .apply(request)
                 .whenComplete(
                     (response, error) -> {
+                      endBackoff(request.candidate());
                       RaftContext context = raft;
                       if (error == null && response.accepted() && context != null) {
                         stagger.leave(System.nanoTime(), context.getElectionTimeout());
                       }
                     }));
+  }
+
+  @Override
+  public void registerJoinHandler(Function<JoinRequest, CompletableFuture<JoinResponse>> handler) {
+    super.registerJoinHandler(
+        request -> {
+          endBackoff(request.member().memberId());
+          return handler.apply(request);
+        });
+  }
+
+  /* Leaves lower counts alone, because they make a leader that reaches nobody step down. */
+  private void endBackoff(MemberId voter) {
+    RaftContext context = raft;
+    if (context != null) {
+      context
+          .getThreadContext()
+          .execute(
+              () -> {
+                RaftMemberContext state = context.getCluster().getMemberState(voter);
+                if (state != null && state.getFailureCount() >= BACKOFF_FAILURES) {
+                  state.resetFailureCount();
+                }
+              });
+    }
   }
 
   @Override
@@ -174,7 +213,7 @@ final class SafeMessages extends RaftServerCommunicator {
             voteGuard.leads(request.term(), request.leader());
           }
           if (request.prevLogTerm() != 0 || request.prevLogIndex() == 0) {
-            return synced(context, request, handler);
+            return synced(context, request, request.commitIndex(), handler);
           }
           return CompletableFuture.supplyAsync(
                   () -> behindCompaction(context, request), context.getThreadContext())
@@ -182,26 +221,33 @@ final class SafeMessages extends RaftServerCommunicator {
                   safe ->
                       safe == null
                           ? CompletableFuture.completedFuture(notAppended())
-                          : synced(context, safe, handler));
+                          : synced(context, safe, request.commitIndex(), handler));
         });
   }
 
-  private static CompletableFuture<AppendResponse> synced(
+  private CompletableFuture<AppendResponse> synced(
       SafeRaftContext context,
       AppendRequest request,
+      long committed,
       Function<AppendRequest, CompletableFuture<AppendResponse>> handler) {
     if (request.entries().isEmpty()) {
       return handler
           .apply(request)
-          .thenApplyAsync(response -> onlySynced(context, response), context.getThreadContext());
+          .thenApplyAsync(
+              response -> onlySynced(context, response, committed), context.getThreadContext());
     }
     return appended(context, request, handler)
         .thenComposeAsync(
             response ->
                 response.succeeded()
-                    ? context.sync().thenApply(synced -> response)
+                    ? context.sync().thenApply(synced -> acknowledge(response, committed))
                     : CompletableFuture.completedFuture(response),
             context.getThreadContext());
+  }
+
+  private AppendResponse acknowledge(AppendResponse response, long committed) {
+    lag.acknowledged(response.lastLogIndex(), committed, System.nanoTime());
+    return response;
   }
 
   /*
@@ -210,9 +256,13 @@ final class SafeMessages extends RaftServerCommunicator {
    * voter's last entry, which the leader would count as stored. So they name at most the commit
    * index until the sync finishes.
    */
-  private static AppendResponse onlySynced(SafeRaftContext context, AppendResponse response) {
-    if (!response.succeeded() || context.sync().getNow(false)) {
+  private AppendResponse onlySynced(
+      SafeRaftContext context, AppendResponse response, long committed) {
+    if (!response.succeeded()) {
       return response;
+    }
+    if (context.sync().getNow(false)) {
+      return acknowledge(response, committed);
     }
     return AppendResponse.builder()
         .withStatus(RaftResponse.Status.OK)

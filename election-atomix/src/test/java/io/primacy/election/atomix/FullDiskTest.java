@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import io.primacy.testing.NeedsLinux;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
  * which the system sets while the voter runs: a write that reaches the limit is cut off there, as
  * on a disk that becomes full, and the next one fails.
  */
+@NeedsLinux("prlimit limits the size of files")
 final class FullDiskTest {
 
   private static final int LIMIT = 64 * 1024;
@@ -67,6 +69,7 @@ final class FullDiskTest {
 
   @Test
   @Tag("soak")
+  @NeedsLinux(value = "mounts a small file system", root = true)
   void itRestartsWhenARealFileSystemHasSpaceAgain() throws Exception {
     try (ProcessVoters voters = new ProcessVoters()) {
       for (String id : voters.ids()) {

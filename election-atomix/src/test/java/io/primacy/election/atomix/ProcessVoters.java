@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Three voters in processes of their own. */
 final class ProcessVoters extends VoterProcesses {
@@ -20,7 +21,17 @@ final class ProcessVoters extends VoterProcesses {
   }
 
   ProcessVoters(Duration lease) throws IOException {
-    super(new Program(VoterProcess.class, OPTIONS, "127.0.0.1", 1, lease));
+    this(lease, "127.0.0.1", List.of());
+  }
+
+  ProcessVoters(Duration lease, String host, List<String> options) throws IOException {
+    super(
+        new Program(
+            VoterProcess.class,
+            Stream.concat(OPTIONS.stream(), options.stream()).toList(),
+            host,
+            1,
+            lease));
   }
 
   /** Always of all voters, because Atomix finds the leader by itself. */

@@ -20,7 +20,7 @@ final class VoterProcess {
     ElectionBackend backend =
         TestVoters.open(
             args[0],
-            Map.of("members", args[1], "data-dir", args[2]),
+            Map.of("members", args[1], "data-dir", args[2], "insecure", "true"),
             TestVoters.LEASE,
             Duration.ofMillis(Long.parseLong(args[3])));
     AtomixVoter voter = ((AtomixBackend) backend).voter();

@@ -1,0 +1,81 @@
+package io.primacy.election.atomix;
+
+import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import io.primacy.election.spi.EventLoop;
+import io.primacy.election.spi.embedded.DataDirectory;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/**
+ * The random id that tells a cluster from an earlier one with the same members. The voters agree on
+ * it through an ordinary record, which earlier releases store and ignore. Each keeps a copy in its
+ * directory, because it needs the id before it talks to the others.
+ */
+final class ClusterId {
+
+  /** The name of the file, and the path of the record, which is in no namespace. */
+  static final String NAME = "cluster-id";
+
+  private static final Logger LOG = System.getLogger(ClusterId.class.getName());
+  private static final Duration RETRY_AFTER = Duration.ofMillis(250);
+
+  private final Path directory;
+  private volatile String id = "";
+
+  /** Reads the id from a voter's directory, if it has one. */
+  ClusterId(Path directory) {
+    this.directory = directory;
+    Path file = directory.resolve(NAME);
+    try {
+      if (Files.exists(file)) {
+        id = new String(DataDirectory.read(file), StandardCharsets.UTF_8).strip();
+      }
+    } catch (IOException e) {
+      throw new BackendException("The file " + file + " cannot be read: " + e, e);
+    }
+  }
+
+  /** Empty until it is known. */
+  String value() {
+    return id;
+  }
+
+  /** Unless the id is known, proposes one, and adopts the first that any voter has proposed. */
+  void agree(RecordMap records, EventLoop loop, long nonce) {
+    if (!id.isEmpty()) {
+      return;
+    }
+    byte[] proposal = Long.toHexString(nonce).getBytes(StandardCharsets.UTF_8);
+    records
+        .write(NAME, 0, proposal)
+        .whenComplete(
+            (outcome, error) -> {
+              if (outcome instanceof WriteOutcome.Committed) {
+                adopt(proposal);
+              } else if (outcome instanceof WriteOutcome.Conflict conflict
+                  && conflict.current().isPresent()) {
+                adopt(conflict.current().get().value());
+              } else {
+                loop.schedule(RETRY_AFTER, () -> agree(records, loop, nonce));
+              }
+            });
+  }
+
+  private void adopt(byte[] agreed) {
+    id = new String(agreed, StandardCharsets.UTF_8);
+    try {
+      DataDirectory.replace(directory, NAME, agreed);
+    } catch (IOException e) {
+      LOG.log(
+          Level.WARNING,
+          "The file %s cannot be written (%s). Free or repair the disk, then restart this process."
+              .formatted(directory.resolve(NAME), e));
+    }
+  }
+}

@@ -1,0 +1,104 @@
+package io.primacy.election.atomix;
+
+import io.atomix.utils.net.Address;
+import io.primacy.election.Names;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that a connection leads to the intended voter of the same cluster. The library's messages
+ * name neither. But a pod can get an address that DNS caches still have for another one, whose
+ * answers would then count twice; and Raft takes logs with the same terms for the same log.
+ *
+ * <p>Earlier releases do not introduce themselves, and are accepted. Thread-safe.
+ */
+final class VoterIdentity {
+
+  static final String SUBJECT = "primacy-who";
+
+  private static final Logger LOG = System.getLogger(VoterIdentity.class.getName());
+
+  private final String self;
+  private final Map<Address, String> voters;
+  private final Supplier<String> cluster;
+  private final Map<Address, String> problems = new ConcurrentHashMap<>();
+
+  /**
+   * What a voter says about itself.
+   *
+   * @param cluster see {@link ClusterId}; empty if it has none yet
+   */
+  record Introduction(String voter, String cluster) {
+
+    static Introduction parse(byte[] content) {
+      String[] lines = new String(content, StandardCharsets.UTF_8).split("\n", 3);
+      return new Introduction(Names.requireValid("voter", lines[0]), lines[1]);
+    }
+  }
+
+  /**
+   * @param voters the names of the other voters
+   * @param cluster this voter's {@link ClusterId}
+   */
+  VoterIdentity(String self, Map<Address, String> voters, Supplier<String> cluster) {
+    this.self = self;
+    this.voters = voters;
+    this.cluster = cluster;
+  }
+
+  byte[] introduction() {
+    return (self + "\n" + cluster.get()).getBytes(StandardCharsets.UTF_8);
+  }
+
+  boolean isVoter(Address address) {
+    return voters.containsKey(address);
+  }
+
+  boolean isOfAnotherCluster(Introduction peer) {
+    String own = cluster.get();
+    return !own.isEmpty() && !peer.cluster().isEmpty() && !own.equals(peer.cluster());
+  }
+
+  /**
+   * Decides about a new connection to a voter, and logs a new reason to refuse it.
+   *
+   * @param peer null for an earlier release
+   * @return why it must not be used
+   */
+  Optional<String> check(Address to, @Nullable Introduction peer) {
+    Optional<String> problem = peer == null ? Optional.empty() : mismatch(to, peer);
+    if (problem.isEmpty()) {
+      problems.remove(to);
+    } else if (!problem.get().equals(problems.put(to, problem.get()))) {
+      LOG.log(Level.WARNING, "No connection to " + voters.get(to) + ": " + problem.get() + ".");
+    }
+    return problem;
+  }
+
+  /** Why the last connection to a voter was refused. */
+  Optional<String> problem(Address to) {
+    return Optional.ofNullable(problems.get(to));
+  }
+
+  private Optional<String> mismatch(Address to, Introduction peer) {
+    if (!peer.voter().equals(voters.get(to))) {
+      return Optional.of(
+          "its address leads to the voter "
+              + peer.voter()
+              + ". Wait for DNS, or correct election.atomix.members");
+    }
+    return isOfAnotherCluster(peer)
+        ? Optional.of(
+            "its log belongs to another cluster than that of "
+                + self
+                + ". Stop the voter that differs from the majority, move its data-dir away, and"
+                + " start it with an empty one")
+        : Optional.empty();
+  }
+}

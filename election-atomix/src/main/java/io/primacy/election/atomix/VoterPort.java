@@ -1,0 +1,114 @@
+package io.primacy.election.atomix;
+
+import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.Settings;
+import io.primacy.election.spi.embedded.OwnAddress;
+import io.primacy.election.spi.embedded.VoterAddress;
+import io.primacy.election.spi.embedded.VoterSettings;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Keeps a voter listening at the address of its name, which can appear or change after the process
+ * has started, as a pod's does.
+ */
+final class VoterPort implements AutoCloseable {
+
+  private static final Logger LOG = System.getLogger(VoterPort.class.getName());
+
+  private final Network network;
+  private final Settings settings;
+  private final VoterAddress self;
+  private final ScheduledExecutorService lookups =
+      Executors.newSingleThreadScheduledExecutor(AtomixThreads.pool("atomix-own-address"));
+  private volatile Optional<OwnAddress> current = Optional.empty();
+  private volatile String problem = "";
+
+  VoterPort(Network network, Settings settings, VoterAddress member) {
+    this.network = network;
+    this.settings = settings;
+    String host = settings.find(VoterSettings.BIND).orElse(member.host());
+    this.self = new VoterAddress(member.id(), host, member.port());
+  }
+
+  /**
+   * Starts to listen, unless the name does not lead to this machine yet.
+   *
+   * @throws BackendException if the port cannot be used
+   */
+  void open() {
+    if (OwnAddress.isMachineName(self.host())) {
+      update();
+    } else {
+      network.listen(self.host());
+    }
+  }
+
+  /**
+   * Looks up the name again while no leader reaches the voter, so DNS cannot stop one that works.
+   */
+  void follow(BooleanSupplier isCutOff) {
+    Runnable check =
+        () -> {
+          try {
+            if (current.isEmpty() || isCutOff.getAsBoolean()) {
+              update();
+            }
+          } catch (BackendException e) {
+            report(String.valueOf(e.getMessage()));
+          }
+        };
+    if (OwnAddress.isMachineName(self.host())) {
+      lookups.scheduleWithFixedDelay(check, 1, 1, TimeUnit.SECONDS);
+    }
+  }
+
+  /** Why the voter does not listen at all, as sentences; empty if it does. */
+  String problem() {
+    return current.isEmpty() ? problem : "";
+  }
+
+  private void update() {
+    List<VoterAddress> members = settings.get(VoterSettings.MEMBERS);
+    try {
+      OwnAddress found =
+          OwnAddress.find(self, members, Optional.empty(), current, OwnAddress.Network.SYSTEM);
+      if (!current.equals(Optional.of(found))) {
+        listen(found.listening());
+        current = Optional.of(found);
+      }
+      problem = "";
+    } catch (UnknownHostException e) {
+      report("The voter " + self.id() + " cannot be reached: " + e.getMessage() + ".");
+    }
+  }
+
+  private void listen(InetAddress address) {
+    String host = address.getHostAddress();
+    if (!address.isLoopbackAddress()) {
+      AtomixSettings.requireTls(settings, new VoterAddress(self.id(), host, self.port()));
+    }
+    network.listen(host);
+    LOG.log(Level.INFO, "The voter " + self + " has the address " + host);
+  }
+
+  private void report(String found) {
+    if (!found.equals(problem) && !lookups.isShutdown()) {
+      problem = found;
+      LOG.log(Level.WARNING, found + " Still trying.");
+    }
+  }
+
+  @Override
+  public void close() {
+    lookups.shutdownNow();
+  }
+}

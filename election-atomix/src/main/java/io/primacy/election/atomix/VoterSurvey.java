@@ -1,0 +1,130 @@
+package io.primacy.election.atomix;
+
+import io.atomix.cluster.MemberId;
+import io.primacy.election.VoterStatus;
+import io.primacy.election.VoterStatus.State;
+import io.primacy.election.atomix.Readmission.Reached;
+import io.primacy.election.spi.EventLoop;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Asks each voter whether it is up to date. Works in voters and clients, and without a leader. */
+final class VoterSurvey {
+
+  static final String SUBJECT = "primacy-state";
+
+  private final Network network;
+  private final List<MemberId> voters;
+  private final Duration callTimeout;
+  private final EventLoop loop;
+
+  /**
+   * A voter's answer.
+   *
+   * @param reached the end of its log; empty if it did not answer
+   */
+  record Report(VoterStatus status, Optional<Reached> reached) {
+
+    /**
+     * Encodes an answer. Later releases can add lines.
+     *
+     * @param obstacle why the voter is not up to date; empty if it is
+     */
+    static byte[] encode(String voter, String node, Reached reached, String obstacle) {
+      return String.join("\n", voter, node, reached.toString(), obstacle.replace('\n', ' '))
+          .getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static Report decode(MemberId asked, byte[] answer) {
+      String[] lines = new String(answer, StandardCharsets.UTF_8).split("\n", -1);
+      if (!lines[0].equals(asked.id())) {
+        return unreachable(asked, "its address leads to the voter " + lines[0]);
+      }
+      State state = lines[3].isEmpty() ? State.UP_TO_DATE : State.NOT_READY;
+      return new Report(
+          new VoterStatus(asked.id(), Optional.of(lines[1]), state, lines[3]),
+          Optional.of(Reached.parse(lines[2])));
+    }
+
+    private static Report ofEarlierRelease(MemberId voter, Reached reached) {
+      return new Report(new VoterStatus(voter.id(), State.UNKNOWN, ""), Optional.of(reached));
+    }
+
+    private static Report unreachable(MemberId voter, String why) {
+      return new Report(new VoterStatus(voter.id(), State.UNREACHABLE, why), Optional.empty());
+    }
+  }
+
+  VoterSurvey(Network network, List<MemberId> voters, Duration callTimeout, EventLoop loop) {
+    this.network = network;
+    this.voters = voters;
+    this.callTimeout = callTimeout;
+    this.loop = loop;
+  }
+
+  /** Never fails. The limits of its steps add up to less than the call timeout. */
+  CompletableFuture<List<VoterStatus>> run() {
+    return all(voters.stream().map(this::report).toList())
+        .thenCompose(reports -> all(reports.stream().map(each -> judge(each, reports)).toList()));
+  }
+
+  private CompletableFuture<Report> report(MemberId voter) {
+    return network
+        .ask(voter, SUBJECT, callTimeout.dividedBy(2))
+        .thenApply(answer -> Report.decode(voter, answer))
+        .exceptionallyCompose(
+            failure ->
+                failure.getCause() instanceof NettyTransport.NoHandlerException
+                    ? reached(voter).thenApply(end -> Report.ofEarlierRelease(voter, end))
+                    : CompletableFuture.failedFuture(failure))
+        .exceptionally(failure -> Report.unreachable(voter, network.problem(voter).orElse("")));
+  }
+
+  /* An earlier release only tells where its log ends, so this compares that with the others. */
+  private CompletableFuture<VoterStatus> judge(Report report, List<Report> all) {
+    if (report.status().state() != State.UNKNOWN) {
+      return CompletableFuture.completedFuture(report.status());
+    }
+    String name = report.status().name();
+    List<Reached> ends = all.stream().flatMap(each -> each.reached().stream()).toList();
+    Reached newest =
+        Collections.max(
+            ends, Comparator.comparingLong(Reached::term).thenComparingLong(Reached::index));
+    if (ends.size() <= voters.size() / 2 || newest.index() == 0) {
+      return CompletableFuture.completedFuture(
+          new VoterStatus(name, State.NOT_READY, "the voters have no leader"));
+    }
+    CompletableFuture<Reached> end =
+        report.reached().equals(Optional.of(newest))
+            ? CompletableFuture.completedFuture(newest)
+            : reachedSoon(MemberId.from(name));
+    return end.handle(
+        (now, failure) ->
+            failure == null && now.term() >= newest.term() && now.index() >= newest.index()
+                ? new VoterStatus(name, State.UP_TO_DATE, "")
+                : new VoterStatus(name, State.NOT_READY, "its log is behind"));
+  }
+
+  /* The newest entries may just be on their way. */
+  private CompletableFuture<Reached> reachedSoon(MemberId voter) {
+    CompletableFuture<MemberId> later = new CompletableFuture<>();
+    loop.schedule(callTimeout.dividedBy(16), () -> later.complete(voter));
+    return later.thenCompose(this::reached);
+  }
+
+  private CompletableFuture<Reached> reached(MemberId voter) {
+    return network
+        .ask(voter, Readmission.SUBJECT, callTimeout.dividedBy(6))
+        .thenApply(answer -> Reached.parse(new String(answer, StandardCharsets.UTF_8)));
+  }
+
+  private static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> parts) {
+    return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
+        .thenApply(done -> parts.stream().map(CompletableFuture::join).toList());
+  }
+}
