@@ -85,6 +85,14 @@ groups:
           summary: "Renewals of {{ $labels.node }} take {{ $value | humanizeDuration }} on average."
           runbook: docs/reference/alerts.md#primacyrenewalslow
 
+      - alert: PrimacyVoterUnavailable
+        expr: max by (namespace) (primacy_store_voters_unavailable) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "A voter of the store of {{ $labels.namespace }} is down or not up to date."
+          runbook: docs/reference/alerts.md#primacyvoterunavailable
+
       - alert: PrimacyStoreFull
         expr: max by (namespace) (primacy_store_used_ratio) >= 0.8
         for: 5m

@@ -173,6 +173,14 @@ public interface Elections extends AutoCloseable {
   StoreStatus storeStatus();
 
   /**
+   * The {@linkplain Operations#voters voters} in use as this node last saw them, about a lease ago
+   * at most. Empty before its first session, and if the store could not be asked. Does not wait.
+   */
+  default List<VoterGroup> voters() {
+    return List.of();
+  }
+
+  /**
    * Checks that this process makes progress: completes when the event loop, which renews the
    * session, has run a new task, and a thread for user code has run another. Measure how long this
    * takes to detect a hung process. Does not involve the store. Fails if the elections are closed

@@ -179,6 +179,15 @@ public interface Operations {
   CompletionStage<List<String>> storeWarnings();
 
   /**
+   * Finds out which voters are alive and up to date, if they run inside the nodes.
+   *
+   * @return completes with a group for each such store: one or none, and up to two during a move
+   */
+  default CompletionStage<List<VoterGroup>> voters() {
+    return CompletableFuture.completedStage(List.of());
+  }
+
+  /**
    * Declares that the store's previous server is stopped or read-only, and recovers the store. This
    * is for a store that may have lost writes, when nodes cannot see for themselves that it is safe
    * to continue. It waits for the longest lease, deletes nothing, and lets tokens continue above

@@ -85,7 +85,8 @@ record ServerSurvey(String connect, ZKClientConfig config, Duration limit, Event
       case "standalone" ->
           servers == 1
               ? status(name, State.UP_TO_DATE, "")
-              : status(name, State.NOT_READY, "it runs standalone, and shares no data with the others");
+              : status(
+                  name, State.NOT_READY, "it runs standalone, and shares no data with the others");
       default ->
           status(name, State.UNKNOWN, "it does not answer srvr; check its 4lw.commands.whitelist");
     };

@@ -39,7 +39,11 @@ final class ZookeeperBackend implements ElectionBackend {
     ZKClientConfig client = ZookeeperSettings.clientConfig(context);
     this.errors = new ZookeeperErrors(layout.root(), new SaslSetup(client));
     this.survey =
-        new ServerSurvey(context.settings().get(ZookeeperSettings.CONNECT), client, context.callTimeout().multipliedBy(3).dividedBy(4), loop);
+        new ServerSurvey(
+            context.settings().get(ZookeeperSettings.CONNECT),
+            client,
+            context.callTimeout().multipliedBy(3).dividedBy(4),
+            loop);
     this.watches = new RecordWatches(errors, loop);
     this.connection = new ZookeeperConnection(context, loop, errors, watches::connected);
     this.calls = new Calls(context.callTimeout(), loop, connection::describe);

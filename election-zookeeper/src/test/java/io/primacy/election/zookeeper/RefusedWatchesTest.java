@@ -18,8 +18,7 @@ final class RefusedWatchesTest {
   private static final Duration SOON = Duration.ofSeconds(1);
 
   private final VirtualTime time = VirtualTime.seeded(1);
-  private final RecordWatches watches =
-      new RecordWatches(Nodes.errors(), time.newLoop("test"));
+  private final RecordWatches watches = new RecordWatches(Nodes.errors(), time.newLoop("test"));
   private final AtomicInteger hints = new AtomicInteger();
   private ScriptedZookeeper zooKeeper;
   private ZookeeperSession session;

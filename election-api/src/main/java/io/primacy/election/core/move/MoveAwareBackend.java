@@ -1,13 +1,16 @@
 package io.primacy.election.core.move;
 
 import io.primacy.election.ElectionsConfig;
+import io.primacy.election.VoterGroup;
 import io.primacy.election.core.record.StoreState;
 import io.primacy.election.core.rules.MoveSafety;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.EventLoop;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** The one store that the core sees, wherever the records are at present. */
@@ -54,6 +57,12 @@ public sealed interface MoveAwareBackend extends ElectionBackend
 
   /** The id of the store to which this process is ready to move, if there is one. */
   Optional<String> readyFor();
+
+  /** Whether the voters of one of the stores run inside the nodes. */
+  boolean hasEmbeddedVoters();
+
+  /** See {@link io.primacy.election.Operations#voters}. */
+  CompletionStage<List<VoterGroup>> voterGroups();
 
   /** The procedure that moves the records; empty without the setting {@code move-from}. */
   Optional<Mover> mover();

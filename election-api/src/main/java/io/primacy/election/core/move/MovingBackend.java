@@ -4,6 +4,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.primacy.election.StoreStatus;
+import io.primacy.election.VoterGroup;
+import io.primacy.election.VoterStatus;
 import io.primacy.election.core.record.KeyList;
 import io.primacy.election.core.record.MoveMark;
 import io.primacy.election.core.record.StoreState;
@@ -11,6 +13,10 @@ import io.primacy.election.core.rules.MoveRules;
 import io.primacy.election.core.rules.MoveRules.Stage;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
+import io.primacy.election.spi.ElectionBackend.Hint;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.Registration;
 import io.primacy.election.spi.StoreRecovery;
 import io.primacy.election.spi.Watchers;
@@ -24,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 
 /**
  * The two stores of a process with {@code move-from}, as one store that follows the specification.
@@ -374,6 +381,31 @@ final class MovingBackend implements MoveAwareBackend {
   @Override
   public CompletionStage<List<String>> warnings(String node) {
     return storeInUse().warnings(node);
+  }
+
+  @Override
+  public CompletionStage<List<VoterStatus>> voters() {
+    return storeInUse().voters();
+  }
+
+  @Override
+  public boolean hasEmbeddedVoters() {
+    return old.raw().isEmbedded() || next.raw().isEmbedded();
+  }
+
+  @Override
+  public CompletionStage<List<VoterGroup>> voterGroups() {
+    if (isComplete.get()) {
+      return next.raw().voterGroups(true);
+    }
+    CompletionStage<List<VoterGroup>> ofNext =
+        old.state().isAbandoned()
+            ? next.raw().voterGroups(true)
+            // The new store need not run yet, and must not hide the voters that are in use.
+            : next.raw().voterGroups(false).exceptionally(failure -> List.of());
+    return old.raw()
+        .voterGroups(true)
+        .thenCombine(ofNext, (from, to) -> Stream.concat(from.stream(), to.stream()).toList());
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.primacy.election.core.move;
 
 import io.primacy.election.Names;
+import io.primacy.election.VoterGroup;
 import io.primacy.election.core.record.Line;
 import io.primacy.election.core.record.StoreState;
 import io.primacy.election.spi.BackendException;
@@ -8,10 +9,12 @@ import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import io.primacy.election.spi.EmbeddedBackend;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +33,17 @@ record RawStore(ElectionBackend backend, String namespace, Supplier<String> desc
 
   String description() {
     return describer.get();
+  }
+
+  boolean isEmbedded() {
+    return backend instanceof EmbeddedBackend;
+  }
+
+  /** One group if the voters run inside the nodes, and otherwise none. */
+  CompletionStage<List<VoterGroup>> voterGroups(boolean inUse) {
+    return isEmbedded()
+        ? backend.voters().thenApply(all -> List.of(new VoterGroup(description(), inUse, all)))
+        : CompletableFuture.completedFuture(List.of());
   }
 
   static long version(Optional<StoredRecord> found) {

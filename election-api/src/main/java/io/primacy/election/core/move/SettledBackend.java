@@ -1,11 +1,17 @@
 package io.primacy.election.core.move;
 
 import io.primacy.election.StoreStatus;
+import io.primacy.election.VoterGroup;
+import io.primacy.election.VoterStatus;
 import io.primacy.election.core.record.StoreState;
 import io.primacy.election.core.record.StoreState.Phase;
 import io.primacy.election.core.rules.MoveRules;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
+import io.primacy.election.spi.ElectionBackend.Hint;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.Registration;
 import io.primacy.election.spi.StoreRecovery;
 import java.util.List;
@@ -96,6 +102,21 @@ final class SettledBackend implements MoveAwareBackend {
   @Override
   public CompletionStage<List<String>> warnings(String node) {
     return backend.warnings(node);
+  }
+
+  @Override
+  public CompletionStage<List<VoterStatus>> voters() {
+    return backend.voters();
+  }
+
+  @Override
+  public boolean hasEmbeddedVoters() {
+    return store.raw().isEmbedded();
+  }
+
+  @Override
+  public CompletionStage<List<VoterGroup>> voterGroups() {
+    return store.raw().voterGroups(true);
   }
 
   @Override

@@ -18,6 +18,7 @@ import io.primacy.election.ShardWorker;
 import io.primacy.election.Shards;
 import io.primacy.election.StoreStatus;
 import io.primacy.election.Timing;
+import io.primacy.election.VoterGroup;
 import io.primacy.election.core.locks.NodeLocks;
 import io.primacy.election.core.loop.CallbackExecutor;
 import io.primacy.election.core.loop.NodeLoop;
@@ -29,6 +30,7 @@ import io.primacy.election.core.rules.Safety;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.SpiLinkage;
 import io.primacy.election.core.store.StoreClient;
+import io.primacy.election.internal.VoterMonitor;
 import io.primacy.election.shards.ShardRules;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.Environment;
@@ -37,6 +39,7 @@ import io.primacy.election.threads.ThreadNames;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -73,6 +76,7 @@ public final class Node implements Elections, NodeScope {
   private final ShardGroups shardGroups;
   private final NodeLocks locks;
   private final StoreWarnings storeWarnings;
+  private final VoterMonitor voterMonitor;
   private final NodeShutdown shutdown;
   private final NodeFailure failure;
 
@@ -106,6 +110,8 @@ public final class Node implements Elections, NodeScope {
     this.otherApplications = new OtherApplications(this::application, peers, context);
     this.pausedElections = new PausedElections(context);
     this.storeWarnings = new StoreWarnings(this::node, lifecycle, context);
+    this.voterMonitor =
+        new VoterMonitor(backend::voterGroups, loop, context.time(), timing.lease());
     boolean isNode = !config.backendContext(environment).clientOnly();
     Optional<Recovery> recovery =
         backend
@@ -121,7 +127,7 @@ public final class Node implements Elections, NodeScope {
                         backend::needsOperatorForRecovery));
     recovery.ifPresent(store::diagnoseWith);
     recovery.ifPresent(Recovery::watch);
-    this.operator = new Operator(this, context, environment::nonce, recovery, backend.mover());
+    this.operator = new Operator(this, context, environment::nonce, recovery, backend);
     this.list = new ElectionList(context);
     NodeLockHost lockHost = new NodeLockHost(backend::originalNamespace, this, context);
     this.locks = lockHost.locks();
@@ -313,6 +319,11 @@ public final class Node implements Elections, NodeScope {
   }
 
   @Override
+  public List<VoterGroup> voters() {
+    return voterMonitor.latest();
+  }
+
+  @Override
   public CompletionStage<Void> pulse() {
     return calls.callUntilClosed(result -> callbacks().execute(() -> result.complete(null)));
   }
@@ -460,6 +471,9 @@ public final class Node implements Elections, NodeScope {
       elections.participations().forEach(participation -> loop.execute(participation::decide));
       locks.decideSoon();
       storeWarnings.startOnce();
+      if (backend.hasEmbeddedVoters()) {
+        voterMonitor.startOnce();
+      }
     }
 
     @Override

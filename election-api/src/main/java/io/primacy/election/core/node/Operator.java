@@ -17,7 +17,9 @@ import io.primacy.election.ReapOutcome;
 import io.primacy.election.ShardGroupView;
 import io.primacy.election.StoreMove;
 import io.primacy.election.Timing;
+import io.primacy.election.VoterGroup;
 import io.primacy.election.core.locks.LockInspection;
+import io.primacy.election.core.move.MoveAwareBackend;
 import io.primacy.election.core.move.Mover;
 import io.primacy.election.core.record.ElectionRecord;
 import io.primacy.election.core.record.ElectionText;
@@ -67,6 +69,7 @@ final class Operator implements Operations {
   private final CoreContext context;
   private final LongSupplier nonces;
   private final Optional<Recovery> recovery;
+  private final MoveAwareBackend backend;
   private final Optional<Mover> mover;
 
   Operator(
@@ -74,8 +77,9 @@ final class Operator implements Operations {
       CoreContext context,
       LongSupplier nonces,
       Optional<Recovery> recovery,
-      Optional<Mover> mover) {
-    this.mover = mover;
+      MoveAwareBackend backend) {
+    this.backend = backend;
+    this.mover = backend.mover();
     this.recovery = recovery;
     this.node = node;
     this.context = context;
@@ -319,6 +323,13 @@ final class Operator implements Operations {
   @Override
   public CompletionStage<List<String>> storeWarnings() {
     return call((done, failed) -> context.store().warnings(node.node(), done, failed));
+  }
+
+  @Override
+  public CompletionStage<List<VoterGroup>> voters() {
+    return call(
+        (done, failed) ->
+            context.store().ask("for its voters", store -> backend.voterGroups(), done, failed));
   }
 
   @Override

@@ -5,7 +5,6 @@ import io.primacy.election.Directives.Directive;
 import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.ElectionView.Holder;
-import io.primacy.election.ElectionsConfig;
 import io.primacy.election.Interruptions;
 import io.primacy.election.NodeView;
 import io.primacy.election.Timing;
@@ -21,14 +20,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.regex.Pattern;
 
 /** The checks that {@code doctor} runs. */
 record Diagnosis(OperatorSession operator) {
-
-  /** An IPv4 or IPv6 address with a port. */
-  private static final Pattern IP_ADDRESS = Pattern.compile("[0-9.]+:\\d+|.*:.*:\\d+");
 
   List<Finding> findings() {
     List<Finding> findings = new ArrayList<>();
@@ -45,13 +39,16 @@ record Diagnosis(OperatorSession operator) {
       snapshot = operator.snapshot();
     } catch (CommandException e) {
       findings.add(Finding.bad("store", String.valueOf(e.getMessage())));
+      findings.addAll(
+          new VoterDiagnosis(operator).findings(operator.config().moveFrom().isPresent()));
       return findings;
     }
     long took = (System.nanoTime() - begun) / 1_000_000;
     findings.add(
         Finding.good(
             "store", operator.config().provider().name() + " answered in " + took + " ms"));
-    MoveReport.read(operator).map(MoveReport::finding).ifPresent(findings::add);
+    Optional<MoveReport> move = MoveReport.read(operator);
+    move.map(MoveReport::finding).ifPresent(findings::add);
     if (!operator.isWitness() && operator.names().isEmpty()) {
       findings.add(Finding.bad("elections", operator.noElections()));
     }
@@ -78,7 +75,8 @@ record Diagnosis(OperatorSession operator) {
           .ifPresent(found -> findings.add(Finding.bad("election " + view.election(), found)));
     }
     findings.addAll(RecordSizes.check(operator, snapshot.views()));
-    voters().ifPresent(findings::add);
+    findings.addAll(
+        new VoterDiagnosis(operator).findings(move.filter(MoveReport::needsOldStore).isPresent()));
     return findings;
   }
 
@@ -231,19 +229,6 @@ record Diagnosis(OperatorSession operator) {
                 + " elections do not");
   }
 
-  private Optional<Finding> voters() {
-    ElectionsConfig config = operator.config();
-    Optional<Finding> found = voters(config.provider().servers(config.settings()));
-    // A command's URL may name a single server, even if the nodes use several.
-    return found.map(
-        voters ->
-            voters.verdict() == Verdict.BAD && !operator.target().hasFile()
-                ? Finding.note(
-                    "voters",
-                    "the URL names fewer than three. If there are no others, this is not highly available")
-                : voters);
-  }
-
   /** Checks whether a node that does no work is blocking an application. */
   static Optional<Finding> idleLeader(SuccessionPreview preview) {
     String what = "election " + preview.view().election();
@@ -285,37 +270,5 @@ record Diagnosis(OperatorSession operator) {
     return able.size() == 1
         ? Finding.note(what, "only " + alive + " can lead: if it is lost, there is no leader")
         : Finding.good(what, alive + " can lead: tolerates the loss of " + (able.size() - 1));
-  }
-
-  /**
-   * Whether there are enough voters. Empty if the store has none, or the configuration does not
-   * name them.
-   *
-   * @param servers as {@code host:port}
-   */
-  static Optional<Finding> voters(Set<String> servers) {
-    int count = servers.size();
-    if (count == 0) {
-      return Optional.empty();
-    }
-    if (count == 1 && !IP_ADDRESS.matcher(servers.iterator().next()).matches()) {
-      // Resolving the name would not help, because a load balancer has one address for all servers.
-      return Optional.of(
-          Finding.note(
-              "voters",
-              "cannot be counted, because "
-                  + servers.iterator().next()
-                  + " may be one server or a name for several. At least three are necessary to"
-                  + " tolerate the loss of one"));
-    }
-    String found = count + " configured, which tolerates the loss of " + (count - 1) / 2;
-    return Optional.of(
-        count < 3
-            ? Finding.bad(
-                "voters",
-                found
-                    + ": this is not highly available. Use three; the third may be a witness that runs"
-                    + " nothing else")
-            : Finding.good("voters", found));
   }
 }

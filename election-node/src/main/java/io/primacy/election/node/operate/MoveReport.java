@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param json the same as {@code text}
  * @param verdict bad if the move is stuck, or cannot take place
  */
-record MoveReport(String text, ObjectNode json, Verdict verdict) {
+record MoveReport(String text, ObjectNode json, Verdict verdict, boolean needsOldStore) {
 
   /** Empty if the command is not configured for a move. */
   static Optional<MoveReport> read(OperatorSession operator) {
@@ -23,7 +23,7 @@ record MoveReport(String text, ObjectNode json, Verdict verdict) {
       // The elections can be well although the new store is not, so the rest is still shown.
       String why = String.valueOf(e.getMessage());
       ObjectNode json = Json.object().put("phase", "blocked").put("next_step", why);
-      return Optional.of(new MoveReport("blocked. " + why, json, Verdict.BAD));
+      return Optional.of(new MoveReport("blocked. " + why, json, Verdict.BAD, true));
     }
   }
 
@@ -31,7 +31,8 @@ record MoveReport(String text, ObjectNode json, Verdict verdict) {
     return new MoveReport(
         phase(move) + ", from " + move.from() + " to " + move.to() + ". " + nextStep(move),
         json(move),
-        move.phase() == StoreMove.Phase.MOVING ? Verdict.BAD : Verdict.NOTE);
+        move.phase() == StoreMove.Phase.MOVING ? Verdict.BAD : Verdict.NOTE,
+        move.phase() != StoreMove.Phase.MOVED);
   }
 
   static ObjectNode json(StoreMove move) {

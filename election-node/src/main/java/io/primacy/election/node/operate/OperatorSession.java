@@ -550,6 +550,15 @@ final class OperatorSession implements AutoCloseable {
         : node.filter(name -> !names.shows(name) && !hasSession(name)).map(names::node);
   }
 
+  /** Whether a node with this configured name has had a session in any namespace. */
+  boolean hasEverRun(String name) {
+    return hasSession(name)
+        || contents().stream()
+            .flatMap(found -> found.namespacesWithNodes().stream().map(found::nodes))
+            .flatMap(List::stream)
+            .anyMatch(node -> MajorityCheck.isInstanceOf(name, node));
+  }
+
   private boolean hasSession(String name) {
     try {
       return session(name).exists();

@@ -125,10 +125,23 @@ public final class StatusCommand implements Callable<Integer> {
       }
       return new StatusReport(
           operator.config(),
-          wanted.isEmpty()
-              ? operator.snapshot()
-              : operator.snapshot(wanted.stream().map(operator::known).toList()),
-          MoveReport.read(operator));
+          snapshot(operator, wanted),
+          MoveReport.read(operator),
+          VoterReport.readIfPossible(operator));
+    }
+  }
+
+  private static OperatorSession.Snapshot snapshot(OperatorSession operator, List<String> wanted) {
+    try {
+      return wanted.isEmpty()
+          ? operator.snapshot()
+          : operator.snapshot(wanted.stream().map(operator::known).toList());
+    } catch (CommandException e) {
+      if (e.exitCode() != ExitCode.UNAVAILABLE) {
+        throw e;
+      }
+      throw new CommandException(
+          e.exitCode(), e.getMessage() + VoterReport.readIfPossible(operator).explainOutage());
     }
   }
 

@@ -10,6 +10,8 @@ import io.primacy.election.ElectionView.Holder;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.NodeView;
 import io.primacy.election.ShardGroupView;
+import io.primacy.election.VoterGroup;
+import io.primacy.election.internal.VoterTexts;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.StatusDocument;
 import io.primacy.election.node.console.Table;
@@ -31,13 +33,16 @@ import picocli.CommandLine.Help.ColorScheme;
 
 /** The status as text, JSON and exit code. All describe the moment of the snapshot. */
 record StatusReport(
-    ElectionsConfig config, OperatorSession.Snapshot snapshot, Optional<MoveReport> move) {
+    ElectionsConfig config,
+    OperatorSession.Snapshot snapshot,
+    Optional<MoveReport> move,
+    VoterReport voters) {
 
   /** The most problem shards that the text output lists. */
   private static final int MAX_PROBLEMS = 20;
 
   StatusReport(ElectionsConfig config, OperatorSession.Snapshot snapshot) {
-    this(config, snapshot, Optional.empty());
+    this(config, snapshot, Optional.empty(), VoterReport.NONE);
   }
 
   int exitCode() {
@@ -60,6 +65,9 @@ record StatusReport(
     snapshot.views().forEach(view -> document.add(view, snapshot.sessions()));
     document.addShardGroups(snapshot.groups()).add(snapshot.interruptions());
     move.ifPresent(report -> document.json().set("move", report.json()));
+    if (!voters.groups().isEmpty()) {
+      document.json().set("voter_groups", voters.json());
+    }
     return document.json();
   }
 
@@ -75,6 +83,11 @@ record StatusReport(
     text.append(Table.wrapped(title, 2)).append(System.lineSeparator());
     move.ifPresent(
         report -> text.append(line(ansi, Style.fg_yellow, "move", ": " + report.text(), 2)));
+    for (VoterGroup group : voters.groups()) {
+      Style style = VoterReport.isWell(group) ? Style.bold : Style.fg_red;
+      text.append(
+          line(ansi, style, voters.subject(group), ": " + VoterTexts.summary(group) + ".", 2));
+    }
     for (DamagedRecordException record : snapshot.damaged()) {
       text.append(System.lineSeparator())
           .append(line(ansi, Style.fg_red, "unreadable", "  " + record.getMessage(), 2));

@@ -1,7 +1,9 @@
 package io.primacy.election.node.operate;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.primacy.election.ElectionView;
 import io.primacy.election.ShardGroupView;
+import io.primacy.election.VoterGroup;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Json;
 import java.util.ArrayList;
@@ -21,7 +23,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Check whether a node can be stopped now.",
       "Shows what would happen in each election. Exits with 1 if an election that the node leads would"
-          + " have no leader, or one that does no work, and with 2 if the node or the namespace has never been seen."
+          + " have no leader, or one that does no work, or if the store would lose its majority of"
+          + " voters. Exits with 2 if the node or the namespace has never been seen."
     },
     mixinStandardHelpOptions = true)
 public final class StopCheckCommand implements Callable<Integer> {
@@ -36,33 +39,62 @@ public final class StopCheckCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..1",
       paramLabel = "NODE",
-      description = "The node. Default: the node in the configuration file.")
+      description = "The node or witness. Default: the node in the configuration file.")
   private @Nullable String node;
 
   @Override
   public Integer call() {
-    try (OperatorSession operator = options.open()) {
+    Namespaces namespaces = options.namespaces();
+    // The file of a witness need not name the namespace of the nodes.
+    try (OperatorSession operator =
+        namespaces.config().isWitness() ? namespaces.openOnly() : namespaces.openWithElections()) {
       List<ElectionView> views = new ArrayList<>(operator.views(operator.names()));
-      String name = operator.seenNode(operator.nodeOrOwn(node), views);
-      List<ShardGroupView> groups =
-          new ArrayList<>(operator.shardGroups(operator.names(), OperatorSession::fail));
-      addUnlisted(operator, name, views, groups);
-      if (views.stream().noneMatch(ElectionView::exists)) {
-        throw OperatorSession.refused(operator.neverSeen(Optional.empty(), views).orElseThrow());
-      }
-      List<Finding> findings = new ArrayList<>();
-      operator.previews(views).forEach(preview -> findings.add(check(preview, name)));
-      groups.forEach(group -> findings.add(check(group, name)));
-      boolean may = findings.stream().allMatch(Finding::harmless);
-      StringBuilder text = new StringBuilder();
-      findings.forEach(each -> text.append(each.sentence()).append(System.lineSeparator()));
-      text.append(may ? "Yes: " + name + " may be stopped." : "No: do not stop " + name + " now.");
-      var object = Json.object().put("node", name).put("may_stop", may);
-      var array = object.putArray("elections");
-      findings.forEach(finding -> array.add(Json.object(finding)));
-      options.print(text.toString(), object);
-      return may ? ExitCode.OK : ExitCode.NO;
+      String given = OperatorSession.requireValid("node", operator.nodeOrOwn(node));
+      VoterReport voters = VoterReport.read(operator);
+      Optional<String> voter = voters.nodeOf(given);
+      String name = voter.orElse(given);
+      boolean isWitness = voter.isPresent() && !operator.hasEverRun(name);
+      return answer(name, isWitness ? List.of() : checkElections(operator, name, views), voters);
     }
+  }
+
+  private static List<Finding> checkElections(
+      OperatorSession operator, String node, List<ElectionView> views) {
+    String name = operator.seenNode(node, views);
+    List<ShardGroupView> groups =
+        new ArrayList<>(operator.shardGroups(operator.names(), OperatorSession::fail));
+    addUnlisted(operator, name, views, groups);
+    if (views.stream().noneMatch(ElectionView::exists)) {
+      throw OperatorSession.refused(
+          operator.neverSeen(Optional.empty(), views).orElseGet(operator::noElections));
+    }
+    List<Finding> findings = new ArrayList<>();
+    operator.previews(views).forEach(preview -> findings.add(check(preview, name)));
+    groups.forEach(group -> findings.add(check(group, name)));
+    return findings;
+  }
+
+  private int answer(String name, List<Finding> findings, VoterReport voters) {
+    List<String> lines = new ArrayList<>(findings.stream().map(Finding::sentence).toList());
+    boolean may = findings.stream().allMatch(Finding::harmless);
+    String yes = "Yes: " + name + " may be stopped.";
+    ArrayNode majorities = Json.array();
+    for (VoterGroup group : voters.groups().stream().filter(VoterGroup::inUse).toList()) {
+      MajorityCheck check = MajorityCheck.of(group, name);
+      lines.add(voters.subject(group) + ": " + check.sentence());
+      majorities.add(Json.object(check).put("store", group.store()));
+      may &= check.harmless();
+      if (group.voters().isEmpty()) {
+        yes = "Yes: " + name + " may be stopped, but only if you know that the other voters run.";
+      }
+    }
+    lines.add(may ? yes : "No: do not stop " + name + " now.");
+    var object = Json.object().put("node", name).put("may_stop", may);
+    var array = object.putArray("elections");
+    findings.forEach(finding -> array.add(Json.object(finding)));
+    object.set("voters", majorities);
+    options.print(String.join(System.lineSeparator(), lines), object);
+    return may ? ExitCode.OK : ExitCode.NO;
   }
 
   /**

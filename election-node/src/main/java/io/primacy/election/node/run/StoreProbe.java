@@ -1,6 +1,8 @@
 package io.primacy.election.node.run;
 
 import io.primacy.election.ElectionsConfig;
+import io.primacy.election.VoterStatus;
+import io.primacy.election.VoterStatus.State;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
@@ -84,6 +86,19 @@ public final class StoreProbe {
     }
     try (ElectionBackend backend = open(config)) {
       return tryToWrite(backend, records, limit(config)).or(() -> inOld);
+    }
+  }
+
+  /** Opens a store, and asks for its voters. Empty if it does not report them. */
+  public static List<VoterStatus> voters(ElectionsConfig config) throws InterruptedException {
+    try (ElectionBackend backend = open(config)) {
+      List<VoterStatus> found = await(backend.voters(), limit(config));
+      // The first connections of a process are slow, especially with TLS.
+      return found.stream().anyMatch(voter -> voter.state() == State.UNREACHABLE)
+          ? await(backend.voters(), limit(config))
+          : found;
+    } catch (ExecutionException | TimeoutException e) {
+      return List.of();
     }
   }
 

@@ -1,6 +1,10 @@
 package io.primacy.election.node.run;
 
 import io.primacy.election.ElectionsConfig;
+import io.primacy.election.VoterGroup;
+import io.primacy.election.VoterStatus.State;
+import io.primacy.election.internal.VoterMonitor;
+import io.primacy.election.internal.VoterTexts;
 import io.primacy.election.node.console.EventSink;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.NodeEvents;
@@ -8,12 +12,15 @@ import io.primacy.election.node.console.NodeThreads;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.EmbeddedBackend;
+import io.primacy.election.spi.Environment;
+import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.Registration;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -44,6 +51,8 @@ public final class WitnessProcess {
   private final ElectionBackend backend;
   private final EventSink events;
   private final Registration port;
+  private final EventLoop loop = Environment.system().newLoop("witness");
+  private final VoterMonitor voters;
   private final CountDownLatch stopped = new CountDownLatch(1);
   private volatile List<String> loggedWarnings = List.of();
   private long warningsAskedAt; // Used by the main thread only.
@@ -56,6 +65,9 @@ public final class WitnessProcess {
     this.config = config;
     this.backend = backend;
     this.events = events;
+    this.voters =
+        new VoterMonitor(
+            this::askForVoters, loop, Environment.system().time(), config.timing().lease());
     this.port = port.open(() -> unavailable);
   }
 
@@ -118,10 +130,29 @@ public final class WitnessProcess {
             });
   }
 
+  private CompletionStage<List<VoterGroup>> askForVoters() {
+    return backend
+        .voters()
+        .thenApply(all -> List.of(new VoterGroup(config.provider().name(), true, all)));
+  }
+
+  /* The other voters can answer its reads even if this one has left them. */
+  private Optional<String> whyNotReady() {
+    return voters.latest().stream()
+        .flatMap(group -> group.voters().stream())
+        .filter(voter -> voter.node().equals(Optional.of(config.node())))
+        .filter(voter -> voter.state() == State.NOT_READY)
+        .map(voter -> "The voter " + VoterTexts.state(voter) + ".")
+        .findFirst();
+  }
+
   private void watch() throws InterruptedException {
     Optional<Boolean> last = Optional.empty();
     do {
-      unavailable = StoreProbe.whyUnavailable(backend, config);
+      unavailable = StoreProbe.whyUnavailable(backend, config).or(this::whyNotReady);
+      if (unavailable.isEmpty()) {
+        voters.startOnce();
+      }
       Optional<Boolean> now = Optional.of(unavailable.isEmpty());
       if (!now.equals(last) && stopped.getCount() > 0) {
         events.accept(unavailable.map(NodeEvents::waiting).orElseGet(NodeEvents::votes));
@@ -140,6 +171,7 @@ public final class WitnessProcess {
   private void stop() {
     try {
       stopped.countDown();
+      loop.close();
       events.accept(NodeEvents.stopsVoting());
       backend.close();
       port.close();

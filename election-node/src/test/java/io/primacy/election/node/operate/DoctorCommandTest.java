@@ -12,6 +12,9 @@ import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.ElectionView.Holder;
 import io.primacy.election.FencingToken;
 import io.primacy.election.NodeView;
+import io.primacy.election.VoterGroup;
+import io.primacy.election.VoterStatus;
+import io.primacy.election.VoterStatus.State;
 import io.primacy.election.node.run.NodeCommand;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,7 +39,23 @@ class DoctorCommandTest {
     assertEquals(Verdict.BAD, voters("::1:2181"));
     assertEquals(Verdict.BAD, voters("[::1]:2379"));
     assertEquals(Verdict.GOOD, voters("zk1:2181", "zk2:2181", "zk3:2181"));
-    assertThat(Diagnosis.voters(Set.of())).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "a+ b+ c+, GOOD",
+    "a+ b+ c-, BAD",
+    "a+ b+ c~, BAD",
+    "a+ b+ c?, NOTE",
+    "'', NOTE",
+    "a+ b+, BAD"
+  })
+  void votersAreGoodOnlyIfAllAreKnownToBeUpToDate(String voters, Verdict expected) {
+    VoterGroup group = MajorityCheckTest.group(voters);
+    Set<String> servers = Set.of("a:1", "b:1", "c:1");
+
+    assertEquals(expected, VoterDiagnosis.ofEmbedded("voters", group, true).verdict());
+    assertEquals(expected, VoterDiagnosis.ofServers("voters", servers, group, true).verdict());
   }
 
   @Test
@@ -156,6 +176,11 @@ class DoctorCommandTest {
   }
 
   private static Verdict voters(String... servers) {
-    return Optional.of(Set.of(servers)).flatMap(Diagnosis::voters).orElseThrow().verdict();
+    List<VoterStatus> all =
+        Stream.of(servers).map(name -> new VoterStatus(name, State.UP_TO_DATE, "")).toList();
+    Finding found =
+        VoterDiagnosis.ofServers("voters", Set.of(servers), new VoterGroup("zk", true, all), true);
+    assertThat(found.found()).doesNotContain("witness");
+    return found.verdict();
   }
 }

@@ -1,0 +1,132 @@
+package io.primacy.election.internal;
+
+import io.primacy.election.VoterGroup;
+import io.primacy.election.VoterStatus;
+import io.primacy.election.VoterStatus.State;
+import io.primacy.election.spi.EventLoop;
+import io.primacy.election.spi.TimeSource;
+import io.primacy.election.spi.embedded.VoterSettings;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Asks a store regularly for its voters, and logs when one is lost or back. A majority hides the
+ * loss of a voter, so nothing else would report it before the next failure.
+ */
+public final class VoterMonitor {
+
+  private static final Logger LOG = System.getLogger("io.primacy.election.Voters");
+
+  private static final Duration REMIND_AFTER = Duration.ofHours(1);
+
+  private final Supplier<CompletionStage<List<VoterGroup>>> store;
+  private final EventLoop loop;
+  private final TimeSource time;
+  private final Duration interval;
+  private final AtomicBoolean started = new AtomicBoolean();
+  private volatile List<VoterGroup> confirmed = List.of();
+
+  // The next three fields are confined to the loop.
+  private Set<String> suspected = Set.of();
+  private Set<String> logged = Set.of();
+  private long loggedAt;
+
+  /**
+   * @param store must answer or fail within a time limit
+   * @param loop closing it ends the checks
+   */
+  public VoterMonitor(
+      Supplier<CompletionStage<List<VoterGroup>>> store,
+      EventLoop loop,
+      TimeSource time,
+      Duration lease) {
+    this.store = store;
+    this.loop = loop;
+    this.time = time;
+    this.interval = VoterSettings.within(lease, Duration.ofSeconds(2), Duration.ofSeconds(10));
+  }
+
+  public void startOnce() {
+    if (!started.getAndSet(true)) {
+      loop.execute(this::check);
+    }
+  }
+
+  /** The latest findings; empty before the first, and while the store cannot be asked. */
+  public List<VoterGroup> latest() {
+    return confirmed;
+  }
+
+  private void check() {
+    CompletableFuture.completedFuture(store)
+        .thenCompose(Supplier::get)
+        .whenComplete(
+            (groups, failure) ->
+                loop.execute(
+                    () -> {
+                      if (failure == null) {
+                        found(groups.stream().filter(VoterGroup::inUse).toList());
+                      } else {
+                        // The calls for records fail too, and their callers log why.
+                        LOG.log(Level.DEBUG, "Cannot ask for the voters", failure);
+                        found(List.of());
+                      }
+                    }));
+  }
+
+  /* One slow answer, or an election among the voters, is no news. So a loss must be seen twice. */
+  private void found(List<VoterGroup> groups) {
+    Set<String> missing = missing(groups);
+    boolean isConfirmed = missing.isEmpty() || !Collections.disjoint(missing, suspected);
+    boolean isChanging =
+        !missing.equals(suspected)
+            || groups.stream().anyMatch(group -> group.count(State.NOT_READY) > 0);
+    suspected = missing;
+    loop.schedule(isChanging ? interval.dividedBy(4) : interval, this::check);
+    if (isConfirmed) {
+      confirmed = groups;
+      log(groups, missing);
+    }
+  }
+
+  private void log(List<VoterGroup> groups, Set<String> missing) {
+    long now = time.nanoTime();
+    boolean isNews =
+        missing.isEmpty()
+            ? !logged.isEmpty()
+                && !groups.isEmpty()
+                && groups.stream().allMatch(VoterGroup::isKnown)
+            : !missing.equals(logged) || now - loggedAt >= REMIND_AFTER.toNanos();
+    if (!isNews) {
+      return;
+    }
+    logged = missing;
+    loggedAt = now;
+    for (VoterGroup group : groups) {
+      String subject = groups.size() == 1 ? "Voters: " : "Voters of " + group.store() + ": ";
+      String text = subject + VoterTexts.summary(group) + ".";
+      if (group.unavailable() > 0) {
+        LOG.log(Level.WARNING, text + " " + VoterTexts.ADVICE);
+      } else {
+        LOG.log(Level.INFO, text);
+      }
+    }
+  }
+
+  private static Set<String> missing(List<VoterGroup> groups) {
+    return groups.stream()
+        .flatMap(group -> group.voters().stream())
+        .filter(voter -> voter.state() == State.UNREACHABLE || voter.state() == State.NOT_READY)
+        .map(VoterStatus::name)
+        .collect(Collectors.toSet());
+  }
+}

@@ -1,0 +1,68 @@
+package io.primacy.election.node.operate;
+
+import io.primacy.election.VoterGroup;
+import io.primacy.election.VoterStatus;
+import io.primacy.election.VoterStatus.State;
+import io.primacy.election.internal.VoterTexts;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Whether a store keeps the majority of its voters if a node stops, and why. */
+record MajorityCheck(boolean harmless, String sentence) {
+
+  static MajorityCheck of(VoterGroup group, String node) {
+    if (group.voters().isEmpty()) {
+      // A store without this optional report must not block every restart for good.
+      return new MajorityCheck(true, VoterTexts.summary(group) + ".");
+    }
+    List<VoterStatus> own = votersOf(group, node);
+    // A voter of an earlier release does not name its node, which may differ from its own name.
+    boolean mayBeVoter =
+        own.isEmpty()
+            && !VoterReport.isWell(group)
+            && group.voters().stream().anyMatch(voter -> counts(voter) && voter.node().isEmpty());
+    if (own.isEmpty() && !mayBeVoter) {
+      return new MajorityCheck(true, node + " is not a voter" + VoterTexts.problems(group) + ".");
+    }
+    int lost = mayBeVoter || own.stream().anyMatch(MajorityCheck::counts) ? 1 : 0;
+    int left = group.count(State.UP_TO_DATE) - lost;
+    String found =
+        "%s, %d of %d would be up to date, and %d %s needed%s."
+            .formatted(
+                mayBeVoter ? "if " + node + " is a voter" : "without " + node,
+                left,
+                group.voters().size(),
+                group.majority(),
+                group.majority() == 1 ? "is" : "are",
+                VoterTexts.problems(group));
+    if (left >= group.majority()) {
+      return new MajorityCheck(true, found);
+    }
+    return new MajorityCheck(
+        false,
+        mayBeVoter || !group.isKnown()
+            ? found + " Cannot tell whether a majority would remain."
+            : found + " All leaders would stop.");
+  }
+
+  /** Whether a node has this configured name, or took a free one such as {@code payments-2}. */
+  static boolean isInstanceOf(String configured, String node) {
+    return node.matches(Pattern.quote(configured) + "(-\\d+)?");
+  }
+
+  /** The voters of which one may run in this node. */
+  private static List<VoterStatus> votersOf(VoterGroup group, String node) {
+    return group.voters().stream()
+        .filter(
+            voter ->
+                voter
+                    .node()
+                    .map(name -> isInstanceOf(name, node))
+                    .orElse(voter.name().equals(node)))
+        .toList();
+  }
+
+  private static boolean counts(VoterStatus voter) {
+    return voter.state() == State.UP_TO_DATE;
+  }
+}

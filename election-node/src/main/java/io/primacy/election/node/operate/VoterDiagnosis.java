@@ -1,0 +1,113 @@
+package io.primacy.election.node.operate;
+
+import io.primacy.election.ElectionsConfig;
+import io.primacy.election.VoterGroup;
+import io.primacy.election.internal.VoterTexts;
+import io.primacy.election.node.run.StoreProbe;
+import io.primacy.election.spi.embedded.VoterSettings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** The checks of {@code doctor} for the voters or servers of a store. */
+record VoterDiagnosis(OperatorSession operator) {
+
+  /** An IPv4 or IPv6 address with a port. */
+  private static final Pattern IP_ADDRESS = Pattern.compile("[0-9.]+:\\d+|.*:.*:\\d+");
+
+  private static final int FEWEST = 3;
+
+  /**
+   * @param needsOldStore whether a move is configured and not complete
+   */
+  List<Finding> findings(boolean needsOldStore) {
+    List<Finding> findings = new ArrayList<>();
+    VoterReport report = VoterReport.readIfPossible(operator);
+    report
+        .groups()
+        .forEach(
+            group ->
+                findings.add(
+                    ofEmbedded(report.subject(group), group, operator.target().hasFile())));
+    ElectionsConfig config = operator.config();
+    config
+        .moveFrom()
+        .filter(old -> needsOldStore)
+        .flatMap(old -> tryServers("voters of the old store", old))
+        .ifPresent(findings::add);
+    tryServers(needsOldStore ? "voters of the new store" : "voters", config)
+        .ifPresent(findings::add);
+    return findings;
+  }
+
+  private Optional<Finding> tryServers(String what, ElectionsConfig store) {
+    Set<String> servers = store.provider().servers(store.settings());
+    if (servers.isEmpty() || store.provider().settings().contains(VoterSettings.ID)) {
+      return Optional.empty();
+    }
+    try {
+      VoterGroup group = new VoterGroup(store.provider().name(), true, StoreProbe.voters(store));
+      return Optional.of(ofServers(what, servers, group, operator.target().hasFile()));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return Optional.of(Finding.note(what, "not checked, because the command was stopped"));
+    }
+  }
+
+  static Finding ofEmbedded(String what, VoterGroup group, boolean isFromFile) {
+    int count = group.voters().size();
+    if (count == 0 || count >= FEWEST) {
+      return ofStates(what, group);
+    }
+    Finding found =
+        tooFew(what, count, group, "Use three; the third may be a witness that runs nothing else");
+    return isFromFile || group.unavailable() > 0 ? found : Finding.note(what, found.found());
+  }
+
+  /**
+   * Judges a store with servers of its own.
+   *
+   * @param servers the configured ones, as {@code host:port}
+   * @param isFromFile false for a URL, which may name one server although the nodes use several
+   */
+  static Finding ofServers(String what, Set<String> servers, VoterGroup group, boolean isFromFile) {
+    String first = servers.iterator().next();
+    if (servers.size() == 1 && !IP_ADDRESS.matcher(first).matches()) {
+      // Resolving the name would not help, because a load balancer has one address for all servers.
+      return Finding.note(
+          what,
+          "cannot be counted, because "
+              + first
+              + " may be one server or a name for several. At least three are necessary to"
+              + " tolerate the loss of one");
+    }
+    int count = group.voters().isEmpty() ? servers.size() : group.voters().size();
+    if (count >= FEWEST) {
+      return ofStates(what, group);
+    }
+    return isFromFile
+        ? tooFew(what, count, group, "Use three servers that vote, and list all of them")
+        : Finding.note(
+            what,
+            "the URL names fewer than three"
+                + VoterTexts.problems(group)
+                + ". If there are no others, this is not highly available");
+  }
+
+  private static Finding tooFew(String what, int count, VoterGroup group, String advice) {
+    return Finding.bad(
+        what,
+        "%d configured, which tolerates the loss of 0: this is not highly available%s. %s"
+            .formatted(count, VoterTexts.problems(group), advice));
+  }
+
+  private static Finding ofStates(String what, VoterGroup group) {
+    String found = VoterTexts.summary(group);
+    if (group.unavailable() > 0) {
+      return Finding.bad(what, found + ". " + VoterTexts.ADVICE);
+    }
+    return group.isKnown() ? Finding.good(what, found) : Finding.note(what, found);
+  }
+}

@@ -1,0 +1,106 @@
+package io.primacy.election.node.operate;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.primacy.election.Operations;
+import io.primacy.election.VoterGroup;
+import io.primacy.election.VoterStatus;
+import io.primacy.election.internal.VoterTexts;
+import io.primacy.election.node.console.CommandException;
+import io.primacy.election.node.console.Json;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/** The voters of the embedded stores, for {@code status}, {@code doctor} and {@code stop-check}. */
+record VoterReport(List<VoterGroup> groups) {
+
+  static final VoterReport NONE = new VoterReport(List.of());
+
+  private static final int ATTEMPTS = 3;
+  private static final Executor AFTER_PAUSE =
+      CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS, Runnable::run);
+
+  /**
+   * Asks again before it reports a problem, because a command's first connections are slow.
+   *
+   * @throws CommandException if the store cannot be asked
+   */
+  static VoterReport read(OperatorSession operator) {
+    String what = "report its voters";
+    Operations store = operator.operations();
+    List<VoterGroup> groups = operator.await(what, store.voters());
+    for (int i = 1; i < ATTEMPTS && !groups.stream().allMatch(VoterReport::isWell); i++) {
+      groups =
+          operator.await(
+              what,
+              CompletableFuture.runAsync(() -> {}, AFTER_PAUSE).thenCompose(now -> store.voters()));
+    }
+    return new VoterReport(groups);
+  }
+
+  /** The same for a command that has more to show: a failure counts as "cannot tell". */
+  static VoterReport readIfPossible(OperatorSession operator) {
+    try {
+      return read(operator);
+    } catch (CommandException e) {
+      return new VoterReport(
+          List.of(new VoterGroup(operator.config().provider().name(), true, List.of())));
+    }
+  }
+
+  static boolean isWell(VoterGroup group) {
+    return group.isKnown() && group.unavailable() == 0;
+  }
+
+  /** What a line about this group begins with. */
+  String subject(VoterGroup group) {
+    return groups.size() == 1 && group.inUse() ? "voters" : "voters of " + group.store();
+  }
+
+  /** Sentences to add to the error of a store that does not answer; empty if there are none. */
+  String explainOutage() {
+    return groups.stream()
+        .filter(group -> group.inUse() && group.unavailable() > 0)
+        .map(
+            group ->
+                System.lineSeparator() + subject(group) + ": " + VoterTexts.summary(group) + ".")
+        .collect(Collectors.joining());
+  }
+
+  /** The node in whose process the voter or node with this name runs; empty if it is no voter. */
+  Optional<String> nodeOf(String name) {
+    List<VoterStatus> all = groups.stream().flatMap(group -> group.voters().stream()).toList();
+    return all.stream()
+        .flatMap(voter -> voter.node().filter(name::equals).stream())
+        .findFirst()
+        .or(
+            () ->
+                all.stream()
+                    .filter(voter -> voter.name().equals(name))
+                    .map(voter -> voter.node().orElse(name))
+                    .findFirst());
+  }
+
+  ArrayNode json() {
+    ArrayNode array = Json.array();
+    for (VoterGroup group : groups) {
+      ObjectNode object =
+          array.addObject().put("store", group.store()).put("in_use", group.inUse());
+      object.put("spare", group.voters().isEmpty() ? null : Integer.valueOf(group.spare()));
+      ArrayNode voters = object.putArray("voters");
+      for (VoterStatus voter : group.voters()) {
+        voters
+            .addObject()
+            .put("name", voter.name())
+            .put("node", voter.node().orElse(null))
+            .put("state", Json.word(voter.state()))
+            .put("detail", voter.detail());
+      }
+    }
+    return array;
+  }
+}
