@@ -3,6 +3,7 @@
 # Without Maven 3.8 or newer on the PATH, it uses one that it has downloaded:
 #   MVNW_REPOURL      a Maven repository to download Maven from, once; needs curl and unzip
 #   MAVEN_USER_HOME   where that Maven is kept, ~/.m2 by default
+[ -n "${BASH:-}" ] || exec bash "$0" "$@" # For "sh mvnw".
 set -euo pipefail
 
 die() { printf 'mvnw: %s\n' "$*" >&2; exit 1; }

@@ -30,6 +30,11 @@ record ContainerEngine(InetAddress address, boolean isLocal) {
       throw new IllegalStateException(
           "No container engine is reachable: start Docker or Podman and allow this user to use it,"
               + " or set DOCKER_HOST to its address.");
+    } catch (RuntimeException e) {
+      throw new IllegalStateException(
+          "Testcontainers runs inside a container, and cannot find out where the engine publishes"
+              + " ports: set TESTCONTAINERS_HOST_OVERRIDE to that address, such as 127.0.0.1.",
+          e);
     }
     try {
       DockerClientFactory.instance().client();

@@ -139,4 +139,34 @@
       </plugin>
     </plugins>
   </build>
+@containers@
+
+  <profiles>
+    <!-- If the build and Docker run in the same container, Testcontainers would pull a helper image to find
+         the published ports. -->
+    <profile>
+      <id>local-docker</id>
+      <activation>
+        <file>
+          <exists>/sys/class/net/docker0</exists>
+        </file>
+        <property>
+          <name>!env.DOCKER_HOST</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <environmentVariables>
+                <TESTCONTAINERS_HOST_OVERRIDE>127.0.0.1</TESTCONTAINERS_HOST_OVERRIDE>
+              </environmentVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
+@end@
 </project>
