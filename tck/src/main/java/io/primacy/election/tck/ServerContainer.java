@@ -50,6 +50,8 @@ final class ServerContainer implements ManagedServer {
   /** Creates the container, starts it for the first time, and applies its own wait strategy. */
   void create(GenericContainer<?> described) throws IOException {
     container = described;
+    described.addExposedPort(
+        clientPort.getPort()); // Or a wait strategy would have nothing to check.
     described.withCreateContainerCmdModifier(this::publishPorts);
     // Testcontainers removes a container that fails to start, and its output with it.
     described.withLogConsumer(

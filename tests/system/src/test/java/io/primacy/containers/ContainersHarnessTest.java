@@ -9,6 +9,7 @@ import io.primacy.election.tck.BackendHarness;
 import io.primacy.election.tck.ElectionTck;
 import io.primacy.election.tck.Outage;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -107,6 +108,14 @@ class ContainersHarnessTest {
   }
 
   @Test
+  void aWaitStrategyChecksThePortOfTheHarness() {
+    var neverReady = Wait.forHttp("/health").withStartupTimeout(Duration.ofSeconds(2));
+
+    assertThatThrownBy(() -> start(container -> container.waitingFor(neverReady)))
+        .hasMessageContaining("did not start");
+  }
+
+  @Test
   void aServerIsPausedAndKilledAndReturnsOnTheSamePorts() throws Exception {
     start(
         container ->
@@ -143,7 +152,13 @@ class ContainersHarnessTest {
 
   @Test
   void aServerThatExitsIsReportedWithItsOutput() {
-    assertThatThrownBy(() -> start(container -> container.withCommand("java", "--no-such-option")))
+    var briefly = Wait.forListeningPort().withStartupTimeout(Duration.ofSeconds(10));
+
+    assertThatThrownBy(
+            () ->
+                start(
+                    container ->
+                        container.withCommand("java", "--no-such-option").waitingFor(briefly)))
         .hasMessageStartingWith("zookeeper server 1 ")
         .hasMessageContaining("Unrecognized option: --no-such-option");
   }
