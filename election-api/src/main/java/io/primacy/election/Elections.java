@@ -221,7 +221,8 @@ public interface Elections extends AutoCloseable {
 
   /**
    * Closes the elections and waits until that has finished. Inside a callback it returns
-   * immediately, because closing waits for all callbacks.
+   * immediately, because closing waits for all callbacks. An interrupt ends the wait only if it
+   * arrives during the call; the thread stays interrupted either way.
    */
   @Override
   void close();

@@ -33,7 +33,8 @@ public interface Component {
    * Stops the component and returns within the stop limit. The thread is interrupted shortly before
    * the limit expires. If the reason {@linkplain EndReason#isOrderly() is orderly}, this node still
    * leads, at most for the drain limit, and can finish its work. Otherwise another node may already
-   * lead: release all resources and abandon unfinished work.
+   * lead: release all resources and abandon unfinished work. If an orderly end has run out of time
+   * before this call, the reason is {@link EndReason#LEASE_EXPIRED}.
    *
    * @throws Exception is logged; the component counts as stopped
    */

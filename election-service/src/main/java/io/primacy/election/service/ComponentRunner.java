@@ -131,7 +131,12 @@ final class ComponentRunner implements LeaderWork {
     long begun = System.nanoTime();
     ComponentCall call;
     try {
-      call = begin("stop", component, activation, () -> component.stop(activation, reason));
+      call =
+          begin(
+              "stop",
+              component,
+              activation,
+              () -> component.stop(activation, reasonNow(activation, reason)));
     } catch (OutOfMemoryError e) { // This is how Java reports that it cannot create a thread.
       if (mustHalt()) {
         halt.now(
@@ -154,6 +159,11 @@ final class ComponentRunner implements LeaderWork {
       }
     }
     call.thrown().ifPresent(thrown -> warn(component, activation, thrown));
+  }
+
+  /* An orderly reason invites a component to finish its work, for which it may be too late. */
+  private static EndReason reasonNow(Activation activation, EndReason first) {
+    return first.isOrderly() && !activation.leadership().isHeld() ? EndReason.LEASE_EXPIRED : first;
   }
 
   private boolean mustHalt() {
@@ -241,7 +251,7 @@ final class ComponentRunner implements LeaderWork {
 
   private static void stopHere(Component component, Activation activation, EndReason reason) {
     try {
-      component.stop(activation, reason);
+      component.stop(activation, reasonNow(activation, reason));
     } catch (Exception | Error e) {
       warn(component, activation, e);
     }

@@ -1,5 +1,6 @@
 package io.primacy.election.service;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Extensions of the application that throw exceptions. */
+/** Closing in spite of failing extensions and interrupts. */
 @Timeout(300)
 class ElectionServiceTest {
 
@@ -56,6 +57,30 @@ class ElectionServiceTest {
     assertEquals("cannot open", thrown.getMessage());
     assertEquals(List.of("closed"), log);
     assertTrue(checkClosed.await(120, TimeUnit.SECONDS));
+  }
+
+  @Test
+  void closingWaitsForTheComponentsEvenAfterAnInterrupt() {
+    FakeComponent journal =
+        new FakeComponent("journal", new CopyOnWriteArrayList<>())
+            .stops(
+                activation -> {
+                  Thread.sleep(200);
+                  log.add("stopped");
+                });
+    ElectionService service =
+        ElectionService.builder(elections)
+            .candidate("ledger", Candidacy.plain())
+            .components("ledger", journal)
+            .build();
+    service.start();
+    await().until(() -> service.status().election("ledger").isActive());
+
+    Thread.currentThread().interrupt();
+    service.close();
+
+    assertTrue(Thread.interrupted());
+    assertEquals(List.of("stopped"), log);
   }
 
   private ElectionService service(Failing failing) {

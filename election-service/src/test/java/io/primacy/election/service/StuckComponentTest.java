@@ -123,6 +123,17 @@ class StuckComponentTest {
   }
 
   @Test
+  void aComponentIsNotAskedToFinishItsWorkOnceTheLeadershipIsOver() throws Exception {
+    play.listener.stops(activation -> leadership.end(EndReason.CLOSED)); // The drain limit expires.
+    Lifecycle lifecycle = play.lifecycle(play.journal, play.listener);
+    lifecycle.granted(leadership);
+
+    lifecycle.revoked(leadership, EndReason.CLOSED);
+
+    assertEquals("stop journal 5 LEASE_EXPIRED", play.lastSaid());
+  }
+
+  @Test
   void aStopIsInterruptedBeforeItIsGivenUp() throws Exception {
     play.with(Rehearsal.LONG, Duration.ofSeconds(2), WhenStuck.HALT);
     play.listener.stops(FakeComponent.forEver());

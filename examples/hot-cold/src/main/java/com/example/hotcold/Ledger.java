@@ -23,7 +23,9 @@ final class Ledger {
   synchronized long book(FencingToken token) throws IOException, StaleTokenException {
     Files.createDirectories(path.getParent());
     try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rwd")) {
-      file.getChannel().lock(); // Held until the file closes: the check and the write are one step.
+      // Held until the file closes, so the check and the write are one step. A master that freezes
+      // here blocks its successor; Primacy's JDBC fence would end its transaction instead.
+      file.getChannel().lock();
       long entry = 1;
       if (file.length() > 0) {
         FencingToken highest = new FencingToken(file.readLong());

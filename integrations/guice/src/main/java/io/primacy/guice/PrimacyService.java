@@ -81,8 +81,8 @@ public final class PrimacyService implements AutoCloseable {
 
   /**
    * Stops the components, hands over, and closes the store, the health checks and the extensions.
-   * Idempotent. The elections also {@linkplain Elections#open hand over by themselves} when the JVM
-   * shuts down.
+   * Idempotent, and closes nothing before {@link #start}. The elections also {@linkplain
+   * Elections#open hand over by themselves} when the JVM shuts down.
    */
   @Override
   public void close() {

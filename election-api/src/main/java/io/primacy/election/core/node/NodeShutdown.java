@@ -96,14 +96,20 @@ final class NodeShutdown {
     if (Serial.inUserCode()) {
       return;
     }
+    // An earlier interrupt is often the reason for closing. Only a new one ends the wait.
+    boolean interrupted = Thread.interrupted();
     try {
       end.toCompletableFuture().get(limit.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      interrupted = true;
     } catch (TimeoutException e) {
       LOG.log(Level.WARNING, "Closing the elections took longer than its limit of " + limit);
     } catch (ExecutionException e) {
       throw new IllegalStateException("Closing never completes exceptionally", e);
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 
