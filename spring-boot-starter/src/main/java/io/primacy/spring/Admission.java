@@ -19,8 +19,6 @@ enum Admission {
   enum Source {
     /** The beginning of a run that Primacy schedules. */
     SCHEDULE,
-    /** Any point in a run of another scheduled task. */
-    OTHER_TASK,
     /** The first call of an HTTP request. */
     REQUEST,
     /** Anything else, which may be part of work that is already running. */
@@ -32,14 +30,9 @@ enum Admission {
    */
   boolean admits(Supplier<Source> source) {
     return switch (this) {
-      case STARTING -> source.get() == Source.OTHER;
+      case STARTING, DRAINING -> source.get() == Source.OTHER;
       case OPEN -> true;
-      case DRAINING -> !beginsWork(source.get());
       case CLOSED -> false;
     };
-  }
-
-  private static boolean beginsWork(Source source) {
-    return source == Source.SCHEDULE || source == Source.REQUEST;
   }
 }

@@ -1,5 +1,6 @@
 package io.primacy.spring;
 
+import io.primacy.election.NotLeadingException;
 import io.primacy.spring.LeaderMethods.Origin;
 import io.primacy.spring.RunningWork.Ticket;
 import java.util.Optional;
@@ -24,7 +25,7 @@ final class AsyncCalls implements MethodInterceptor {
 
   private static final String ATTRIBUTE = AsyncCalls.class.getName();
 
-  private final Function<MethodInvocation, Optional<LeaderMethods>> election;
+  private final Function<MethodInvocation, Optional<Ticket>> admission;
 
   /** The part of a call that happens on the executor. */
   record Moved(Origin origin, CompletableFuture<Boolean> end) {
@@ -42,10 +43,10 @@ final class AsyncCalls implements MethodInterceptor {
   }
 
   /**
-   * @param election empty for a method without {@link LeaderOnly}
+   * @param admission calls {@link LeaderMethods#enqueue} if the method has {@link LeaderOnly}
    */
-  AsyncCalls(Function<MethodInvocation, Optional<LeaderMethods>> election) {
-    this.election = election;
+  AsyncCalls(Function<MethodInvocation, Optional<Ticket>> admission) {
+    this.admission = admission;
   }
 
   /** Inserts this interceptor before the {@code @Async} advice, if the bean has any. */
@@ -66,10 +67,15 @@ final class AsyncCalls implements MethodInterceptor {
 
   @Override
   public @Nullable Object invoke(MethodInvocation call) throws Throwable {
-    Ticket ticket =
-        movedWith(call) != null
-            ? null
-            : election.apply(call).map(LeaderMethods::enqueue).orElse(null);
+    Ticket ticket;
+    try {
+      ticket = movedWith(call) != null ? null : admission.apply(call).orElse(null);
+    } catch (NotLeadingException e) {
+      if (call.getMethod().getReturnType().isAssignableFrom(CompletableFuture.class)) {
+        return CompletableFuture.failedFuture(e);
+      }
+      throw e;
+    }
     if (ticket == null) {
       return call.proceed();
     }

@@ -1,7 +1,9 @@
 package io.primacy.spring;
 
+import io.primacy.election.FencingToken;
 import io.primacy.election.Leadership;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
@@ -43,27 +45,33 @@ final class ControllerDetector {
             && StackWalker.getInstance().walk(ControllerDetector::hasCaller));
   }
 
-  /** Notes that this thread's Spring MVC request, if any, has begun work under a leadership. */
-  static void markAdmitted(Leadership leadership) {
+  /**
+   * Notes that this thread's Spring MVC request, if any, has begun work under a leadership.
+   *
+   * @param begin called the first time; its result runs when the request completes
+   */
+  static void markAdmitted(Leadership leadership, Supplier<Runnable> begin) {
     RequestAttributes request =
         HAS_CONTROLLERS ? RequestContextHolder.getRequestAttributes() : null;
+    if (request == null
+        || !hasHandler(request)
+        || leadership.token().equals(admittedWith(leadership.election()))) {
+      return;
+    }
+    String name = ADMITTED + leadership.election();
     try {
-      if (request != null && hasHandler(request) && !has(request, attribute(leadership))) {
-        request.setAttribute(attribute(leadership), true, RequestAttributes.SCOPE_REQUEST);
-      }
+      request.setAttribute(name, leadership.token(), RequestAttributes.SCOPE_REQUEST);
+      request.registerDestructionCallback(name, begin.get(), RequestAttributes.SCOPE_REQUEST);
     } catch (IllegalStateException e) {
       // This thread inherited a request that has already completed.
     }
   }
 
-  /** Also true on worker threads to which the application has passed the request. */
-  static boolean wasAdmitted(Leadership leadership) {
+  /** The token under which this thread's request has begun work, if it has. */
+  static @Nullable FencingToken admittedWith(String election) {
     return HAS_CONTROLLERS
-        && has(RequestContextHolder.getRequestAttributes(), attribute(leadership));
-  }
-
-  private static String attribute(Leadership leadership) {
-    return ADMITTED + leadership.election() + "." + leadership.token();
+        ? (FencingToken) attribute(RequestContextHolder.getRequestAttributes(), ADMITTED + election)
+        : null;
   }
 
   private static boolean hasCaller(Stream<StackWalker.StackFrame> calls) {
@@ -71,15 +79,15 @@ final class ControllerDetector {
   }
 
   private static boolean hasHandler(@Nullable RequestAttributes request) {
-    return has(request, HandlerMapping.BEST_MATCHING_HANDLER_ATTRIBUTE)
-        || has(request, HandlerMapping.BEST_MATCHING_PATTERN_ATTRIBUTE);
+    return attribute(request, HandlerMapping.BEST_MATCHING_HANDLER_ATTRIBUTE) != null
+        || attribute(request, HandlerMapping.BEST_MATCHING_PATTERN_ATTRIBUTE) != null;
   }
 
-  private static boolean has(@Nullable RequestAttributes request, String name) {
+  private static @Nullable Object attribute(@Nullable RequestAttributes request, String name) {
     try {
-      return request != null && request.getAttribute(name, RequestAttributes.SCOPE_REQUEST) != null;
+      return request == null ? null : request.getAttribute(name, RequestAttributes.SCOPE_REQUEST);
     } catch (IllegalStateException e) {
-      return false; // This thread inherited a request that has already completed.
+      return null; // This thread inherited a request that has already completed.
     }
   }
 }

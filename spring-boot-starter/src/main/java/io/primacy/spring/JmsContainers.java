@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNullElseGet;
 import io.primacy.spring.ListenerEndpoints.Guarded;
 import jakarta.jms.Session;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.DirectFieldAccessor;
@@ -26,6 +27,7 @@ final class JmsContainers implements JmsListenerConfigurer, ListenerContainer.Re
 
   private final ListenerEndpoints endpoints;
   private final ConfigurableListableBeanFactory beans;
+  private final List<MessageListenerContainer> managed = new CopyOnWriteArrayList<>();
   private volatile @Nullable JmsListenerEndpointRegistrar registrar;
 
   JmsContainers(LeaderCalls calls, ConfigurableListableBeanFactory beans) {
@@ -76,6 +78,7 @@ final class JmsContainers implements JmsListenerConfigurer, ListenerContainer.Re
           "its container may keep its consumers while it is stopped. Use a"
               + " DefaultJmsListenerContainerFactory.");
     }
+    managed.add(container);
     guarded.manage(new Container(container), autoStartup);
     return true;
   }
@@ -113,10 +116,11 @@ final class JmsContainers implements JmsListenerConfigurer, ListenerContainer.Re
   }
 
   @Override
-  public List<ListenerContainer> containers() {
+  public List<ListenerContainer> unmanaged() {
     return Stream.ofNullable(registrar)
         .flatMap(known -> Stream.ofNullable(known.getEndpointRegistry()))
         .flatMap(registry -> registry.getListenerContainers().stream())
+        .filter(container -> !managed.contains(container))
         .<ListenerContainer>map(Container::new)
         .toList();
   }

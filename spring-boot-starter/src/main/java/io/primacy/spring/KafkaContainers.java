@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNullElseGet;
 import io.primacy.spring.ListenerEndpoints.Guarded;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -27,6 +28,7 @@ final class KafkaContainers implements KafkaListenerConfigurer, ListenerContaine
 
   private final ListenerEndpoints endpoints;
   private final ConfigurableListableBeanFactory beans;
+  private final List<MessageListenerContainer> managed = new CopyOnWriteArrayList<>();
   private volatile @Nullable KafkaListenerEndpointRegistrar registrar;
 
   KafkaContainers(LeaderCalls calls, ConfigurableListableBeanFactory beans) {
@@ -82,6 +84,7 @@ final class KafkaContainers implements KafkaListenerConfigurer, ListenerContaine
       // The rest of a poll can take longer than the drain limit, so leave it to the next leader.
       container.getContainerProperties().setStopImmediate(true);
     }
+    managed.add(container);
     guarded.manage(new Container(container), autoStartup);
     return true;
   }
@@ -98,10 +101,11 @@ final class KafkaContainers implements KafkaListenerConfigurer, ListenerContaine
   }
 
   @Override
-  public List<ListenerContainer> containers() {
+  public List<ListenerContainer> unmanaged() {
     return Stream.ofNullable(registrar)
         .flatMap(known -> Stream.ofNullable(known.getEndpointRegistry()))
         .flatMap(registry -> registry.getListenerContainers().stream())
+        .filter(container -> !managed.contains(container))
         .<ListenerContainer>map(Container::new)
         .toList();
   }

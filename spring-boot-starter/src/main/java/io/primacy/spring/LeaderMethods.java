@@ -2,6 +2,7 @@ package io.primacy.spring;
 
 import static java.util.Objects.requireNonNull;
 
+import io.primacy.election.FencingToken;
 import io.primacy.election.Leadership;
 import io.primacy.election.NotLeadingException;
 import io.primacy.spring.Admission.Source;
@@ -9,13 +10,19 @@ import io.primacy.spring.RunningWork.Call;
 import io.primacy.spring.RunningWork.Ticket;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 
 /** Runs, skips or rejects the calls of an election's {@link LeaderOnly} methods. */
 final class LeaderMethods {
 
   private static final Duration REDELIVERY_DELAY = Duration.ofSeconds(2);
+
+  /* Below the start limit, because a listener of Granted may be waiting for the timer's thread. */
+  private static final Duration TIMER_DELAY = Duration.ofSeconds(30);
 
   private final String election;
   private final LeaderListeners listeners;
@@ -25,7 +32,7 @@ final class LeaderMethods {
 
   LeaderMethods(String election) {
     this.election = election;
-    this.listeners = new LeaderListeners(election);
+    this.listeners = new LeaderListeners();
     this.skipped = new SkippedCalls(election);
   }
 
@@ -80,19 +87,19 @@ final class LeaderMethods {
     if (outer != null) {
       return outer.leadership().whileHeld(() -> body.run(outer.leadership()));
     }
-    RunningWork present = work;
+    RunningWork present = afterStart();
     JobCall job = origin.job();
     Call call =
         present == null || (job != null && job.hasEnded())
             ? null
             : present.begin(method, () -> source(present), origin.ticket());
-    if (call == null) {
+    if (present == null || call == null) {
       refuse(method, origin);
       return null;
     }
     Leadership leadership = call.leadership();
     try {
-      ControllerDetector.markAdmitted(leadership);
+      includeRequest(present);
       Object result = leadership.whileHeld(() -> body.run(leadership));
       if (call.wasInterrupted() && CallStack.hasListenerContainer()) {
         // It may have returned early, so its message must not be acknowledged.
@@ -102,16 +109,36 @@ final class LeaderMethods {
     } finally {
       call.end();
       if (!leadership.isHeld() && listeners.isDelivering(method)) {
-        listeners.stopUnlessLeading();
+        listeners.stopUnlessLeading(method);
       }
     }
   }
 
-  private static Source source(RunningWork present) {
-    if (ControllerDetector.isInController()) {
-      return ControllerDetector.wasAdmitted(present.leadership()) ? Source.OTHER : Source.REQUEST;
+  /* Primacy cannot start the application's own timers later, so their calls wait instead. */
+  private @Nullable RunningWork afterStart() {
+    RunningWork present = work;
+    if (present != null && present.isStarting(TIMER_DELAY) && CallStack.hasScheduler()) {
+      await(present, () -> !present.isStarting(TIMER_DELAY));
+      return work;
     }
-    return CallStack.hasScheduler() ? Source.OTHER_TASK : Source.OTHER;
+    return present;
+  }
+
+  /* The request may make further calls, or commit a transaction around this one. */
+  private static void includeRequest(RunningWork present) {
+    ControllerDetector.markAdmitted(
+        present.leadership(),
+        () -> {
+          Ticket ticket = present.reserve(() -> Source.OTHER);
+          return ticket == null ? () -> {} : ticket::release;
+        });
+  }
+
+  private Source source(RunningWork present) {
+    return ControllerDetector.isInController()
+            && !present.leadership().token().equals(ControllerDetector.admittedWith(election))
+        ? Source.REQUEST
+        : Source.OTHER;
   }
 
   /* Returns normally only if nobody would mistake that for work that was done. */
@@ -119,16 +146,20 @@ final class LeaderMethods {
     if (origin.job() != null) {
       origin.job().interrupt();
     }
-    if (listeners.isDelivering(method)) {
-      // Otherwise redeliveries could use up the message's attempts within milliseconds.
-      listeners.stopUnlessLeading();
-      throw NotLeadingException.without(election);
-    }
+    rejectMessage(method);
     boolean maySkip =
         method.getReturnType() == void.class
             && origin.ticket() == null
             && !ControllerDetector.isInController();
     refuse(method, maySkip);
+  }
+
+  /* Otherwise redeliveries could use up the message's attempts within milliseconds. */
+  private void rejectMessage(Method method) {
+    if (listeners.isDelivering(method)) {
+      listeners.stopUnlessLeading(method);
+      throw NotLeadingException.without(election);
+    }
   }
 
   /**
@@ -146,10 +177,17 @@ final class LeaderMethods {
         delayRedelivery(present);
       }
     }
-    if (!maySkip
-        || (isEnding && !Thread.currentThread().equals(revoking))
-        || listeners.isDeliveringLate()) {
-      throw NotLeadingException.without(election);
+    // An exception would cancel the periodic task of a plain executor for good.
+    boolean mayBeWork =
+        isEnding
+            && !Thread.currentThread().equals(revoking)
+            && !SkippedCalls.isCalledByScheduler(method);
+    if (!maySkip || mayBeWork || listeners.isDeliveringLate()) {
+      // If part of a request was done, its client must not be invited to retry.
+      FencingToken token = ControllerDetector.admittedWith(election);
+      throw token == null
+          ? NotLeadingException.without(election)
+          : NotLeadingException.during(election, token);
     }
     skipped.report(method);
   }
@@ -160,8 +198,12 @@ final class LeaderMethods {
    */
   private void delayRedelivery(RunningWork ending) {
     long deadline = System.nanoTime() + REDELIVERY_DELAY.toNanos();
+    await(ending, () -> !ending.equals(work) || System.nanoTime() - deadline > 0);
+  }
+
+  private static void await(RunningWork present, BooleanSupplier condition) {
     try {
-      ending.await(() -> !ending.equals(work) || System.nanoTime() - deadline > 0);
+      present.await(condition);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -194,10 +236,28 @@ final class LeaderMethods {
     }
   }
 
-  /** Makes a handover wait for a call that is about to be queued. Null on a plain standby. */
-  @Nullable Ticket enqueue() {
-    RunningWork present = work;
-    return present == null ? null : present.enqueue();
+  /**
+   * Admits an {@code @Async} call before it is queued, because its caller does not learn of a later
+   * refusal.
+   *
+   * @return null if the executor's thread decides
+   * @throws NotLeadingException if a controller or unfinished work makes a call that is refused
+   */
+  @Nullable Ticket enqueue(Method method) {
+    // A controller that only publishes an event does not depend on its asynchronous listeners.
+    boolean isRequest =
+        ControllerDetector.isInController()
+            && !AnnotatedElementUtils.hasAnnotation(method, EventListener.class);
+    RunningWork present = afterStart();
+    Ticket ticket =
+        present == null ? null : present.reserve(() -> isRequest ? source(present) : Source.OTHER);
+    if (present != null && ticket != null) {
+      includeRequest(present);
+    } else if (isRequest || current() != null || listeners.isDelivering(method)) {
+      rejectMessage(method);
+      refuse(method, false);
+    }
+    return ticket;
   }
 
   /** The call that this thread runs. */

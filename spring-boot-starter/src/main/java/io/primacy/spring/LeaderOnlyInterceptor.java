@@ -69,14 +69,15 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
   static void followAsyncCalls(Object bean) {
     if (bean instanceof Advised proxy) {
       for (var advisor : Proxies.advisors(proxy, LeaderOnlyInterceptor.class)) {
-        new AsyncCalls(((LeaderOnlyInterceptor) advisor.getAdvice())::electionOf).addTo(bean);
+        new AsyncCalls(((LeaderOnlyInterceptor) advisor.getAdvice())::admit).addTo(bean);
       }
     }
   }
 
-  private Optional<LeaderMethods> electionOf(MethodInvocation call) {
-    return annotationOf(call, methodOf(call))
-        .map(annotation -> lifecycle.getObject().methods(annotation.value()));
+  private Optional<RunningWork.Ticket> admit(MethodInvocation call) {
+    Method method = methodOf(call);
+    return annotationOf(call, method)
+        .map(annotation -> lifecycle.getObject().methods(annotation.value()).enqueue(method));
   }
 
   private static Method methodOf(MethodInvocation call) {

@@ -7,6 +7,7 @@ import io.primacy.election.Leadership;
 import io.primacy.election.service.Activation;
 import io.primacy.election.service.Component;
 import java.time.Duration;
+import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
@@ -17,6 +18,9 @@ import org.springframework.context.ApplicationEventPublisher;
  * whatever thread it arrives.
  */
 final class LeaderSequence implements Component {
+
+  /* An active leader normally has running listeners, but its jobs must not depend on a broker. */
+  private static final Duration LISTENER_WAIT = Duration.ofSeconds(1);
 
   private final LeaderMethods methods;
   private final LeaderListeners listeners;
@@ -46,12 +50,23 @@ final class LeaderSequence implements Component {
     try {
       events.publishEvent(new LeadershipEvent.Granted(leadership));
       if (!activation.isCancelled()) {
-        listeners.start(leadership);
         work.enter(Admission.OPEN);
+        startListeners(work);
       }
     } catch (RuntimeException | Error e) {
       new Stop(work, EndReason.CONTENDER_FAILED).run(); // Other listeners may have started work.
       throw e;
+    }
+  }
+
+  private void startListeners(RunningWork work) {
+    var attempts = listeners.start(work.leadership());
+    long deadline = System.nanoTime() + LISTENER_WAIT.toNanos();
+    try {
+      work.await(
+          () -> attempts.stream().allMatch(Future::isDone) || System.nanoTime() - deadline > 0);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt(); // The leadership is ending, so stop() comes next.
     }
   }
 

@@ -5,9 +5,9 @@ import java.util.List;
 /** The container of a JMS or Kafka listener. */
 interface ListenerContainer {
 
-  /** Knows all containers for one kind of broker, with or without {@link LeaderOnly}. */
+  /** Knows the containers without {@link LeaderOnly} for one kind of broker. */
   interface Registry {
-    List<ListenerContainer> containers();
+    List<ListenerContainer> unmanaged();
   }
 
   void start();

@@ -5,6 +5,7 @@ import io.primacy.spring.Admission.Source;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -32,6 +33,7 @@ final class RunningWork {
   private static final long POLL_MILLIS = 10;
 
   private final Leadership leadership;
+  private final long since = System.nanoTime();
   private final UnfinishedWork earlyFutures = new UnfinishedWork();
   private final UnfinishedWork lateFutures = new UnfinishedWork();
   private final Map<String, JobCall> jobs = new ConcurrentHashMap<>(); // The latest run of each.
@@ -47,13 +49,11 @@ final class RunningWork {
 
     private final Object name;
     private final boolean early;
-    private final boolean wasQueued;
     private volatile @Nullable String interruptedBecause;
 
-    private Call(Object name, boolean early, boolean wasQueued) {
+    private Call(Object name, boolean early) {
       this.name = name;
       this.early = early;
-      this.wasQueued = wasQueued;
     }
 
     Leadership leadership() {
@@ -94,7 +94,7 @@ final class RunningWork {
     }
   }
 
-  /** An admitted {@code @Async} call that is waiting for a thread. */
+  /** Admitted work outside a method: a queued {@code @Async} call, or the rest of a request. */
   final class Ticket {
 
     private final boolean early;
@@ -123,6 +123,13 @@ final class RunningWork {
     admission = next;
   }
 
+  /** Whether the leadership is still starting, and has been for less than the limit. */
+  synchronized boolean isStarting(Duration limit) {
+    return admission == Admission.STARTING
+        && leadership.isHeld()
+        && System.nanoTime() - since < limit.toNanos();
+  }
+
   /** Whether no call will be admitted any more. */
   synchronized boolean isOver() {
     return admission == Admission.CLOSED || !leadership.isHeld();
@@ -144,9 +151,9 @@ final class RunningWork {
     }
     Call call;
     if (ticket != null && queued.remove(ticket)) {
-      call = new Call(name, ticket.early, true);
+      call = new Call(name, ticket.early);
     } else if (admission.admits(source)) {
-      call = new Call(name, admission != Admission.DRAINING, false);
+      call = new Call(name, admission != Admission.DRAINING);
     } else {
       return null;
     }
@@ -154,15 +161,16 @@ final class RunningWork {
     return call;
   }
 
-  /** Admits a call that will begin later. If it is too late for that, the ticket is void. */
-  synchronized Ticket enqueue() {
+  /** Admits work that continues later, unless it is refused. */
+  synchronized @Nullable Ticket reserve(Supplier<Source> source) {
     Call caller = current();
-    // A method that keeps resubmitting itself must not prolong the drain.
-    boolean inherits = caller != null && caller.early && !caller.wasQueued;
-    Ticket ticket = new Ticket(admission != Admission.DRAINING || inherits);
-    if (!isOver()) {
-      queued.add(ticket);
+    boolean continues = caller != null && !caller.wasInterrupted();
+    if (!leadership.isHeld() || !(continues || admission.admits(source))) {
+      return null;
     }
+    Ticket ticket =
+        new Ticket((caller != null && continues) ? caller.early : admission != Admission.DRAINING);
+    queued.add(ticket);
     return ticket;
   }
 
@@ -221,7 +229,8 @@ final class RunningWork {
           });
       int waiting = queued.size();
       if (waiting > 0) {
-        warnings.add(() -> warn("Gave up waiting for " + waiting + " queued @Async calls", why));
+        warnings.add(
+            () -> warn("Gave up waiting for " + waiting + " requests or queued @Async calls", why));
       }
       queued.clear();
     }

@@ -49,7 +49,7 @@ final class SkippedCalls {
   }
 
   /* If the @Scheduled method on the stack is another one, then that is the caller. */
-  private static boolean isCalledByScheduler(Method method) {
+  static boolean isCalledByScheduler(Method method) {
     return CallStack.hasScheduler()
         && (!CallStack.hasScheduledMethod() || LeaderOnlyAnnotations.isScheduled(method));
   }

@@ -3,6 +3,8 @@ package io.primacy.spring;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /** Creates and names the starter's threads, and logs their uncaught exceptions. */
@@ -23,6 +25,15 @@ final class StarterThreads {
   /** Creates a scheduler with one daemon thread. */
   static ScheduledExecutorService scheduler(String name) {
     return Executors.newSingleThreadScheduledExecutor(task -> daemon(name, task));
+  }
+
+  /** Creates a scheduler that needs no shutdown, because its thread ends when it has no tasks. */
+  static ScheduledExecutorService onDemand(String name) {
+    var scheduler = new ScheduledThreadPoolExecutor(1, task -> daemon(name, task));
+    scheduler.setKeepAliveTime(1, TimeUnit.SECONDS);
+    scheduler.allowCoreThreadTimeOut(true);
+    scheduler.setRemoveOnCancelPolicy(true);
+    return scheduler;
   }
 
   /**

@@ -4,6 +4,7 @@ import static io.primacy.spring.LeaderJobsTest.recorded;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.primacy.election.JobRun.Result;
 import io.primacy.election.Leadership;
@@ -12,9 +13,11 @@ import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -51,6 +54,7 @@ final class HandoverOrderTest {
     final List<String> paid = new CopyOnWriteArrayList<>();
     final AtomicInteger ticks = new AtomicInteger();
     final AtomicInteger timers = new AtomicInteger();
+    final CompletableFuture<Thread> timer = new CompletableFuture<>();
     final CompletableFuture<Void> begun = new CompletableFuture<>();
     final CompletableFuture<Void> mayEnd = new CompletableFuture<>();
 
@@ -78,6 +82,11 @@ final class HandoverOrderTest {
     void payLater(String invoice) throws Exception {
       trace.block();
       pay(invoice);
+    }
+
+    @Async("worker")
+    void later(Runnable work) {
+      work.run();
     }
 
     void ignoreInterrupts(CompletableFuture<?> until) {
@@ -110,19 +119,20 @@ final class HandoverOrderTest {
 
   @Import(Application.class)
   static class SlowStart {
+    @Autowired TaskScheduler scheduler;
     @Autowired Payer payer;
     @Autowired Trace trace;
 
     @EventListener
     void granted(LeadershipEvent.Granted event) throws Exception {
       payer.pay("granted");
+      scheduler.scheduleAtFixedRate(
+          () -> {
+            trace.timer.complete(Thread.currentThread());
+            payer.pay("timer");
+          },
+          Duration.ofDays(1));
       trace.block();
-    }
-
-    @Scheduled(fixedDelay = 5)
-    void timer() {
-      payer.tick();
-      trace.timers.incrementAndGet();
     }
   }
 
@@ -138,21 +148,33 @@ final class HandoverOrderTest {
     }
   }
 
-  private static boolean serves(Payer payer, MockHttpServletRequest request) {
-    request.setAttribute(HandlerMapping.BEST_MATCHING_PATTERN_ATTRIBUTE, "/pay");
-    RequestContextHolder.setRequestAttributes(new ServletRequestAttributes(request));
-    try {
-      payer.probe();
-      return true;
-    } catch (NotLeadingException e) {
-      return false;
-    } finally {
-      RequestContextHolder.resetRequestAttributes();
+  /** A request that has reached its controller. */
+  private static final class Request extends ServletRequestAttributes implements AutoCloseable {
+
+    Request() {
+      super(new MockHttpServletRequest());
+      getRequest().setAttribute(HandlerMapping.BEST_MATCHING_PATTERN_ATTRIBUTE, "/pay");
+    }
+
+    Optional<NotLeadingException> refusalOf(ThrowingCallable call) {
+      RequestContextHolder.setRequestAttributes(this);
+      try {
+        return Optional.ofNullable((NotLeadingException) catchThrowable(call));
+      } finally {
+        RequestContextHolder.resetRequestAttributes();
+      }
+    }
+
+    @Override
+    public void close() {
+      requestCompleted();
     }
   }
 
   private static boolean serves(Payer payer) {
-    return serves(payer, new MockHttpServletRequest());
+    try (Request request = new Request()) {
+      return request.refusalOf(payer::probe).isEmpty();
+    }
   }
 
   private static CompletableFuture<Void> inBackground(Runnable task) {
@@ -168,19 +190,20 @@ final class HandoverOrderTest {
 
   @Test
   void startupWorkRunsBeforeSchedulesAndRequests() throws Exception {
-    try (Instance instance = Instance.start(store, "n1", SlowStart.class)) {
+    try (Instance instance = Instance.start(store, "n1", SlowStart.class, THREADS)) {
       Trace trace = instance.bean(Trace.class);
       Payer payer = instance.bean(Payer.class);
       trace.begun.get();
       payer.pay("worker");
-      int timers = trace.timers.get();
-      await("the scheduler runs").until(() -> trace.timers.get() > timers + 3);
+      Thread timer = trace.timer.get();
+      await("the timer waits").until(() -> timer.getState().name().endsWith("WAITING"));
       assertThat(trace.paid).containsExactly("granted", "worker");
       assertThat(trace.ticks).hasValue(0);
       assertThat(serves(payer)).isFalse();
 
       trace.mayEnd.complete(null);
       await("schedules and requests").until(() -> trace.ticks.get() > 0 && serves(payer));
+      await("the timer's call").until(() -> trace.paid.contains("timer"));
     }
   }
 
@@ -190,20 +213,53 @@ final class HandoverOrderTest {
       Trace trace = first.bean(Trace.class);
       Payer payer = first.bean(Payer.class);
       trace.begun.get();
-      MockHttpServletRequest accepted = new MockHttpServletRequest();
-      assertThat(serves(payer, accepted)).isTrue();
 
       CompletableFuture<Void> stopped = beginShutdown(first);
       payer.pay("worker");
       payer.payReactively("reactive").block();
-      boolean continued = serves(payer, accepted);
       trace.mayEnd.complete(null);
       stopped.get();
 
       assertThat(trace.paid).containsExactly("worker", "reactive", "revoked");
-      assertThat(continued).isTrue();
     }
     assertRecorded(Result.SUCCEEDED);
+  }
+
+  @Test
+  void aHandoverWaitsForARequestBetweenTwoCalls() throws Exception {
+    try (Instance instance = Instance.start(store, "n1", Application.class)) {
+      Trace trace = instance.bean(Trace.class);
+      Payer payer = instance.bean(Payer.class);
+      await("the leadership").until(() -> serves(payer));
+      CompletableFuture<Void> stopped;
+      try (Request transfer = new Request();
+          Request late = new Request()) {
+        assertThat(transfer.refusalOf(() -> payer.pay("debit"))).isEmpty();
+        stopped = beginShutdown(instance);
+        await("no handover").during(Duration.ofMillis(200)).until(() -> !stopped.isDone());
+        assertThat(late.refusalOf(() -> payer.payLater("late"))).isPresent();
+        assertThat(transfer.refusalOf(() -> payer.pay("credit"))).isEmpty();
+      }
+      stopped.get();
+      assertThat(trace.paid).containsExactly("debit", "credit", "revoked");
+    }
+  }
+
+  @Test
+  void onlyARequestThatHasDoneNothingIsInvitedToRetry() {
+    try (Instance instance = Instance.start(store, "n1", Application.class);
+        Request transfer = new Request();
+        Request batch = new Request()) {
+      Payer payer = instance.bean(Payer.class);
+      await("the first call").until(() -> transfer.refusalOf(payer::probe).isEmpty());
+      store.disconnect("n1");
+      store.loseLeadershipNow("n1");
+      await("a plain standby").ignoreExceptions().untilAsserted(payer::probe);
+
+      assertThat(transfer.refusalOf(payer::probe).orElseThrow().actionRan()).isTrue();
+      assertThat(batch.refusalOf(() -> payer.payLater("a")).orElseThrow().actionRan()).isFalse();
+      store.reconnect("n1");
+    }
   }
 
   private void assertRecorded(Result result) {
@@ -246,7 +302,7 @@ final class HandoverOrderTest {
       await("the leadership").until(() -> serves(payer));
       var unused = instance.bean(ThreadPoolTaskExecutor.class).submit(() -> trace.mayEnd.get());
       payer.payLater("a");
-      payer.payLater("b");
+      payer.later(() -> payer.later(() -> payer.later(() -> payer.pay("b"))));
 
       CompletableFuture<Void> stopped = beginShutdown(instance);
       trace.mayEnd.complete(null);
@@ -269,6 +325,15 @@ final class HandoverOrderTest {
         store.disconnect("n1");
         store.loseLeadershipNow("n1");
         assertThatThrownBy(() -> payer.pay("late")).isInstanceOf(NotLeadingException.class);
+        first
+            .bean(TaskScheduler.class)
+            .scheduleAtFixedRate(
+                () -> {
+                  payer.pay("an exception could cancel this timer");
+                  trace.timers.incrementAndGet();
+                },
+                Duration.ofDays(1));
+        await("the timer survives").until(() -> trace.timers.get() > 0);
       } finally {
         mayEnd.complete(null);
       }

@@ -4,6 +4,8 @@ import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.LeaderElection;
+import io.primacy.election.service.LifecycleState;
+import io.primacy.election.service.NodeExtension;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
 import java.util.List;
@@ -11,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.broker.BrokerRegistry;
 import org.apache.activemq.broker.BrokerService;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -65,10 +68,16 @@ final class JmsListenerTest {
     }
   }
 
-  static class Trace {
+  static class Trace implements NodeExtension {
+    volatile boolean active;
     final List<String> booked = new CopyOnWriteArrayList<>();
     final CompletableFuture<Void> received = new CompletableFuture<>();
     final CompletableFuture<Void> mayBook = new CompletableFuture<>();
+
+    @Override
+    public void phaseChanged(String election, LifecycleState before, LifecycleState now) {
+      active = now.phase() == LifecycleState.Phase.ACTIVE;
+    }
   }
 
   static class Ledger {
@@ -88,9 +97,11 @@ final class JmsListenerTest {
 
     @Bean
     DefaultJmsListenerContainerFactory jmsListenerContainerFactory(
-        @Value("${auto:true}") boolean auto, @Value("${safe:true}") boolean safe) {
+        @Value("${auto:true}") boolean auto,
+        @Value("${safe:true}") boolean safe,
+        @Value("${broker:" + BROKER + "}") String url) {
       var containers = new DefaultJmsListenerContainerFactory();
-      containers.setConnectionFactory(new ActiveMQConnectionFactory(BROKER));
+      containers.setConnectionFactory(new ActiveMQConnectionFactory(url));
       containers.setSessionTransacted(safe);
       containers.setPubSubDomain(!safe);
       containers.setAutoStartup(auto);
@@ -260,6 +271,27 @@ final class JmsListenerTest {
       store.reconnect("n1");
       assertBooks(instance, "a");
     }
+  }
+
+  @Test
+  void aBrokerThatIsDownHoldsUpNeitherOtherWorkNorAHandover() throws Exception {
+    String waiting = "broker=vm://payouts?create=false&waitForStart=600000";
+    BrokerRegistry.getInstance().unbind("payouts");
+    try (Instance first = start("n1", Managed.class, waiting)) {
+      awaitActive(first);
+      try (Instance second = start("n2", Managed.class, waiting)) {
+        first.bean(LeaderElection.class).withdraw().toCompletableFuture().get();
+        awaitActive(second);
+
+        BrokerRegistry.getInstance().bind("payouts", broker);
+        send("a");
+        assertBooks(second, "a");
+      }
+    }
+  }
+
+  private static void awaitActive(Instance instance) {
+    await("the leader is active").until(() -> instance.bean(Trace.class).active);
   }
 
   @Test

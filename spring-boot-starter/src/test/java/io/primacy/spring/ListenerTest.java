@@ -80,6 +80,8 @@ final class ListenerTest {
   /** Gives the same message to each consumer. */
   static final class Broker extends DefaultKafkaConsumerFactory<String, String> {
 
+    private volatile boolean hasFailed;
+
     Broker() {
       super(Map.of());
     }
@@ -87,6 +89,10 @@ final class ListenerTest {
     @Override
     @SuppressWarnings("deprecation") // The Kafka of Spring Boot 3 has no other constructor.
     protected Consumer<String, String> createRawConsumer(Map<String, Object> configuration) {
+      if ("unresolvable".equals(configuration.get("group.id")) && !hasFailed) {
+        hasFailed = true;
+        throw new IllegalStateException("No resolvable bootstrap urls");
+      }
       TopicPartition partition = new TopicPartition("payouts", 0);
       MockConsumer<String, String> consumer = new MockConsumer<>(OffsetResetStrategy.EARLIEST);
       consumer.updateBeginningOffsets(Map.of(partition, 0L));
@@ -182,6 +188,29 @@ final class ListenerTest {
         .contains("Risky share one container")
         .containsPattern("Risky.eager.*Set enable.auto.commit")
         .containsPattern("Risky.later.*it is asynchronous");
+  }
+
+  @Import(Application.class)
+  static class FailsAtFirst {
+    private final List<String> paid = new CopyOnWriteArrayList<>();
+
+    @KafkaListener(id = "unresolvable", topics = "payouts")
+    @LeaderOnly
+    void pay(String payout) {
+      paid.add(payout);
+    }
+
+    List<String> paid() {
+      return paid;
+    }
+  }
+
+  @Test
+  void aFailedStartIsRetriedWithoutEndingTheLeadership(CapturedOutput output) {
+    try (Instance instance = Instance.start(store, "n1", FailsAtFirst.class)) {
+      await("a message").until(() -> !instance.bean(FailsAtFirst.class).paid().isEmpty());
+      assertThat(output).contains("Cannot start the listener").doesNotContain("no longer leads");
+    }
   }
 
   @Test
