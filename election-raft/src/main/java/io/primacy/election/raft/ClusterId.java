@@ -47,7 +47,7 @@ record ClusterId(long number, long index, long term) {
     return term >= LOWEST_RANDOM_TERM;
   }
 
-  /** The id that a log entry writes, if any. */
+  /** The id that a log entry writes, if any. A log holds only formats that are known here. */
   static Optional<ClusterId> in(LogEntry entry) {
     try {
       Command command = Command.decode(entry.command(), entry.offset(), entry.length());

@@ -75,7 +75,8 @@ final class RemoteStore implements RecordStore {
   private RemoteStore(BackendContext context, Optional<RaftTls> tls) {
     this.loop = context.environment().newLoop("raft-keep-" + context.node());
     this.context = context;
-    this.probe = new VoterProbe(context.settings().get(VoterSettings.CLUSTER), tls, loop);
+    this.probe =
+        new VoterProbe(context.settings().get(VoterSettings.CLUSTER), this::clusterId, tls, loop);
     this.survey =
         new VoterSurvey(context.settings().find(RaftSettings.MEMBERS).orElse(List.of()), this::ask);
     this.connector =
@@ -191,6 +192,10 @@ final class RemoteStore implements RecordStore {
     return probe
         .ask(voter.id(), at, floor.get(), tenthsOfACall(3))
         .thenApply(answer -> isForThisClient ? answer : VoterSurvey.withDoubt(answer));
+  }
+
+  private String clusterId() {
+    return connector.clusterId;
   }
 
   private Duration tenthsOfACall(int tenths) {
@@ -360,7 +365,7 @@ final class RemoteStore implements RecordStore {
     private volatile @Nullable Wire wire;
     private volatile long lastMessageAt;
     private volatile long openSince;
-    private String clusterId = ""; // The first one that served this client. Confined to the thread.
+    private volatile String clusterId = ""; // The first one that served this client.
     private long leaseEnd; // When this node's lease ends at the latest. Confined to the thread.
     private volatile boolean greeted; // The voter refuses a client that sends PING before HELLO.
     private final Map<ClientEndpoint, String> notes =

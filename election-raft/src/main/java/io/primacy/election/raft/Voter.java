@@ -46,6 +46,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
   private static final Logger LOG = System.getLogger(Voter.class.getName());
   private static final Duration WARNING_INTERVAL = Duration.ofHours(1);
 
+  private final String name;
   private final String node;
   private final Duration silence;
   private final long storageLimit;
@@ -83,6 +84,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
       throws Exception {
     Settings settings = context.settings();
     this.silence = RaftSettings.failureTimeout(settings, context.lease());
+    this.name = self.id();
     this.node = context.node();
     this.storageLimit = settings.get(RaftSettings.STORAGE_LIMIT);
     this.time = context.environment().time();
@@ -124,12 +126,13 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
     this.barriers = new Barriers(context.environment().nonce(), group::submit, sending);
     this.writes = new PendingWrites(group::submit, sending, barriers);
     log.whenFailed(group::fail);
-    VoterProbe probe = new VoterProbe(settings.get(VoterSettings.CLUSTER), tls, loop);
+    VoterProbe probe =
+        new VoterProbe(
+            settings.get(VoterSettings.CLUSTER), () -> isOpen() ? clusterId() : "", tls, loop);
     Duration limit = context.callTimeout().dividedBy(2);
     this.survey =
         new VoterSurvey(
-            stack.members(),
-            voter -> voter.equals(self) ? ownStatus(self) : ask(voter, probe, limit));
+            stack.members(), voter -> voter.equals(self) ? ownStatus() : ask(voter, probe, limit));
   }
 
   /* Reports a wrong address or a port in use at once, unless the name has yet to appear. */
@@ -210,11 +213,11 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
     return survey.result(Duration.ZERO);
   }
 
-  private CompletableFuture<VoterStatus> ownStatus(VoterAddress self) {
+  private CompletableFuture<VoterStatus> ownStatus() {
     return CompletableFuture.completedFuture(
         isOpen()
-            ? new VoterStatus(self.id(), Optional.of(node), VoterStatus.State.UP_TO_DATE, "")
-            : new VoterStatus(self.id(), Optional.of(node), VoterStatus.State.NOT_READY, state()));
+            ? new VoterStatus(name, Optional.of(node), VoterStatus.State.UP_TO_DATE, "")
+            : new VoterStatus(name, Optional.of(node), VoterStatus.State.NOT_READY, state()));
   }
 
   /* The versions and the view of this voter say something about others only while it serves. */
@@ -311,8 +314,11 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
 
   @Override
   public VoterState stateForClients(boolean open) {
-    String clusterId = records.origin().id().map(ClusterId::toString).orElse("");
-    return new VoterState(open, open ? "" : state(), clusterId, node);
+    return new VoterState(open, open ? "" : state(), clusterId(), node, name);
+  }
+
+  private String clusterId() {
+    return records.origin().id().map(ClusterId::toString).orElse("");
   }
 
   /** A clause for error messages: why this voter is not serving, or which voters it sees. */

@@ -15,14 +15,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jgroups.util.Util;
 
 /**
  * Finds out a voter's state by connecting as a client and reading, which works with all releases.
  *
+ * @param clusterId the id that a serving voter must have; empty if it is not known
  * @param loop ends a probe at its time limit
  */
-record VoterProbe(String cluster, Optional<RaftTls> tls, EventLoop loop) {
+record VoterProbe(
+    String cluster, Supplier<String> clusterId, Optional<RaftTls> tls, EventLoop loop) {
 
   private static final String ANY_RECORD = "primacy/voters.probe/none";
 
@@ -62,6 +65,10 @@ record VoterProbe(String cluster, Optional<RaftTls> tls, EventLoop loop) {
     return result;
   }
 
+  private static boolean differ(String found, String expected) {
+    return !found.isEmpty() && !expected.isEmpty() && !found.equals(expected);
+  }
+
   private VoterStatus converse(
       String voter, Socket connection, long floor, Consumer<VoterStatus> soFar) throws IOException {
     Socket socket = tls.isPresent() ? tls.get().over(connection) : connection;
@@ -76,6 +83,13 @@ record VoterProbe(String cluster, Optional<RaftTls> tls, EventLoop loop) {
     Frame frame = Frame.receive(in);
     for (; frame.kind() == Frame.Kind.STATE; frame = Frame.receive(in)) {
       VoterState state = VoterState.decode(frame);
+      if (differ(state.voter(), voter)) {
+        return new VoterStatus(
+            voter, State.UNREACHABLE, "its address leads to the voter " + state.voter());
+      }
+      if (state.open() && differ(state.clusterId(), clusterId.get())) {
+        return new VoterStatus(voter, State.UNREACHABLE, "its address leads to another cluster");
+      }
       node = Optional.of(state.node()).filter(name -> !name.isEmpty());
       if (!state.open()) {
         return new VoterStatus(voter, node, State.NOT_READY, state.detail());

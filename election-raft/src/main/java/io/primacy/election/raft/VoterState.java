@@ -12,12 +12,14 @@ import java.io.IOException;
  * @param detail why it does not
  * @param clusterId empty if it is not known
  * @param node the name of the node that it runs in; empty if it is not known
+ * @param voter its name in {@code members}; empty if it is not known
  */
-record VoterState(boolean open, String detail, String clusterId, String node) {
+record VoterState(boolean open, String detail, String clusterId, String node, String voter) {
 
   static VoterState decode(Frame frame) throws IOException {
     DataInputStream in = frame.content();
-    return new VoterState(in.readBoolean(), textIfAny(in), textIfAny(in), textIfAny(in));
+    return new VoterState(
+        in.readBoolean(), textIfAny(in), textIfAny(in), textIfAny(in), textIfAny(in));
   }
 
   byte[] encode() {
@@ -28,6 +30,7 @@ record VoterState(boolean open, String detail, String clusterId, String node) {
           out.writeUTF(detail);
           out.writeUTF(clusterId);
           out.writeUTF(node);
+          out.writeUTF(voter);
         });
   }
 

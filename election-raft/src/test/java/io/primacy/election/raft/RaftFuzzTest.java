@@ -48,6 +48,10 @@ final class RaftFuzzTest {
         .run(
             bytes -> {
               correctChecksum(bytes);
+              int format = Command.format(bytes, 0, bytes.length);
+              if (!Formats.isKnown(format, Formats.NEWEST)) {
+                return; // The log refuses it before anything decodes it; see UnknownFormatTest.
+              }
               Command read;
               try {
                 read = Command.decode(bytes, 0, bytes.length);
@@ -56,8 +60,8 @@ final class RaftFuzzTest {
               }
               // Each voter replaces text that is not UTF-8 in the same way.
               boolean isText = !read.author().contains("\uFFFD");
-              if (isText && Command.isPath(read.path())) {
-                assertArrayEquals(bytes, read.encode(Formats.NEWEST));
+              if (format >= Formats.UNANNOUNCED && isText && Command.isPath(read.path())) {
+                assertArrayEquals(bytes, read.encode(format));
               }
               ReplicatedRecords records = new ReplicatedRecords(Formats.NEWEST);
               records.apply(1, read);

@@ -86,6 +86,7 @@ public record OwnAddress(InetAddress listening, InetAddress advertised) {
     List<InetAddress> found = network.resolve(host);
     return previous
         .filter(known -> found.isEmpty() || found.contains(known))
+        .or(() -> found.stream().filter(network::isLocal).findFirst())
         .or(() -> found.stream().findFirst())
         .orElseThrow(
             () ->
