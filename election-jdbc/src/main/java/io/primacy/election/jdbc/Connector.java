@@ -2,6 +2,7 @@ package io.primacy.election.jdbc;
 
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.BlockingBackend;
 import io.primacy.election.spi.BlockingBackend.RecordConnection;
 import io.primacy.election.spi.StoreRecovery;
 import java.sql.SQLException;

@@ -1,5 +1,6 @@
 package io.primacy.election.jdbc;
 
+import io.primacy.election.spi.BackendException;
 import java.sql.SQLException;
 import java.util.Optional;
 

@@ -1,5 +1,6 @@
 package io.primacy.election.jdbc;
 
+import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.jdbc.JdbcLogin;
 import io.primacy.election.spi.jdbc.ServerChoice;
 import java.sql.SQLException;

@@ -1,5 +1,6 @@
 package io.primacy.election.node.config;
 
+import io.primacy.election.ConfigurationException;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.Providers;
 import io.primacy.election.spi.Settings;

@@ -1,5 +1,6 @@
 package io.primacy.election.node.http;
 
+import io.primacy.election.ConfigurationException;
 import io.primacy.election.Elections;
 import io.primacy.election.node.config.HttpConfig;
 import io.primacy.election.node.console.Json;
