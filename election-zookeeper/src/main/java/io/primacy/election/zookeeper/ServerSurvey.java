@@ -9,8 +9,8 @@ import java.net.Socket;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,28 +30,40 @@ record ServerSurvey(String connect, ZKClientConfig config, Duration limit, Event
   private static final Pattern MODE = Pattern.compile("(?m)^Mode: (\\S+)");
   private static final int LONGEST_ANSWER = 4096;
 
-  /** Leaves out observers, because they do not vote. Never fails. */
-  CompletableFuture<List<VoterStatus>> run() {
-    List<InetSocketAddress> servers =
-        new ConnectStringParser(connect).getServerAddresses().stream().distinct().toList();
-    List<CompletableFuture<Optional<VoterStatus>>> answers =
-        servers.stream().map(server -> ask(server, servers.size())).toList();
-    return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-        .thenApply(done -> answers.stream().flatMap(answer -> answer.join().stream()).toList());
+  /**
+   * What a server has said.
+   *
+   * @param text its output, or why it was not reached
+   */
+  record Answer(String server, boolean reached, String text) {
+
+    private String mode() {
+      Matcher line = MODE.matcher(text);
+      return reached && line.find() ? line.group(1) : "";
+    }
   }
 
-  private CompletableFuture<Optional<VoterStatus>> ask(InetSocketAddress server, int servers) {
+  /** Never fails. */
+  CompletableFuture<List<VoterStatus>> run() {
+    List<CompletableFuture<Answer>> answers =
+        new ConnectStringParser(connect)
+            .getServerAddresses().stream().distinct().map(this::ask).toList();
+    return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+        .thenApply(done -> judge(answers.stream().map(CompletableFuture::join).toList()));
+  }
+
+  private CompletableFuture<Answer> ask(InetSocketAddress server) {
     String name = server.getHostString() + ":" + server.getPort();
-    CompletableFuture<Optional<VoterStatus>> answer = new CompletableFuture<>();
-    loop.schedule(limit, () -> answer.complete(status(name, State.UNREACHABLE, "")));
+    CompletableFuture<Answer> answer = new CompletableFuture<>();
+    loop.schedule(limit, () -> answer.complete(new Answer(name, false, "timed out")));
     Runnable request =
         () -> {
           try {
-            answer.complete(judge(name, send(server), servers));
+            answer.complete(new Answer(name, true, send(server)));
           } catch (UnknownHostException e) {
-            answer.complete(status(name, State.UNREACHABLE, "its name has no address"));
+            answer.complete(new Answer(name, false, "its name has no address"));
           } catch (IOException | X509Exception e) {
-            answer.complete(status(name, State.UNREACHABLE, String.valueOf(e.getMessage())));
+            answer.complete(new Answer(name, false, String.valueOf(e.getMessage())));
           }
         };
     ZookeeperThreads.daemon("zookeeper-survey", request).start();
@@ -72,27 +84,42 @@ record ServerSurvey(String connect, ZKClientConfig config, Duration limit, Event
     }
   }
 
-  /** Interprets the answer of one of this many servers. Empty for an observer. */
-  static Optional<VoterStatus> judge(String name, String answer, int servers) {
-    Matcher line = MODE.matcher(answer);
-    String mode = line.find() ? line.group(1) : "";
-    if (mode.equals("read-only") || answer.contains("not currently serving")) {
-      return status(name, State.NOT_READY, "it is not part of a majority");
+  /** Leaves out observers, because they do not vote. */
+  static List<VoterStatus> judge(List<Answer> answers) {
+    List<Answer> voters = answers.stream().filter(each -> !each.mode().equals("observer")).toList();
+    List<VoterStatus> found = new ArrayList<>();
+    voters.forEach(voter -> found.add(judge(voter, voters)));
+    if (voters.stream().allMatch(voter -> voter.mode().equals("follower"))) {
+      found.add(
+          new VoterStatus("the ensemble's leader", State.UNKNOWN, "connect does not list it"));
     }
-    return switch (mode) {
-      case "observer" -> Optional.empty();
-      case "leader", "follower" -> status(name, State.UP_TO_DATE, "");
-      case "standalone" ->
-          servers == 1
-              ? status(name, State.UP_TO_DATE, "")
-              : status(
-                  name, State.NOT_READY, "it runs standalone, and shares no data with the others");
-      default ->
-          status(name, State.UNKNOWN, "it does not answer srvr; check its 4lw.commands.whitelist");
-    };
+    return List.copyOf(found);
   }
 
-  private static Optional<VoterStatus> status(String name, State state, String detail) {
-    return Optional.of(new VoterStatus(name, state, detail));
+  private static VoterStatus judge(Answer answer, List<Answer> all) {
+    String name = answer.server();
+    String mode = answer.mode();
+    if (!answer.reached()) {
+      String doubt = all.size() > 3 ? "; counted as a voter, although it may be an observer" : "";
+      return new VoterStatus(name, State.UNREACHABLE, answer.text() + doubt);
+    }
+    if (mode.equals("read-only") || answer.text().contains("not currently serving")) {
+      return new VoterStatus(name, State.NOT_READY, "it is not part of a majority");
+    }
+    if (mode.equals("standalone") && all.size() > 1) {
+      return new VoterStatus(
+          name, State.NOT_READY, "it runs standalone, and shares no data with the others");
+    }
+    if (mode.equals("leader")
+        && all.stream().filter(each -> each.mode().equals(mode)).count() > 1) {
+      return new VoterStatus(
+          name,
+          State.NOT_READY,
+          "another server leads too; check that connect lists one ensemble, and each server once");
+    }
+    return List.of("leader", "follower", "standalone").contains(mode)
+        ? new VoterStatus(name, State.UP_TO_DATE, "")
+        : new VoterStatus(
+            name, State.UNKNOWN, "it does not answer srvr; check its 4lw.commands.whitelist");
   }
 }

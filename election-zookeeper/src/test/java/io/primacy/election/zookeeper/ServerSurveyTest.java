@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.VoterStatus;
 import io.primacy.election.VoterStatus.State;
-import java.util.Optional;
+import io.primacy.election.zookeeper.ServerSurvey.Answer;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -12,16 +15,28 @@ final class ServerSurveyTest {
 
   @ParameterizedTest
   @CsvSource({
-    "Mode: follower, 3, UP_TO_DATE",
-    "Mode: standalone, 1, UP_TO_DATE",
-    "Mode: standalone, 3, NOT_READY",
-    "Mode: read-only, 3, NOT_READY",
-    "Mode: observer, 3,",
-    "srvr is not executed because it is not in the whitelist., 3, UNKNOWN",
-    "'', 3, UNKNOWN"
+    "standalone, UP_TO_DATE",
+    "standalone standalone, NOT_READY NOT_READY",
+    "leader follower read-only observer, UP_TO_DATE UP_TO_DATE NOT_READY",
+    "leader leader follower, NOT_READY NOT_READY UP_TO_DATE",
+    "follower follower, UP_TO_DATE UP_TO_DATE UNKNOWN"
   })
-  void onlyAServingMemberOfTheEnsembleCounts(String answer, int servers, State expected) {
-    assertThat(ServerSurvey.judge("zk1:2181", answer, servers).map(VoterStatus::state))
-        .isEqualTo(Optional.ofNullable(expected));
+  void onlyServingMembersOfOneEnsembleCount(String modes, String expected) {
+    List<Answer> answers =
+        Stream.of(modes.split(" ")).map(mode -> new Answer("zk", true, "Mode: " + mode)).toList();
+
+    assertThat(ServerSurvey.judge(answers))
+        .map(voter -> voter.state().name())
+        .containsExactly(expected.split(" "));
+  }
+
+  @Test
+  void aServerThatRefusesTheCommandIsUnknown() {
+    Answer refusal =
+        new Answer("zk", true, "srvr is not executed because it is not in the whitelist.");
+
+    assertThat(ServerSurvey.judge(List.of(refusal)))
+        .map(VoterStatus::state)
+        .containsExactly(State.UNKNOWN);
   }
 }
