@@ -85,6 +85,16 @@ public final class CommandOptions {
     return namespaces().openWithElections();
   }
 
+  /** Like {@link #namespaces}, but if the store does not answer, the error names lost voters. */
+  Namespaces namespacesForDiagnosis() {
+    CommandConfig config = store();
+    try {
+      return namespaces(config);
+    } catch (CommandException e) {
+      throw VoterReport.explain(e, () -> VoterReport.probe(config.store()));
+    }
+  }
+
   /** Like {@link #open}, for a store that may refuse to list its namespaces and elections. */
   OperatorSession openForRecovery() {
     return Namespaces.openForRecovery(store(), Duration.ofSeconds(wait));

@@ -22,7 +22,7 @@ public final class DoctorCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    try (OperatorSession operator = options.namespaces().openOnly()) {
+    try (OperatorSession operator = options.namespacesForDiagnosis().openOnly()) {
       List<Finding> findings = new Diagnosis(operator).findings();
       boolean healthy = findings.stream().noneMatch(each -> each.verdict() == Verdict.BAD);
       StringBuilder text = new StringBuilder();

@@ -16,20 +16,21 @@ record MajorityCheck(boolean harmless, String sentence) {
       return new MajorityCheck(true, VoterTexts.summary(group) + ".");
     }
     List<VoterStatus> own = votersOf(group, node);
-    // A voter of an earlier release does not name its node, which may differ from its own name.
-    boolean mayBeVoter =
-        own.isEmpty()
-            && !VoterReport.isWell(group)
-            && group.voters().stream().anyMatch(voter -> counts(voter) && voter.node().isEmpty());
-    if (own.isEmpty() && !mayBeVoter) {
+    // A silent voter, or one of an earlier release, does not name its node, so it may be this one.
+    List<VoterStatus> possible =
+        own.isEmpty() && !VoterReport.isWell(group)
+            ? group.voters().stream().filter(voter -> voter.node().isEmpty()).toList()
+            : own;
+    if (possible.isEmpty()) {
       return new MajorityCheck(true, node + " is not a voter" + VoterTexts.problems(group) + ".");
     }
-    int lost = mayBeVoter || own.stream().anyMatch(MajorityCheck::counts) ? 1 : 0;
+    int lost = possible.stream().anyMatch(MajorityCheck::counts) ? 1 : 0;
+    boolean mayBeVoter = own.isEmpty();
     int left = group.count(State.UP_TO_DATE) - lost;
     String found =
         "%s, %d of %d would be up to date, and %d %s needed%s."
             .formatted(
-                mayBeVoter ? "if " + node + " is a voter" : "without " + node,
+                mayBeVoter && lost > 0 ? "if " + node + " is a voter" : "without " + node,
                 left,
                 group.voters().size(),
                 group.majority(),

@@ -55,7 +55,7 @@ public final class StatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Namespaces namespaces = options.namespaces();
+    Namespaces namespaces = options.namespacesForDiagnosis();
     Map<String, List<String>> wanted = wanted(namespaces);
     ExecutorService pool = NodeThreads.pool("status", READERS);
     Executor readers = wanted.size() == 1 ? Runnable::run : pool;
@@ -137,11 +137,7 @@ public final class StatusCommand implements Callable<Integer> {
           ? operator.snapshot()
           : operator.snapshot(wanted.stream().map(operator::known).toList());
     } catch (CommandException e) {
-      if (e.exitCode() != ExitCode.UNAVAILABLE) {
-        throw e;
-      }
-      throw new CommandException(
-          e.exitCode(), e.getMessage() + VoterReport.readIfPossible(operator).explainOutage());
+      throw VoterReport.explain(e, () -> VoterReport.readIfPossible(operator));
     }
   }
 

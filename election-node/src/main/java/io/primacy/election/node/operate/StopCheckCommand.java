@@ -76,6 +76,9 @@ public final class StopCheckCommand implements Callable<Integer> {
 
   private int answer(String name, List<Finding> findings, VoterReport voters) {
     List<String> lines = new ArrayList<>(findings.stream().map(Finding::sentence).toList());
+    if (findings.isEmpty()) {
+      lines.add("No node has ever had the name " + name + ", so it counts as a witness.");
+    }
     boolean may = findings.stream().allMatch(Finding::harmless);
     String yes = "Yes: " + name + " may be stopped.";
     ArrayNode majorities = Json.array();

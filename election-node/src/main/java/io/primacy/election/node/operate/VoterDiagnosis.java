@@ -3,7 +3,6 @@ package io.primacy.election.node.operate;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.VoterGroup;
 import io.primacy.election.internal.VoterTexts;
-import io.primacy.election.node.run.StoreProbe;
 import io.primacy.election.spi.embedded.VoterSettings;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,13 +46,9 @@ record VoterDiagnosis(OperatorSession operator) {
     if (servers.isEmpty() || store.provider().settings().contains(VoterSettings.ID)) {
       return Optional.empty();
     }
-    try {
-      VoterGroup group = new VoterGroup(store.provider().name(), true, StoreProbe.voters(store));
-      return Optional.of(ofServers(what, servers, group, operator.target().hasFile()));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return Optional.of(Finding.note(what, "not checked, because the command was stopped"));
-    }
+    return VoterReport.probe(store).groups().stream()
+        .map(group -> ofServers(what, servers, group, operator.target().hasFile()))
+        .findFirst();
   }
 
   static Finding ofEmbedded(String what, VoterGroup group, boolean isFromFile) {
@@ -83,7 +78,8 @@ record VoterDiagnosis(OperatorSession operator) {
               + " may be one server or a name for several. At least three are necessary to"
               + " tolerate the loss of one");
     }
-    int count = group.voters().isEmpty() ? servers.size() : group.voters().size();
+    int count =
+        group.voters().isEmpty() ? servers.size() : Math.min(servers.size(), group.voters().size());
     if (count >= FEWEST) {
       return ofStates(what, group);
     }

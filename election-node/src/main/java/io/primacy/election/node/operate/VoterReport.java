@@ -2,17 +2,22 @@ package io.primacy.election.node.operate;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.primacy.election.ElectionsConfig;
 import io.primacy.election.Operations;
 import io.primacy.election.VoterGroup;
 import io.primacy.election.VoterStatus;
+import io.primacy.election.VoterStatus.State;
 import io.primacy.election.internal.VoterTexts;
 import io.primacy.election.node.console.CommandException;
+import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Json;
+import io.primacy.election.node.run.StoreProbe;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** The voters of the embedded stores, for {@code status}, {@code doctor} and {@code stop-check}. */
@@ -61,10 +66,32 @@ record VoterReport(List<VoterGroup> groups) {
     return groups.size() == 1 && group.inUse() ? "voters" : "voters of " + group.store();
   }
 
-  /** Sentences to add to the error of a store that does not answer; empty if there are none. */
-  String explainOutage() {
+  /** Asks a store without a session, also one with servers of its own. */
+  static VoterReport probe(ElectionsConfig store) {
+    if (store.provider().servers(store.settings()).isEmpty()) {
+      return NONE;
+    }
+    try {
+      return new VoterReport(
+          List.of(new VoterGroup(store.provider().name(), true, StoreProbe.voters(store))));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return NONE;
+    }
+  }
+
+  /** Adds the lost voters to the error of a store that does not answer. */
+  static CommandException explain(CommandException error, Supplier<VoterReport> voters) {
+    return error.exitCode() == ExitCode.UNAVAILABLE
+        ? new CommandException(error.exitCode(), error.getMessage() + voters.get().losses())
+        : error;
+  }
+
+  /* If no voter answers at all, the error has said so already. */
+  private String losses() {
     return groups.stream()
         .filter(group -> group.inUse() && group.unavailable() > 0)
+        .filter(group -> group.count(State.UNREACHABLE) < group.voters().size())
         .map(
             group ->
                 System.lineSeparator() + subject(group) + ": " + VoterTexts.summary(group) + ".")

@@ -59,10 +59,20 @@ class LostVoterTest {
     expect(0, "\"state\":\"unreachable\"", "n1", "status", "--json");
     await("n1 knows").until(() -> n1.voters().stream().anyMatch(all -> all.unavailable() == 1));
 
-    openWitness();
+    witness = openWitness();
     expect(0, "Yes: n2 may be stopped.", "n1", "stop-check", "n2");
     n2.close();
     expect(1, "No: do not stop w now.", "n1", "stop-check", "w");
+
+    witness.close();
+    String url =
+        "raft://n1=127.0.0.1:%d,second=127.0.0.1:%d,w=127.0.0.1:%d"
+            .formatted(ports.get(0), ports.get(1), ports.get(2));
+    await("the outage is explained")
+        .untilAsserted(
+            () ->
+                assertThat(Commands.run("doctor", "--wait", "1", "--url", url).err())
+                    .contains("That is no majority"));
   }
 
   /** Repeats a command with the file of a node until it gives this answer. */

@@ -31,7 +31,10 @@ class MajorityCheckTest {
     "a+ b+ c+ d- e-, a, false, 2 of 5",
     "a+ b+ c+ d-, a, false, 3 are needed",
     "a+n1 b+n2 w-, n2, false, without n2",
-    "a+n1 b+n2 w-, client, true, client is not a voter",
+    "a+n1 b+n2 w+w, client, true, client is not a voter",
+    "a+n1 b+n2 w-, client, true, 2 of 3",
+    "a+n1 b? w-, n2, false, Cannot tell",
+    "a+n1 b- w-, n2, false, Cannot tell",
     "a+payments b+payments w-, payments-2, false, 1 of 3",
     "a+ b+ w-, n2, false, if n2 is a voter",
     "'', n1, true, cannot tell"
