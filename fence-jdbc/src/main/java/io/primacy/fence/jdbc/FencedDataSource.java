@@ -74,6 +74,7 @@ public final class FencedDataSource {
    *
    * @param caller asked before each statement; returns null if the current code is not fenced
    */
+  @SuppressWarnings("exports") // Callers compile without the annotation's module.
   public static FencedConnection wrap(Connection connection, Supplier<@Nullable Caller> caller) {
     return ConnectionHandler.wrap(
         requireNonNull(connection, "connection"), requireNonNull(caller, "caller"));
