@@ -34,5 +34,7 @@ begin
 end $$;
 
 create trigger slow_write before insert on journal for each row execute function slow_write(0.5);
-create trigger slow_write before insert on booking for each row execute function slow_write(0.2);
+create trigger slow_write before insert on booking for each row execute function slow_write(0.1);
 create trigger slow_write before insert on transfer for each row execute function slow_write(0.1);
+-- Hibernate sends this update with the commit, after the last check of the lease. Only the fence stops a leader that freezes here.
+create trigger slow_write before update of paid on invoice for each row execute function slow_write(0.2);
