@@ -63,6 +63,7 @@ final class StandbyResponseTest {
 
   @Configuration
   @ImportAutoConfiguration(PrimacyAutoConfiguration.class)
+  @Import(Payments.class) // Without work of its own, it would soon yield to the standby.
   static class Leader {}
 
   @Configuration

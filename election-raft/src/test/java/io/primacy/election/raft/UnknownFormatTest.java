@@ -10,6 +10,10 @@ import io.primacy.election.spi.BackendException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.zip.CRC32C;
 import org.jgroups.protocols.raft.LogEntries;
 import org.jgroups.protocols.raft.LogEntry;
@@ -81,15 +85,23 @@ final class UnknownFormatTest {
       for (String id : voters.ids()) {
         voters.stop(id);
       }
+      List<DurableLog> logs = new ArrayList<>();
       for (String id : voters.ids()) {
-        DurableLog log = DurableLog.open(voters.directory(id).resolve("log"), Formats.NEWEST);
+        logs.add(DurableLog.open(voters.directory(id).resolve("log"), Formats.NEWEST));
+      }
+      // The voters may have stopped at different indexes, but must agree on what is committed.
+      DurableLog longest = Collections.max(logs, Comparator.comparingLong(DurableLog::commitIndex));
+      long next = longest.commitIndex() + 1;
+      for (DurableLog log : logs) {
         log.deleteAllEntriesStartingFrom(log.commitIndex() + 1);
-        long next = log.lastAppended() + 1;
+        for (long index = log.lastAppended() + 1; index < next; index++) {
+          log.append(index, new LogEntries().add(longest.get(index)));
+        }
         byte[] unknownKind = {format, 'x', 0, 0, 0, 0, 0, 0};
         log.append(next, new LogEntries().add(withChecksum(unknownKind)));
         log.commitIndex(next);
-        log.closeFiles();
       }
+      logs.forEach(DurableLog::closeFiles);
 
       voters.startAll();
 
