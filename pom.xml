@@ -31,7 +31,7 @@
   </scm>
 
   <modules>
-    <module>bom</module>
+    <module>packaging/bom</module>
     <module>tests/support</module>
     <module>election-api</module>
     <module>tck</module>
@@ -47,15 +47,15 @@
     <module>election-mysql</module>
     <module>tests/sql-recovery</module>
     <module>election-kubernetes</module>
-    <module>fence-jdbc</module>
+    <module>integrations/fence-jdbc</module>
     <module>election-service</module>
     <module>election-node</module>
     <module>integrations/guice</module>
-    <module>spring-boot-starter</module>
+    <module>integrations/spring-boot-starter</module>
     <module>tests/spring-application</module>
-    <module>lab</module>
+    <module>tools/lab</module>
     <module>tests/system</module>
-    <module>bench</module>
+    <module>tools/bench</module>
   </modules>
 
   <properties>

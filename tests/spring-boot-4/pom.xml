@@ -133,13 +133,11 @@
   </dependencies>
 
   <build>
-    <testSourceDirectory>${project.basedir}/../../spring-boot-starter/src/test/java</testSourceDirectory>
+    <testSourceDirectory>${project.basedir}/../../integrations/spring-boot-starter/src/test/java</testSourceDirectory>
     <plugins>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- The tests read project files relative to the parent folder. -->
-          <workingDirectory>${project.basedir}/..</workingDirectory>
           <excludes>
             <exclude>${tests.excluded}</exclude>
           </excludes>

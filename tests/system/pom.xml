@@ -144,7 +144,7 @@
           <systemPropertyVariables>
             <primacy.backends>${project.basedir}/../../election-node/target/dist/backends${path.separator}${project.basedir}/../../election-node/target/dist-atomix</primacy.backends>
             <primacy.dist>${project.basedir}/../../election-node/target/dist</primacy.dist>
-            <lab.dist>${project.basedir}/../../lab/target/dist</lab.dist>
+            <lab.dist>${project.basedir}/../../tools/lab/target/dist</lab.dist>
           </systemPropertyVariables>
           <!-- Without these, Testcontainers pulls helper images, which many networks do not allow. The
                containers are still removed, unless the JVM is killed. -->

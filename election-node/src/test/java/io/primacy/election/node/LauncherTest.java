@@ -108,14 +108,14 @@ class LauncherTest {
   @ParameterizedTest
   @CsvSource({
     "status, election-raft, true",
-    "status, spring-boot-starter, false",
+    "status, integrations/spring-boot-starter, false",
     "demo, election-zookeeper, true",
-    "demo, lab, true",
-    "bench, bench, true",
+    "demo, tools/lab, true",
+    "bench, tools/bench, true",
     "bench, election-raft, true",
-    "bench, lab, true",
-    "bench, fence-jdbc, true",
-    "bench, spring-boot-starter, true",
+    "bench, tools/lab, true",
+    "bench, integrations/fence-jdbc, true",
+    "bench, integrations/spring-boot-starter, true",
     "bench, tck, true",
     "bench, tests/spring-application, true"
   })
@@ -133,20 +133,20 @@ class LauncherTest {
 
   @ParameterizedTest
   @CsvSource({
-    "demo, -Donly.store=zookeeper -Dwith.server.zookeeper -pl lab",
-    "demo --backend mysql, -Donly.store=mysql -Dwith.server.mysql -pl lab",
-    "demo --move-to postgres, -Dwith.server.postgres -Dwith.server.mysql -pl lab",
-    "torture --backend=raft --json, -Donly.store=raft -Dwith.server.raft -pl lab",
-    "demo --backend zokeeper, -Donly.store=zookeeper -Dwith.server.zookeeper -pl lab",
-    "flows, -Donly.store=postgres -Dwith.server.postgres -pl lab",
-    "flows --backend MYSQL, -Donly.store=mysql -Dwith.server.mysql -pl lab",
-    "bench, -Dwith.server.postgres -Dwith.server.mysql -pl bench",
+    "demo, -Donly.store=zookeeper -Dwith.server.zookeeper -pl tools/lab",
+    "demo --backend mysql, -Donly.store=mysql -Dwith.server.mysql -pl tools/lab",
+    "demo --move-to postgres, -Dwith.server.postgres -Dwith.server.mysql -pl tools/lab",
+    "torture --backend=raft --json, -Donly.store=raft -Dwith.server.raft -pl tools/lab",
+    "demo --backend zokeeper, -Donly.store=zookeeper -Dwith.server.zookeeper -pl tools/lab",
+    "flows, -Donly.store=postgres -Dwith.server.postgres -pl tools/lab",
+    "flows --backend MYSQL, -Donly.store=mysql -Dwith.server.mysql -pl tools/lab",
+    "bench, -Dwith.server.postgres -Dwith.server.mysql -pl tools/bench",
     "status, -pl election-node",
     "status --url jdbc:postgresql://db1/app, -Donly.store=postgres -pl election-node",
     "watch --url=jdbc:mariadb://db1/app, -Donly.store=mysql -pl election-node",
     "serve --url zookeeper://zk1:2181, -Donly.store=zookeeper -pl election-node",
     "status --url etcd://e1:2379, -pl election-node",
-    "help demo, -Donly.store=zookeeper -Dwith.server.zookeeper -pl lab"
+    "help demo, -Donly.store=zookeeper -Dwith.server.zookeeper -pl tools/lab"
   })
   void aCommandBuildsOnlyWhatItNeeds(String command, String options) throws Exception {
     var unused = run("bash", "-c", "bash " + launcherOfASourceTree() + " " + command);
@@ -172,7 +172,7 @@ class LauncherTest {
   void aBuildForAnotherStoreKeepsTheFilesOfARunningDemo() throws Exception {
     String inTree = launcherOfASourceTree();
     assertThat(run("bash", inTree, "demo")).contains("first use");
-    Path inLab = Files.createFile(tree().resolve("lab/target/dist/in-use"));
+    Path inLab = Files.createFile(tree().resolve("tools/lab/target/dist/in-use"));
     Path inNode = Files.createFile(tree().resolve("election-node/target/dist/in-use"));
 
     assertThat(run("bash", inTree, "demo", "--backend", "raft")).contains("first use");

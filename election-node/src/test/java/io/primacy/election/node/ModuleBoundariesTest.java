@@ -60,7 +60,7 @@ class ModuleBoundariesTest {
                       "election-kubernetes",
                       "election-raft",
                       "election-atomix",
-                      "fence-jdbc",
+                      "integrations/fence-jdbc",
                       "election-service",
                       "election-node")
                   .map(module -> Path.of("..", module, "target", "classes"))

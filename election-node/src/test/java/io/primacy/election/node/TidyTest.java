@@ -22,8 +22,7 @@ class TidyTest {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
   /* These modules are programs with their own threads. The others run inside applications. */
-  private static final List<String> PROGRAMS =
-      List.of("election-node", "lab", "bench", "tck", "tests");
+  private static final List<String> PROGRAMS = List.of("election-node", "tools", "tck", "tests");
 
   private static final Pattern SLEEP = Pattern.compile("Thread\\.sleep|TimeUnit\\.\\w+\\.sleep");
   private static final Pattern MODULE = Pattern.compile("<module>([\\w/-]+)</module>");
@@ -40,7 +39,8 @@ class TidyTest {
   @Test
   void theListOfSupportedVersionsNamesThoseOfTheTests() {
     String versions =
-        text(ROOT.resolve("pom.xml")) + text(ROOT.resolve("spring-boot-starter/pom.xml"));
+        text(ROOT.resolve("pom.xml"))
+            + text(ROOT.resolve("integrations/spring-boot-starter/pom.xml"));
     String list = text(ROOT.resolve("docs/reference/versions.md"));
     Map.of(
             "JDK", "maven.compiler.release>(\\d+)",

@@ -41,7 +41,7 @@ class InventoryTest {
     build.addAll(
         ConfigurationKeys.ofSpring(
             ROOT.resolve(
-                "spring-boot-starter/src/main/resources/META-INF/spring-configuration-metadata.json")));
+                "integrations/spring-boot-starter/src/main/resources/META-INF/spring-configuration-metadata.json")));
     build.addAll(files.variables());
     build.addAll(LogSettings.all());
     InventoryCheck.check(Inventory.SETTINGS, build);

@@ -35,7 +35,8 @@ final class ProjectFiles {
       Pattern.compile(
           "(?:Protect|Private|Restrict|SystemCall|NoNew|Lock|Capability|Ambient|RemoveIPC|UMask).*");
 
-  private static final String FENCE_SQL = "fence-jdbc/src/main/resources/io/primacy/fence/jdbc/";
+  private static final String FENCE_SQL =
+      "integrations/fence-jdbc/src/main/resources/io/primacy/fence/jdbc/";
 
   private final Path root;
 
@@ -65,7 +66,7 @@ final class ProjectFiles {
       entries.add(new Entry("Maven", "io.primacy:" + artifact.group(1)));
     }
     MANAGED
-        .matcher(text("bom/pom.xml"))
+        .matcher(text("packaging/bom/pom.xml"))
         .results()
         .forEach(found -> entries.add(new Entry("Maven BOM", "io.primacy:" + found.group(1))));
     return entries;

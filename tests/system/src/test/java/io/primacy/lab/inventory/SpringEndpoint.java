@@ -30,7 +30,7 @@ import java.util.function.Function;
  */
 final class SpringEndpoint {
 
-  private static final String CLASSES = "spring-boot-starter/target/classes/";
+  private static final String CLASSES = "integrations/spring-boot-starter/target/classes/";
 
   private SpringEndpoint() {}
 
