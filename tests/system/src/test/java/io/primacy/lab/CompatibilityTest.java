@@ -17,13 +17,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Checks docs/reference/compatibility.md against the specification and the reports of this build.
- */
+/** Checks docs/internals/kit-results.md against the specification and the reports of this build. */
 class CompatibilityTest {
 
   private static final Path ROOT = Path.of("..", "..").toAbsolutePath().normalize();
-  private static final Path PAGE = ROOT.resolve("docs/reference/compatibility.md");
+  private static final Path PAGE = ROOT.resolve("docs/internals/kit-results.md");
   private static final String SERVICE =
       "src/main/resources/META-INF/services/io.primacy.election.spi.ElectionProvider";
 
@@ -88,7 +86,7 @@ class CompatibilityTest {
               ? line -> line.replaceFirst("\\| \\w+: \\d+ of \\d+[^|]*", "")
               : UnaryOperator.identity();
       assertThat(page.stream().map(compared))
-          .as("If the report is right, write this into docs/reference/compatibility.md: %s", row)
+          .as("If the report is right, write this into docs/internals/kit-results.md: %s", row)
           .contains(compared.apply(row));
     }
   }

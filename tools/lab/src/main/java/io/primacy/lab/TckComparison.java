@@ -108,7 +108,7 @@ final class TckComparison {
     return lines;
   }
 
-  /** The page docs/reference/compatibility.md. */
+  /** The page docs/internals/kit-results.md. */
   String markdown() {
     String stores =
         """
@@ -142,7 +142,7 @@ final class TckComparison {
         + reports.stream().filter(included).map(TckComparison::row).collect(joining());
   }
 
-  /** The line of a store on the page docs/reference/compatibility.md. */
+  /** The line of a store on the page docs/internals/kit-results.md. */
   static String row(KitReport report) {
     long failed = report.count("FAILED");
     return "| %s | %s | %s: %d of %d%s | %s | %s |\n"
