@@ -45,6 +45,6 @@ public final class DamagedRecordException extends ElectionException {
           case "locks" -> "--locks ";
           default -> "";
         };
-    return "Replace it with 'primacy repair " + option + key.name() + "'.";
+    return "Replace it with 'primacy repair " + option + key.name() + " --reason damaged-record'.";
   }
 }

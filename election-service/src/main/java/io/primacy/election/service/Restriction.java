@@ -15,7 +15,13 @@ final class Restriction {
   static Optional<String> drain(ElectionView view, String node) {
     return view.directives()
         .of(Directive.Kind.DRAIN, node)
-        .map(drain -> "drained" + by(drain) + "; 'primacy undrain " + node + "' ends that");
+        .map(
+            drain ->
+                "drained"
+                    + by(drain)
+                    + "; end the drain with 'primacy undrain "
+                    + node
+                    + " --reason maintenance-done'");
   }
 
   /** A drain, or a pause that keeps this node from taking over. */
@@ -31,10 +37,10 @@ final class Restriction {
     return "paused until "
         + Instant.ofEpochMilli(pause.until().orElseThrow())
         + by(pause)
-        + "; 'primacy resume "
+        + "; end the pause with 'primacy resume "
         + election
         + pause.node().map(node -> " --node " + node).orElse("")
-        + "' ends that";
+        + " --reason maintenance-done'";
   }
 
   private static String by(Directive directive) {

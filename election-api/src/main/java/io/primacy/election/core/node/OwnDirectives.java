@@ -45,10 +45,10 @@ final class OwnDirectives {
     Instant at = Instant.ofEpochMilli(directive.setAt());
     return directive.kind() == Directive.Kind.DRAIN
         ? ("Node %s may not lead %s, because %s drained it at %s (%s). A drain stays with the name,"
-                + " also after a restart. End it with 'primacy undrain %s'.")
+                + " also after a restart. End it with 'primacy undrain %s --reason maintenance-done'.")
             .formatted(node, election, by.name(), at, by.reason(), node)
         : ("Node %s may not take over %s before %s, because %s paused it (%s). End the pause with"
-                + " 'primacy resume %s --node %s'.")
+                + " 'primacy resume %s --node %s --reason maintenance-done'.")
             .formatted(
                 node,
                 election,

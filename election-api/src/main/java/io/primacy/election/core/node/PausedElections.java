@@ -32,7 +32,7 @@ final class PausedElections {
       LOG.log(
           Level.WARNING,
           ("Nobody leads %s, and no node takes over before %s, because %s has paused %s (%s). End the"
-                  + " pause with 'primacy resume %s%s'.")
+                  + " pause with 'primacy resume %s%s --reason maintenance-done'.")
               .formatted(
                   election,
                   Instant.ofEpochMilli(pause.until().orElseThrow()),

@@ -168,12 +168,27 @@ public final class Table {
     String rest = Output.printable(sentence);
     int width = WIDTH;
     while (rest.length() > width) {
-      int end = end(rest, width);
+      int end = outsideCommand(rest, end(rest, width));
+      if (end == rest.length()) {
+        break;
+      }
       lines.append(rest, 0, end).append(System.lineSeparator()).append(" ".repeat(indent));
       rest = rest.substring(end).stripLeading();
       width = WIDTH - indent;
     }
     return lines.append(rest).toString();
+  }
+
+  /** Moves a line break out of a suggested command, which could otherwise not be pasted. */
+  private static int outsideCommand(String text, int end) {
+    int open = text.lastIndexOf("'primacy ", end);
+    int close = open < 0 ? -1 : text.indexOf('\'', open + 1);
+    if (close < 0 || (close < end && text.charAt(end) == ' ')) {
+      return end;
+    }
+    int before = text.lastIndexOf(' ', open);
+    int space = before > 0 ? before : text.indexOf(' ', close);
+    return space < 0 ? text.length() : space;
   }
 
   private int[] widths(int available) {

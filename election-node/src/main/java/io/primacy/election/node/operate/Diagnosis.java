@@ -255,7 +255,7 @@ record Diagnosis(OperatorSession operator) {
           what,
           "has no leader"
               + preview.loss().map(loss -> ": " + loss).orElse("")
-              + ". See 'explain "
+              + ". See 'primacy explain "
               + view.election()
               + "'");
     }

@@ -15,7 +15,7 @@ import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
+import java.time.ZoneId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -136,7 +136,7 @@ public final class DirectiveCommands {
         operator.awaitChange(
             "change " + election, operator.operations().clear(election, kind, node, by));
         print(
-            election + ": " + Texts.kind(kind, node) + (wasSet ? " cleared." : " was not set."),
+            election + ": " + Texts.cleared(kind, node, wasSet) + ".",
             Json.done(election, "lift " + Json.word(kind)).put("was_there", wasSet));
       }
     }
@@ -198,7 +198,10 @@ public final class DirectiveCommands {
     @Option(
         names = "--until",
         paramLabel = "TIME",
-        description = "Instead of --for: the end, for example 2026-01-31T18:00:00Z.")
+        preprocessor = TimeArgument.class,
+        description =
+            "Instead of --for: the end, for example 2026-01-31T18:00:00Z or 2026-01-31 19:00:00 +01:00."
+                + " Without an offset, it is this machine's local time.")
     private @Nullable String until;
 
     @Override
@@ -253,11 +256,12 @@ public final class DirectiveCommands {
     }
 
     private Duration untilEnd(long now) {
-      try {
-        return Duration.between(Instant.ofEpochMilli(now), Instant.parse(String.valueOf(until)));
-      } catch (DateTimeParseException e) {
-        throw options.usage("--until " + until + ": write a time such as 2026-01-31T18:00:00Z.");
-      }
+      return TimeArgument.parse(String.valueOf(until), ZoneId.systemDefault())
+          .map(end -> Duration.between(Instant.ofEpochMilli(now), end))
+          .orElseThrow(
+              () ->
+                  options.usage(
+                      "--until " + until + ": write a time such as 2026-01-31T18:00:00Z."));
     }
 
     private Duration ofLength(String text) {
@@ -467,9 +471,9 @@ public final class DirectiveCommands {
                 + String.join(", ", withoutLeader)
                 + ". "
                 + whyNot(operator, withoutLeader, name)
-                + "Start another node, or let it lead again with 'undrain "
+                + "Start another node, or let it lead again with 'primacy undrain "
                 + name
-                + "'.");
+                + " --reason no-successor'.");
       }
       if (seen) {
         options.printProgress(name + " leads no election.");

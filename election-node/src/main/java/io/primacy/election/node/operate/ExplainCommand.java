@@ -110,7 +110,7 @@ public final class ExplainCommand implements Callable<Integer> {
     }
 
     private String cause(Transition elected) {
-      String before = elected.from().orElse("the leader before it");
+      String before = elected.from().orElse("the previous leader");
       String cause =
           switch (elected.cause()) {
             case "claim" ->
@@ -172,15 +172,23 @@ public final class ExplainCommand implements Callable<Integer> {
               .lastLeader()
               .flatMap(preview::pause)
               .or(() -> preview.pause(next))
-              .map(pause -> Texts.directive(pause, preview.clock()))
-              .map(pause -> ": " + pause + ". 'resume' ends the pause.")
+              .map(this::howToResume)
               .orElseGet(
                   () ->
                       " now: "
                           + next
                           + " takes over within "
                           + timing.worstCaseFailover(0).toMillis()
-                          + " ms after the last renewal of the leader before it.");
+                          + " ms of the previous leader's last renewal.");
+    }
+
+    private String howToResume(Directive pause) {
+      return ": "
+          + Texts.directive(pause, preview.clock())
+          + ". End the pause with 'primacy resume "
+          + preview.view().election()
+          + pause.node().map(node -> " --node " + node).orElse("")
+          + " --reason maintenance-done'.";
     }
 
     private String ago(long wallMillis) {

@@ -254,7 +254,7 @@ public final class HandoverCommands {
                     + election
                     + " is led by "
                     + now
-                    + ". See 'history "
+                    + ". See 'primacy history "
                     + election
                     + "'.");
       }

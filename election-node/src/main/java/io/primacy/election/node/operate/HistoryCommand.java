@@ -79,7 +79,7 @@ public final class HistoryCommand implements Callable<Integer> {
    */
   record TransitionHistory(ElectionView view, Map<Actor, String> certificates, Clock clock) {
 
-    private static final String STATED = "not verified";
+    private static final String STATED = "self-reported";
 
     private String text(Ansi ansi) {
       String nl = System.lineSeparator();
@@ -121,7 +121,7 @@ public final class HistoryCommand implements Callable<Integer> {
     }
 
     private String heading() {
-      return certificates.isEmpty() ? "by, " + STATED : "by";
+      return certificates.isEmpty() ? "requested by (" + STATED + ")" : "requested by";
     }
 
     /* A caller can state any name. Some stores verify a certificate. */

@@ -56,7 +56,7 @@ record MoveReport(String text, ObjectNode json, Verdict verdict, boolean needsOl
                   + Texts.some(move.unreadyNodes())
                   + ". Restart each of these nodes with the new store and election.move-from. If it"
                   + " has both, its log says why it cannot use the new store. If it is dead, run"
-                  + " 'primacy fence NODE'.";
+                  + " 'primacy fence NODE --reason host-is-off'.";
       case MOVING ->
           "Both stores are needed until the move is complete. Unless 'primacy move' is running, run"
               + " it again.";

@@ -97,9 +97,9 @@ record SuccessionPreview(ElectionView view, Map<String, NodeView> sessions, Inst
               + drain.get().by().name()
               + " drained it ("
               + drain.get().by().reason()
-              + "). 'undrain "
+              + "). End the drain with 'primacy undrain "
               + node
-              + "' ends that.");
+              + " --reason maintenance-done'.");
     }
     if (!candidate.eligible()) {
       return Optional.of(
@@ -123,11 +123,11 @@ record SuccessionPreview(ElectionView view, Map<String, NodeView> sessions, Inst
             + " in line (priority "
             + view.directives().priority(node, candidate.priority())
             + (view.directives().isPreferred(node) ? ", preferred" : "")
-            + "). Without a pause, it leads after the leader stops, or after 'handover "
+            + "). Without a pause, it leads after the leader stops, or after 'primacy handover "
             + view.election()
             + " "
             + node
-            + "'.");
+            + " --reason maintenance'.");
   }
 
   /** The failed health checks of a candidate. */

@@ -6,7 +6,6 @@ import io.primacy.election.Interruptions;
 import io.primacy.election.NodeView;
 import io.primacy.election.ShardGroupView;
 import io.primacy.election.Timing;
-import io.primacy.election.node.console.Json;
 import io.primacy.election.node.console.StoredTime;
 import io.primacy.election.spi.Nearest;
 import java.time.Clock;
@@ -85,9 +84,33 @@ public final class Texts {
     };
   }
 
-  /** The kind of a directive, and its node. */
+  /** A directive as a noun, for example "preference for n2". */
   public static String kind(Directive.Kind kind, Optional<String> node) {
-    return Json.word(kind) + node.map(name -> " of " + name).orElse("");
+    String noun =
+        switch (kind) {
+          case PAUSE -> "pause";
+          case PREFER -> "preference";
+          case PRIORITY -> "priority override";
+          case DRAIN -> "drain";
+        };
+    String preposition = kind == Directive.Kind.DRAIN ? " of " : " for ";
+    return noun + node.map(name -> preposition + name).orElse("");
+  }
+
+  /** The result of clearing a directive. */
+  static String cleared(Directive.Kind kind, Optional<String> node, boolean wasSet) {
+    String subject = node.orElse("the election");
+    String verb = wasSet ? " is no longer " : " was not ";
+    return switch (kind) {
+      case PAUSE -> subject + verb + "paused";
+      case PREFER -> node.isEmpty() ? "no node was preferred" : subject + verb + "preferred";
+      case PRIORITY ->
+          subject
+              + (wasSet
+                  ? " has its configured priority again"
+                  : " already has its configured priority");
+      case DRAIN -> subject + verb + "drained";
+    };
   }
 
   private static String left(Directive pause, Clock clock) {
@@ -142,31 +165,35 @@ public final class Texts {
           + lease.toMillis()
           + " ms"
           + leases(present)
-          + ": after a crash, the next node leads after about "
-          + timing.patience(lease).toMillis()
-          + " ms"
+          + ", and failover takes "
+          + roughly(timing.patience(lease))
           + whileLearning(found, config);
     }
     // A command's file may specify a different lease than the nodes use.
     Duration longest = present.values().stream().max(Duration::compareTo).orElse(timing.lease());
+    String now = roughly(timing.patience(longest));
+    String withAuto = roughly(timing.patience(lease));
     return interrupted
-        + "; timing.lease = auto would choose "
-        + lease.toMillis()
-        + " ms: after a crash, the next node would lead after about "
-        + timing.patience(lease).toMillis()
-        + " ms, and with the present lease"
+        + "; failover takes "
+        + now
         + (longest.equals(timing.lease()) ? "" : leases(present))
-        + " after "
-        + timing.patience(longest).toMillis()
+        + ". timing.lease = auto would choose "
+        + lease.toMillis()
         + " ms"
+        + (withAuto.equals(now) ? "" : ", for a failover in " + withAuto)
         + whileLearning(found, config);
+  }
+
+  private static String roughly(Duration duration) {
+    String format = duration.toSeconds() < 10 ? "about %.1f s" : "about %.0f s";
+    return String.format(Locale.ROOT, format, duration.toMillis() / 1000.0);
   }
 
   private static String leases(Map<String, Duration> present) {
     return present.isEmpty()
         ? ""
         : present.entrySet().stream()
-            .map(leader -> leader.getKey() + " has " + leader.getValue().toMillis() + " ms now")
+            .map(leader -> leader.getKey() + "'s lease is " + leader.getValue().toMillis() + " ms")
             .collect(Collectors.joining(", ", " (", ")"));
   }
 
@@ -180,9 +207,9 @@ public final class Texts {
     Duration later = new Interruptions(found.longest(), WEEK).lease(config);
     return later.equals(found.lease(config))
         ? ""
-        : "; only "
+        : ". That is based on only "
             + length(found.observed())
-            + " were observed, and after a week like this, auto chooses "
+            + " of observation; after a week like this, the lease would be "
             + later.toMillis()
             + " ms";
   }

@@ -70,7 +70,7 @@ class DoctorCommandTest {
     Finding lost = redundancy(30_000, Directives.NONE);
     assertEquals(Verdict.BAD, lost.verdict(), lost.found());
     assertEquals(
-        "has no leader: n1 does not renew its session. See 'explain ledger'", lost.found());
+        "has no leader: n1 does not renew its session. See 'primacy explain ledger'", lost.found());
   }
 
   @Test

@@ -170,7 +170,8 @@ class OperatorCommandsTest {
 
   private static void requireBooksReported(Answer answer) {
     assertEquals(1, answer.code(), answer.out() + answer.err());
-    assertThat(answer.err()).contains("Replace it with 'primacy repair books'.");
+    assertThat(answer.err())
+        .contains("Replace it with 'primacy repair books --reason damaged-record'.");
   }
 
   private List<Directive.Kind> directives() {

@@ -239,8 +239,8 @@ class StatusReportTest {
             .adaptiveLease(Duration.ofSeconds(1), Duration.ofSeconds(10))
             .build();
     assertEquals(
-        "renewals were interrupted for at most 700 ms, so a leader gets a lease of 2100 ms (n2 has"
-            + " 2500 ms now): after a crash, the next node leads after about 2221 ms",
+        "renewals were interrupted for at most 700 ms, so a leader gets a lease of 2100 ms (n2's lease"
+            + " is 2500 ms), and failover takes about 2.2 s",
         Texts.interruptions(
             new Interruptions(Duration.ofMillis(700), Duration.ofDays(7)),
             Map.of("n2", Duration.ofMillis(2_500)),
@@ -250,10 +250,9 @@ class StatusReportTest {
   @Test
   void aLeaseThatIsLongForLackOfObservationIsShownWithItsLaterLength() {
     assertEquals(
-        "renewals were interrupted for at most 75 ms; timing.lease = auto would choose 10000 ms:"
-            + " after a crash, the next node would lead after about 10200 ms, and with the present"
-            + " lease after 10200 ms; only 7 s were observed, and after a week like this, auto"
-            + " chooses 1000 ms",
+        "renewals were interrupted for at most 75 ms; failover takes about 10 s. timing.lease = auto"
+            + " would choose 10000 ms. That is based on only 7 s of observation; after a week like"
+            + " this, the lease would be 1000 ms",
         Texts.interruptions(
             new Interruptions(Duration.ofMillis(75), Duration.ofSeconds(7)), Map.of(), config));
   }
@@ -261,9 +260,8 @@ class StatusReportTest {
   @Test
   void thePresentLeaseIsThatOfTheLeaderAndNotThatOfTheFile() {
     assertEquals(
-        "renewals were interrupted for at most 700 ms; timing.lease = auto would choose 2100 ms:"
-            + " after a crash, the next node would lead after about 2221 ms, and with the present"
-            + " lease (n2 has 4000 ms now) after 4140 ms",
+        "renewals were interrupted for at most 700 ms; failover takes about 4.1 s (n2's lease is"
+            + " 4000 ms). timing.lease = auto would choose 2100 ms, for a failover in about 2.2 s",
         Texts.interruptions(
             new Interruptions(Duration.ofMillis(700), Duration.ofDays(7)),
             Map.of("n2", Duration.ofSeconds(4)),
@@ -311,12 +309,12 @@ class StatusReportTest {
         when                        token  from  to    cause     no leader
         2025-03-01 12:58:40 +01:00     16  n1    none  release
         2025-03-01 13:00:00 +01:00     18  n2    n1    handover  12 ms
-          by, not verified: alice: new disk
+          requested by (self-reported): alice: new disk
         """,
         history.table(10).render(Ansi.OFF, 0));
     assertEquals(
         """
-        when                        cleared      by, not verified
+        when                        cleared      requested by (self-reported)
         2025-03-01 12:58:30 +01:00  drain of n2  bob: new disk is in
         """,
         history.cleared().render(Ansi.OFF, 0));
@@ -329,7 +327,7 @@ class StatusReportTest {
         new TransitionHistory(view, Map.of(new Actor("alice", "new disk"), "CN=alice"), CLOCK);
     assertThat(verified.table(10).render(Ansi.OFF, 0)).contains(" alice (CN=alice): new disk\n");
     assertThat(verified.cleared().render(Ansi.OFF, 0))
-        .contains("  bob (not verified): new disk is in\n");
+        .contains("  bob (self-reported): new disk is in\n");
     assertEquals(
         "CN=alice",
         StatusDocument.transitions(view, verified.certificates())

@@ -141,7 +141,7 @@ class UrlCommandsTest {
                 return store.read(key).toCompletableFuture().get().isPresent();
               });
     }
-    expect(1, "'primacy repair --locks coins.3'", "locks", "coins");
+    expect(1, "'primacy repair --locks coins.3 --reason damaged-record'", "locks", "coins");
 
     repair(2, "a number from 0 to 63", "coins");
     repair(1, "locks/coins.4 is not damaged", "coins.4");

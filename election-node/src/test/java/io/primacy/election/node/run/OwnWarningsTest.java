@@ -56,7 +56,8 @@ class OwnWarningsTest {
 
     NodeStatus node = start("n1", NodeCommand.RUN);
 
-    String why = "drained by alice (new disk); 'primacy undrain n1' ends that";
+    String why =
+        "drained by alice (new disk); end the drain with 'primacy undrain n1 --reason maintenance-done'";
     assertEquals(Optional.of("Node n1 may not lead ledger: " + why), node.warning());
     assertEquals(why, node.election("ledger").state().detail());
     assertEquals(Optional.empty(), start("n2", NodeCommand.RUN).warning());

@@ -82,8 +82,8 @@ class RepairCommandTest {
         await("n1 stops leading")
             .atMost(LIMIT)
             .until(() -> n1.election("ledger").leadership().isEmpty());
-        requireNamed("status", "'primacy repair ledger'");
-        requireNamed("doctor", "'primacy repair ledger'");
+        requireNamed("status", "'primacy repair ledger --reason damaged-record'");
+        requireNamed("doctor", "'primacy repair ledger --reason damaged-record'");
         long begin = System.nanoTime();
         repair("ledger");
         long after = n1.election("ledger").awaitLeadership(LIMIT).token().value();
@@ -99,7 +99,7 @@ class RepairCommandTest {
         await("n1 stops leading")
             .atMost(LIMIT)
             .until(() -> n1.election("ledger").leadership().isEmpty());
-        requireNamed("status", "'primacy repair --session n1'");
+        requireNamed("status", "'primacy repair --session n1 --reason damaged-record'");
         repair("--session", "n1");
         assertThat(n1.election("ledger").awaitLeadership(LIMIT).token().value())
             .isGreaterThan(after);
