@@ -527,7 +527,7 @@ class StatusReportTest {
     StatusReport report = report(List.of(damaged));
     String sentence =
         "The record elections/books cannot be used: it is not UTF-8 text. Replace it with 'primacy"
-            + " repair books'.";
+            + " repair books --reason damaged-record'.";
     String text = report.text(Ansi.OFF).replaceAll("\\s+", " ");
     assertThat(text).contains("unreadable " + sentence + " ");
     assertThat(Json.line(report.json()))
