@@ -39,6 +39,9 @@ public final class DamagedRecordException extends ElectionException {
 
   /** What to do about such a record, as a sentence. */
   public static String remedy(RecordKey key) {
+    if (key.kind().equals("jobs") || key.kind().equals("plans")) {
+      return "Delete it in the store; the leader then writes a new one.";
+    }
     String option =
         switch (key.kind()) {
           case "sessions" -> "--session ";
