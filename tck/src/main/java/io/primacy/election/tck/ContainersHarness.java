@@ -4,6 +4,11 @@ import static java.util.stream.Collectors.joining;
 
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionProvider;
+import io.primacy.election.tck.internal.servers.ContainerEngine;
+import io.primacy.election.tck.internal.servers.ContainerNetwork;
+import io.primacy.election.tck.internal.servers.ServerContainer;
+import io.primacy.election.tck.internal.servers.ServerGroup;
+import io.primacy.election.tck.internal.servers.ServerLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

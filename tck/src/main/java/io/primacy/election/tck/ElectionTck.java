@@ -1,6 +1,27 @@
 package io.primacy.election.tck;
 
 import io.primacy.election.spi.Environment;
+import io.primacy.election.tck.internal.rules.election.CallbackRules;
+import io.primacy.election.tck.internal.rules.election.CandidateRules;
+import io.primacy.election.tck.internal.rules.election.HandoverRules;
+import io.primacy.election.tck.internal.rules.election.LeadershipRules;
+import io.primacy.election.tck.internal.rules.election.LockingRules;
+import io.primacy.election.tck.internal.rules.election.OperatorRules;
+import io.primacy.election.tck.internal.rules.election.ProcessRules;
+import io.primacy.election.tck.internal.rules.election.RecoveryRules;
+import io.primacy.election.tck.internal.rules.election.ShardRules;
+import io.primacy.election.tck.internal.rules.election.TokenRules;
+import io.primacy.election.tck.internal.rules.store.CallRules;
+import io.primacy.election.tck.internal.rules.store.CloseRules;
+import io.primacy.election.tck.internal.rules.store.FaultRules;
+import io.primacy.election.tck.internal.rules.store.HintRules;
+import io.primacy.election.tck.internal.rules.store.KeyRules;
+import io.primacy.election.tck.internal.rules.store.ReadRules;
+import io.primacy.election.tck.internal.rules.store.VersionRules;
+import io.primacy.election.tck.internal.rules.store.WriteRules;
+import io.primacy.election.tck.internal.timing.LoadMeter;
+import io.primacy.election.tck.internal.timing.MachineLoad;
+import io.primacy.election.tck.internal.timing.SlowdownMeter;
 import io.primacy.election.tck.sim.VirtualTime;
 import java.util.List;
 import org.junit.jupiter.api.Nested;

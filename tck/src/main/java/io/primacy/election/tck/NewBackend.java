@@ -1,5 +1,6 @@
 package io.primacy.election.tck;
 
+import io.primacy.election.tck.internal.report.Specification;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URISyntaxException;
@@ -29,12 +30,6 @@ public final class NewBackend {
   private static final Pattern PACKAGE = Pattern.compile("[a-z][a-z0-9_]*(\\.[a-z][a-z0-9_]*)*");
 
   private NewBackend() {}
-
-  /** The version of this kit. Classes that are not in a jar have none. */
-  static String version() {
-    return Optional.ofNullable(NewBackend.class.getPackage().getImplementationVersion())
-        .orElse("unknown");
-  }
 
   public static void main(String[] args) throws IOException, URISyntaxException {
     System.exit(run(Path.of(""), System.out, System.err, args));
@@ -68,7 +63,13 @@ public final class NewBackend {
     String repositories = repositoryOf(kit).map(NewBackend::repositories).orElse("\n");
     try {
       create(
-          new StoreProject(name, inPackage, isBlocking, usesContainers, version(), repositories),
+          new StoreProject(
+              name,
+              inPackage,
+              isBlocking,
+              usesContainers,
+              Specification.kitVersion(),
+              repositories),
           kit,
           project);
     } catch (FileAlreadyExistsException e) {

@@ -4,6 +4,8 @@ import static java.util.stream.Collectors.joining;
 
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionProvider;
+import io.primacy.election.tck.internal.servers.ServerGroup;
+import io.primacy.election.tck.internal.servers.ServerProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

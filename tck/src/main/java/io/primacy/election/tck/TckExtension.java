@@ -1,6 +1,14 @@
 package io.primacy.election.tck;
 
-import io.primacy.election.tck.TckReport.Verdict;
+import io.primacy.election.tck.internal.cluster.TckCluster;
+import io.primacy.election.tck.internal.report.ReportFiles;
+import io.primacy.election.tck.internal.report.Specification;
+import io.primacy.election.tck.internal.report.TckReport;
+import io.primacy.election.tck.internal.report.TckReport.Verdict;
+import io.primacy.election.tck.internal.rules.Rule;
+import io.primacy.election.tck.internal.timing.Attempt;
+import io.primacy.election.tck.internal.timing.Leniency;
+import io.primacy.election.tck.internal.timing.LoadMeter;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

@@ -3,8 +3,15 @@ package io.primacy.election.tck;
 import static java.util.stream.Collectors.joining;
 
 import io.primacy.election.spi.Capability;
-import io.primacy.election.tck.TckReport.Result;
-import io.primacy.election.tck.TckReport.Verdict;
+import io.primacy.election.tck.internal.cluster.LongFaultInjector;
+import io.primacy.election.tck.internal.cluster.TckCluster;
+import io.primacy.election.tck.internal.report.Specification;
+import io.primacy.election.tck.internal.report.TckReport;
+import io.primacy.election.tck.internal.report.TckReport.Result;
+import io.primacy.election.tck.internal.report.TckReport.Verdict;
+import io.primacy.election.tck.internal.rules.Rule;
+import io.primacy.election.tck.internal.timing.Leniency;
+import io.primacy.election.tck.internal.timing.LoadMeter;
 import java.lang.reflect.Method;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -6,6 +6,9 @@
  * io.primacy.election.tck.ServersHarness} for an installed server, or a plain {@link
  * io.primacy.election.tck.BackendHarness} for a store without servers. {@code
  * docs/internals/spec.md} lists the rules and the classes that contain their tests.
+ *
+ * <p>To read the implementation, start at {@code TckExtension}, which runs the tests in {@code
+ * internal.rules}. The packages below {@code internal} are not API, and can change in any release.
  */
 @NullMarked
 package io.primacy.election.tck;

@@ -1,5 +1,6 @@
 package io.primacy.election.tck;
 
+import io.primacy.election.tck.internal.rules.Rule;
 import io.primacy.election.tck.sim.VirtualTime;
 import java.nio.file.Path;
 import java.util.Set;

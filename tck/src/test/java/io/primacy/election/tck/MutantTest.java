@@ -2,6 +2,8 @@ package io.primacy.election.tck;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.primacy.election.tck.internal.report.Specification;
+import io.primacy.election.tck.internal.report.TckReport;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -8,6 +8,7 @@ import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.tck.MutantElections.MutantElection;
+import io.primacy.election.tck.internal.cluster.TestNode;
 import io.primacy.election.tck.sim.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -13,6 +13,8 @@ import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.Registration;
+import io.primacy.election.tck.internal.timing.LoadMeter;
+import io.primacy.election.tck.internal.timing.MachineLoad;
 import io.primacy.election.tck.sim.VirtualTime;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -4,7 +4,8 @@ import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.primacy.election.tck.Specification.RuleText;
+import io.primacy.election.tck.internal.report.Specification;
+import io.primacy.election.tck.internal.report.Specification.RuleText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

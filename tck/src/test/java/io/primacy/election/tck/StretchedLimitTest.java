@@ -12,6 +12,8 @@ import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.Registration;
+import io.primacy.election.tck.internal.timing.LoadMeter;
+import io.primacy.election.tck.internal.timing.MachineLoad;
 import io.primacy.election.tck.sim.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,6 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.primacy.election.spi.Environment;
+import io.primacy.election.tck.internal.cluster.TckCluster;
+import io.primacy.election.tck.internal.rules.Rule;
+import io.primacy.election.tck.internal.rules.store.CallRules;
+import io.primacy.election.tck.internal.rules.store.CloseRules;
+import io.primacy.election.tck.internal.rules.store.VersionRules;
+import io.primacy.election.tck.internal.rules.store.WriteRules;
+import io.primacy.election.tck.internal.timing.MachineLoad;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;

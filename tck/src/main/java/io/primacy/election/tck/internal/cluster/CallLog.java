@@ -1,0 +1,154 @@
+package io.primacy.election.tck.internal.cluster;
+
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import io.primacy.election.spi.TimeSource;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The last calls and faults of a rule, with the results of the store, for failure messages. */
+public final class CallLog {
+
+  private static final int MAX_ENTRIES = 25;
+  private static final int MAX_TEXT = 60;
+
+  private final TimeSource time;
+  private final long start;
+  private final Deque<Entry> entries = new ArrayDeque<>(); // Guarded by this, like the next four.
+  private long sent; // Nodes' calls are only counted; there are too many to store.
+  private long answered;
+  private long totalNanos;
+  private long slowestNanos;
+
+  private static final class Entry {
+    final long at;
+    final String call;
+    String result; // Guarded by the log.
+
+    Entry(long at, String call, String result) {
+      this.at = at;
+      this.call = call;
+      this.result = result;
+    }
+
+    boolean isSameAs(Entry other) {
+      return call.equals(other.call) && result.equals(other.result);
+    }
+  }
+
+  CallLog(TimeSource time) {
+    this.time = time;
+    this.start = time.nanoTime();
+  }
+
+  public void add(String event) {
+    add(event, "");
+  }
+
+  /** Adds a call, and its result as soon as it completes. */
+  public <T> CompletionStage<T> add(String call, CompletionStage<T> stage) {
+    Entry entry = add(call, " -> no result");
+    stage.whenComplete((result, failure) -> complete(entry, result, failure));
+    return stage;
+  }
+
+  /** Measures a call of a node. */
+  <T> CompletionStage<T> measure(Supplier<CompletionStage<T>> call) {
+    long begin = time.nanoTime();
+    synchronized (this) {
+      sent++;
+    }
+    CompletionStage<T> stage = call.get();
+    stage.whenComplete((result, failure) -> measured(time.nanoTime() - begin));
+    return stage;
+  }
+
+  private synchronized void measured(long nanos) {
+    answered++;
+    totalNanos += nanos;
+    slowestNanos = Math.max(slowestNanos, nanos);
+  }
+
+  /* Repeated reads of a waiting rule are stored only twice: the first and the last one. */
+  private synchronized Entry add(String call, String result) {
+    Entry entry = new Entry(time.nanoTime() - start, call, result);
+    Entry last = entries.pollLast();
+    Entry beforeLast = entries.peekLast();
+    if (last != null && (beforeLast == null || !last.isSameAs(beforeLast))) {
+      entries.addLast(last);
+    }
+    entries.addLast(entry);
+    if (entries.size() > MAX_ENTRIES) {
+      entries.removeFirst();
+    }
+    return entry;
+  }
+
+  private synchronized void complete(
+      Entry entry, @Nullable Object result, @Nullable Throwable failure) {
+    entry.result = " -> " + (failure == null ? describe(result) : "failed: " + failure);
+  }
+
+  /** A result of the store in words. */
+  public static String describe(@Nullable Object result) {
+    if (result instanceof WriteOutcome.Committed committed) {
+      return "Committed, version " + committed.version();
+    }
+    if (result instanceof WriteOutcome.Conflict conflict) {
+      return "Conflict, " + describe(conflict.current());
+    }
+    if (result instanceof WriteOutcome.Unknown unknown) {
+      return "Unknown: " + unknown.cause().getMessage();
+    }
+    if (result instanceof Optional<?> found) {
+      return found.map(CallLog::describe).orElse("no record");
+    }
+    if (result instanceof StoredRecord found) {
+      return "version " + found.version() + ", value " + quote(found.value());
+    }
+    return String.valueOf(result);
+  }
+
+  /** The beginning of a value, in readable form. */
+  static String quote(byte[] value) {
+    String text = new String(value, 0, Math.min(value.length, MAX_TEXT), StandardCharsets.UTF_8);
+    return "'" + text + (value.length > MAX_TEXT ? "'... (" + value.length + " bytes)" : "'");
+  }
+
+  /** Summarizes the store's response times; empty if no node used it. */
+  public synchronized String speed() {
+    return sent == 0
+        ? ""
+        : "The store answered %d of %d calls from the nodes, in %d ms on average and %d ms at most."
+            .formatted(
+                answered,
+                sent,
+                TimeUnit.NANOSECONDS.toMillis(totalNanos / Math.max(1, answered)),
+                TimeUnit.NANOSECONDS.toMillis(slowestNanos));
+  }
+
+  /** A sentence about the last call; empty if there was none, or if a fault came later. */
+  synchronized String lastCall() {
+    Entry last = entries.peekLast();
+    return last == null || last.result.isEmpty() ? "" : ". Last call: " + last.call + last.result;
+  }
+
+  /** One line for each entry; empty if there is none. */
+  public synchronized String text() {
+    StringBuilder text = new StringBuilder();
+    for (Entry entry : entries) {
+      long millis = TimeUnit.NANOSECONDS.toMillis(entry.at);
+      text.append("%8d ms  ".formatted(millis))
+          .append(entry.call)
+          .append(entry.result)
+          .append('\n');
+    }
+    return text.toString();
+  }
+}

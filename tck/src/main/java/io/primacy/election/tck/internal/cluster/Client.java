@@ -1,0 +1,338 @@
+package io.primacy.election.tck.internal.cluster;
+
+import static java.util.Objects.requireNonNull;
+
+import io.primacy.election.spi.ElectionBackend;
+import io.primacy.election.spi.ElectionBackend.Hint;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import io.primacy.election.spi.Registration;
+import io.primacy.election.tck.internal.timing.LateError;
+import io.primacy.election.tck.internal.timing.Limit;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+
+/** A backend as the store rules use it: waits for results, checks them, and logs all calls. */
+public final class Client {
+
+  /** The value of a write that is expected to conflict. */
+  public static final String PROBE = "must not be stored";
+
+  private static final String MIXED_UP =
+      ". This rule had not written the record before: the store mixes up records of different keys or namespaces";
+
+  private final RuleContext rule;
+  private final String name;
+  private final ElectionBackend backend;
+  private final Duration callTimeout;
+  private boolean isOpen = true;
+
+  public Client(RuleContext rule, String name, ElectionBackend backend, Duration callTimeout) {
+    this.rule = rule;
+    this.name = name;
+    this.backend = backend;
+    this.callTimeout = callTimeout;
+  }
+
+  /** The versions in the hints of one watch. */
+  public record Watch(List<Long> hints, Registration registration) {
+    public int count() {
+      return hints.size();
+    }
+
+    /**
+     * Skips the first hints, then waits for one that would make a watcher with an older version
+     * read.
+     */
+    public void await(RuleContext rule, int first, long version, String change) {
+      rule.until(
+          () -> "a hint for " + change + ". The watch received " + describe(first) + " since then",
+          () ->
+              hints.stream()
+                  .skip(first)
+                  .anyMatch(hinted -> hinted == Hint.UNKNOWN || hinted >= version));
+    }
+
+    /** Skips the first hints, then waits for one that would make any watcher read. */
+    public void awaitDeletion(RuleContext rule, int first) {
+      await(rule, first, Long.MAX_VALUE, "the deletion, without a version");
+    }
+
+    private String describe(int first) {
+      List<Long> versions = hints.stream().skip(first).distinct().toList();
+      return versions.isEmpty() ? "no hint" : "only hints with the versions " + versions;
+    }
+  }
+
+  public static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  public static String text(Optional<StoredRecord> found) {
+    return found.map(r -> new String(r.value(), StandardCharsets.UTF_8)).orElse("(no record)");
+  }
+
+  public ElectionBackend backend() {
+    return backend;
+  }
+
+  /** Closes the backend, which may already be closed. */
+  public void close() {
+    String again = isOpen ? "" : " again";
+    isOpen = false;
+    try {
+      backend.close();
+    } catch (RuntimeException e) {
+      throw new AssertionError(
+          "Closed client %s%s. Expected no exception, but the backend threw %s"
+              .formatted(name, again, e),
+          e);
+    }
+  }
+
+  boolean isOpen() {
+    return isOpen;
+  }
+
+  public Duration callTimeout() {
+    return callTimeout;
+  }
+
+  public CompletionStage<Optional<StoredRecord>> sendRead(RecordKey key) {
+    return rule.calls().add(name + " reads " + key, backend.read(key));
+  }
+
+  public CompletionStage<WriteOutcome> sendWrite(RecordKey key, long expected, String value) {
+    return sendWrite(key, expected, bytes(value));
+  }
+
+  public CompletionStage<WriteOutcome> sendWrite(RecordKey key, long expected, byte[] value) {
+    rule.countWrite(key);
+    CompletionStage<WriteOutcome> outcome = backend.write(key, expected, value);
+    return rule.calls().add(name + " writes " + write(key, expected, value), outcome);
+  }
+
+  private static String write(RecordKey key, long expected, byte[] value) {
+    return CallLog.quote(value) + " to " + key + ", expected version " + expected;
+  }
+
+  public Optional<StoredRecord> read(RecordKey key) {
+    return rule.result("a read of " + key, sendRead(key));
+  }
+
+  public WriteOutcome write(RecordKey key, long expected, String value) {
+    return rule.result("a write to " + key, sendWrite(key, expected, value));
+  }
+
+  /** Writes a record, which must succeed, and returns the new version. */
+  public long commit(RecordKey key, long expected, String value) {
+    WriteOutcome outcome = write(key, expected, value);
+    if (outcome instanceof WriteOutcome.Committed committed) {
+      return committed.version();
+    }
+    throw unexpected(key, expected, value, "Committed", outcome);
+  }
+
+  /**
+   * * Writes a record as soon as the store works again. Retries the write until its outcome is
+   * known; a conflict with the same value shows that an earlier attempt took effect.
+   */
+  public long commitWhenPossible(RecordKey key, long expected, String value) {
+    Limit limit = rule.inTime();
+    return commitWithin(limit, key, expected, value)
+        .orElseThrow(
+            () ->
+                LateError.ofEvent(
+                    limit.granted(),
+                    "Expected within %d ms, but did not happen: a write to %s with expected version %d is committed%s"
+                        .formatted(
+                            limit.granted().toMillis(), key, expected, rule.calls().lastCall())));
+  }
+
+  /** Same as {@link #commitWhenPossible}; empty if the store does not confirm the write in time. */
+  public OptionalLong commitWithin(Limit limit, RecordKey key, long expected, String value) {
+    AtomicLong version = new AtomicLong();
+    boolean committed =
+        rule.happensWithin(
+            limit,
+            () -> "a write to " + key + " is committed",
+            () -> {
+              WriteOutcome outcome = write(key, expected, value);
+              if (outcome instanceof WriteOutcome.Committed done) {
+                version.set(done.version());
+              } else if (outcome instanceof WriteOutcome.Conflict conflict
+                  && value.equals(text(conflict.current()))) {
+                version.set(conflict.current().map(StoredRecord::version).orElse(0L));
+              }
+              return version.get() != 0;
+            });
+    return committed ? OptionalLong.of(version.get()) : OptionalLong.empty();
+  }
+
+  /**
+   * * Writes a record, which must return a conflict, and returns the existing record. Retries the
+   * write while its outcome is unknown: a busy store may close a connection.
+   */
+  public Optional<StoredRecord> conflict(RecordKey key, long expected, String value) {
+    WriteOutcome outcome = knownOutcome(key, expected, value);
+    if (outcome instanceof WriteOutcome.Conflict conflict) {
+      return conflict.current();
+    }
+    throw unexpected(key, expected, value, "Conflict", outcome);
+  }
+
+  private WriteOutcome knownOutcome(RecordKey key, long expected, String value) {
+    AtomicReference<WriteOutcome> outcome = new AtomicReference<>();
+    rule.happensWithin(
+        rule.inTime(),
+        () -> "a write to " + key + " has a known outcome",
+        () -> {
+          outcome.set(write(key, expected, value));
+          return !(outcome.get() instanceof WriteOutcome.Unknown);
+        });
+    return requireNonNull(outcome.get());
+  }
+
+  private AssertionError unexpected(
+      RecordKey key, long expectedVersion, String value, String expected, WriteOutcome found) {
+    boolean isForeign =
+        expectedVersion == 0
+            && found instanceof WriteOutcome.Conflict conflict
+            && conflict.current().isPresent()
+            && rule.writesTo(key) == 1;
+    return LateError.ofOutcome(
+        found,
+        "%s wrote %s. Expected %s, but the store returned %s%s"
+            .formatted(
+                name,
+                write(key, expectedVersion, bytes(value)),
+                expected,
+                CallLog.describe(found),
+                isForeign ? MIXED_UP : ""));
+  }
+
+  /** The record, read by a write that conflicts with it. Unlike a read, it cannot be stale. */
+  public Optional<StoredRecord> current(RecordKey key) {
+    return conflict(key, 0, PROBE);
+  }
+
+  /** The current version of an existing record. */
+  public long currentVersion(RecordKey key) {
+    return current(key)
+        .map(StoredRecord::version)
+        .orElseThrow(
+            () ->
+                new AssertionError(
+                    "%s wrote to %s, which exists, with expected version 0. Expected a Conflict with the current record, but the Conflict contains no record"
+                        .formatted(name, key)));
+  }
+
+  /**
+   * Like {@link #current}, for a record that may have disappeared. In that case, the probe creates
+   * a new record and the result is empty.
+   */
+  public Optional<StoredRecord> currentIfPresent(RecordKey key) {
+    return knownOutcome(key, 0, PROBE) instanceof WriteOutcome.Committed
+        ? Optional.empty()
+        : current(key);
+  }
+
+  /** Fails if the record does not contain a value, read like {@link #current}. */
+  public void requireStored(RecordKey key, String expected) {
+    requireValue(expected, current(key), "The record " + key);
+  }
+
+  /** Fails if a read does not return a value. */
+  public void requireRead(RecordKey key, String expected) {
+    requireValue(expected, read(key), "A read of " + key + " by " + name);
+  }
+
+  /** Fails if the outcome of a write that the store did not confirm is not {@code Unknown}. */
+  public static void requireUnknown(WriteOutcome outcome) {
+    if (!(outcome instanceof WriteOutcome.Unknown)) {
+      throw new AssertionError(
+          "The store did not confirm the write. Expected Unknown, but the backend returned "
+              + CallLog.describe(outcome));
+    }
+  }
+
+  public static void requireMissing(Optional<StoredRecord> found, String source) {
+    if (found.isPresent()) {
+      throw new AssertionError(
+          source + ": expected no record, but found " + CallLog.describe(found));
+    }
+  }
+
+  public static void requireValue(String expected, Optional<StoredRecord> found, String source) {
+    if (!expected.equals(text(found))) {
+      throw new AssertionError(
+          "%s: expected the value %s, but found %s"
+              .formatted(source, CallLog.quote(bytes(expected)), CallLog.describe(found)));
+    }
+  }
+
+  /** Waits until a read returns this version or a later one. */
+  public void catchUp(RecordKey key, long version) {
+    rule.until(
+        "a read of " + key + " by " + name + " returns version " + version + " or later",
+        () -> readNow(key).map(StoredRecord::version).orElse(0L) >= version);
+  }
+
+  /**
+   * Waits for the effect of a write that another client sent during a fault.
+   *
+   * <p>The fault can hit that client while it is connecting, or waiting for the response to a
+   * request of its own. It then never sends the write, so waiting longer would not help.
+   *
+   * @throws LateError.UnsentWrite if the write has timed out without an effect
+   */
+  public void awaitEffect(RecordKey key, String value, CompletionStage<WriteOutcome> write) {
+    CompletableFuture<WriteOutcome> outcome = write.toCompletableFuture();
+    BooleanSupplier isRead = () -> value.equals(text(readNow(key)));
+    BooleanSupplier isUnknown = () -> outcome.getNow(null) instanceof WriteOutcome.Unknown;
+    rule.until(
+        "the write of '" + value + "' during the fault takes effect",
+        () -> isRead.getAsBoolean() || isUnknown.getAsBoolean());
+    if (isUnknown.getAsBoolean()
+        && !rule.holdsWithin(callTimeout, isRead) // The request may still be in flight.
+        && !value.equals(text(currentIfPresent(key)))) { // Reads can be stale.
+      throw new LateError.UnsentWrite(
+          "The write never reached the store, although the fault does not lose requests. The backend returned "
+              + CallLog.describe(outcome.join())
+              + ". A connected client must send a write without waiting for another response first");
+    }
+  }
+
+  /** Waits until the store responds. */
+  public void awaitStore(RecordKey key) {
+    rule.until("the store responds to " + name, () -> responds(key));
+  }
+
+  public Watch watch(RecordKey key) {
+    List<Long> hints = new CopyOnWriteArrayList<>();
+    return new Watch(hints, backend.watch(key, hints::add));
+  }
+
+  /** The result of a read; empty if it fails. */
+  public Optional<StoredRecord> readNow(RecordKey key) {
+    CompletableFuture<Optional<StoredRecord>> answer = sendRead(key).toCompletableFuture();
+    boolean done = rule.holdsWithin(rule.eventually(), answer::isDone);
+    return done && !answer.isCompletedExceptionally() ? answer.join() : Optional.empty();
+  }
+
+  private boolean responds(RecordKey key) {
+    CompletableFuture<Optional<StoredRecord>> answer = sendRead(key).toCompletableFuture();
+    return rule.holdsWithin(rule.eventually(), answer::isDone)
+        && !answer.isCompletedExceptionally();
+  }
+}

@@ -1,0 +1,93 @@
+package io.primacy.election.tck.internal.cluster;
+
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.joining;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Compares the threads and open files of this process before and after repeated actions. */
+public final class LeakCheck {
+
+  /** Repetitions before the first count, because some resources are created once and reused. */
+  private static final int WARM_UP = 10;
+
+  /** Differences this small can have causes other than a leak. */
+  private static final int TOLERANCE = 8;
+
+  /** Threads that the JDK creates when they are first needed and never stops. */
+  private static final List<String> JDK_THREADS =
+      List.of("ForkJoinPool.commonPool", "CompletableFutureDelayScheduler", "Common-Cleaner");
+
+  private LeakCheck() {}
+
+  /** Repeats an action, and fails if threads or open files remain. */
+  public static void repeat(TckCluster cluster, int times, Runnable action) {
+    run(WARM_UP, action);
+    Set<Thread> before = threads();
+    long files = openFiles();
+
+    run(times, action);
+
+    requireNoMoreThreads(cluster, before, TOLERANCE, times);
+    cluster.until(
+        "fewer than %d additional open files remain after %d repetitions; before: %d, now: %d"
+            .formatted(TOLERANCE, times, files, openFiles()),
+        () -> openFiles() < files + TOLERANCE);
+  }
+
+  /** Waits until fewer than {@code limit} new threads remain. */
+  public static void requireNoMoreThreads(
+      TckCluster cluster, Set<Thread> before, int limit, int repetitions) {
+    String names =
+        newThreads(before).stream()
+            .collect(groupingBy(Thread::getName, TreeMap::new, counting()))
+            .entrySet()
+            .stream()
+            .map(name -> name.getKey() + " (" + name.getValue() + ")")
+            .collect(joining(", "));
+    cluster.until(
+        "fewer than %d additional threads remain after %d repetitions; now: %s"
+            .formatted(limit, repetitions, names),
+        () -> newThreads(before).size() < limit);
+  }
+
+  /*
+   * Avoids Thread.getAllStackTraces(), because collecting stack traces is slow.
+   */
+  public static Set<Thread> threads() {
+    ThreadGroup root = Thread.currentThread().getThreadGroup();
+    while (root.getParent() != null) {
+      root = root.getParent();
+    }
+    Thread[] found = new Thread[2 * root.activeCount() + TOLERANCE];
+    int count = root.enumerate(found);
+    Set<Thread> threads = new HashSet<>(Arrays.asList(found).subList(0, count));
+    threads.removeIf(thread -> JDK_THREADS.stream().anyMatch(thread.getName()::startsWith));
+    return threads;
+  }
+
+  private static Set<Thread> newThreads(Set<Thread> before) {
+    Set<Thread> threads = threads();
+    threads.removeAll(before);
+    return threads;
+  }
+
+  private static void run(int times, Runnable action) {
+    for (int i = 0; i < times; i++) {
+      action.run();
+    }
+  }
+
+  private static long openFiles() {
+    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+        ? unix.getOpenFileDescriptorCount()
+        : 0;
+  }
+}

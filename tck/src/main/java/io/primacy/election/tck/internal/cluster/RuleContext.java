@@ -1,0 +1,289 @@
+package io.primacy.election.tck.internal.cluster;
+
+import static java.util.Objects.requireNonNull;
+
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.EventLoop;
+import io.primacy.election.tck.BackendHarness;
+import io.primacy.election.tck.internal.timing.LateError;
+import io.primacy.election.tck.internal.timing.Leniency;
+import io.primacy.election.tck.internal.timing.Limit;
+import io.primacy.election.tck.internal.timing.LoadMeter;
+import io.primacy.election.tck.internal.timing.MachineLoad;
+import io.primacy.election.tck.sim.VirtualTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a rule shares with its clients and nodes: the time limits, waiting in real or virtual time,
+ * and the logs of calls and events.
+ */
+public abstract class RuleContext {
+
+  private static final long POLL_MILLIS = 1;
+  private static final Duration RECENT = Duration.ofSeconds(2);
+
+  /* In leases: the longest suspension or pause after which a rule expects an event. */
+  private static final int MAX_LEASES_AWAITED = 3;
+
+  private final BackendHarness harness;
+  private final LoadMeter meter;
+  private final long start;
+  private final Duration lease;
+  private final EventLoop loop;
+  private final RuleHistory history;
+  private final CallLog calls;
+  private final Map<RecordKey, Integer> writes = new ConcurrentHashMap<>();
+  private final AtomicReference<Leniency> leniency = new AtomicReference<>(Leniency.NONE);
+  private final List<String> inconclusiveReasons = new CopyOnWriteArrayList<>();
+
+  RuleContext(BackendHarness harness, LoadMeter meter) {
+    this.harness = harness;
+    this.meter = meter;
+    this.start = harness.environment().time().nanoTime();
+    this.lease = stretch(harness.lease(), Leniency::ofLease);
+    this.loop = harness.environment().newLoop("tck");
+    this.history = new RuleHistory(harness.environment().time(), loop);
+    this.calls = new CallLog(harness.environment().time());
+  }
+
+  /** Whether the rule has started nodes, and so may wait for leases. */
+  abstract boolean hasNodes();
+
+  public BackendHarness harness() {
+    return harness;
+  }
+
+  void countWrite(RecordKey key) {
+    writes.merge(key, 1, Integer::sum);
+  }
+
+  /** How often clients of this rule have written to a key, in any namespace. */
+  int writesTo(RecordKey key) {
+    return writes.getOrDefault(key, 0);
+  }
+
+  EventLoop loop() {
+    return loop;
+  }
+
+  public RuleHistory history() {
+    return history;
+  }
+
+  public CallLog calls() {
+    return calls;
+  }
+
+  /** The harness's lease, stretched on a busy machine, where calls take longer. */
+  public Duration lease() {
+    return lease;
+  }
+
+  public long nanoTime() {
+    return harness.environment().time().nanoTime();
+  }
+
+  /* Waiting */
+
+  /** The longest time to wait for an expected event; longer on a busy machine. */
+  public Duration eventually() {
+    return stretch(harness.eventually(), Leniency::ofLimit);
+  }
+
+  /** How long to watch for an event that must not happen; longer on a busy machine. */
+  public Duration quietly() {
+    return stretch(harness.quietly(), Leniency::ofLimit);
+  }
+
+  /** A time of the harness, or one derived from them, as a limit that a busy machine stretches. */
+  Limit limit(Duration usual) {
+    return new Limit(usual, stretch(usual, Leniency::ofLimit));
+  }
+
+  /**
+   * * The timeout for an expected event. Nodes wait for leases to expire, so any time that the kit
+   * has added to the lease is added here too. Rules that only use clients get no such allowance.
+   */
+  public Limit inTime() {
+    Limit limit = limit(harness.eventually());
+    Duration addedToLease = lease.minus(harness.lease());
+    return hasNodes() ? limit.plus(addedToLease.multipliedBy(MAX_LEASES_AWAITED)) : limit;
+  }
+
+  /** The lease as a limit. It is also the call timeout of {@link TckCluster#client(String)}. */
+  public Limit oneLease() {
+    return new Limit(harness.lease(), lease);
+  }
+
+  /**
+   * The timeout for something that must end within {@link TckCluster#clientWithExactTimeout}'s call
+   * timeout.
+   */
+  public Limit oneCallTimeout() {
+    return limit(harness.quietly()).plus(harness.lease());
+  }
+
+  /* All times are stretched here and nowhere else, so that the report lists every stretch. */
+  private Duration stretch(Duration usual, BiFunction<Duration, Duration, Leniency> kind) {
+    Duration used = meter.of(RECENT).extend(usual);
+    addLeniency(kind.apply(usual, used));
+    return used;
+  }
+
+  final void addLeniency(Leniency more) {
+    leniency.accumulateAndGet(more, Leniency::and);
+  }
+
+  /** How far the lease and the limits have been stretched. */
+  public Leniency leniency() {
+    return requireNonNull(leniency.get());
+  }
+
+  /** Marks this attempt as inconclusive: it does not fail, but it certifies nothing. */
+  public void markInconclusive(String reason) {
+    inconclusiveReasons.add(reason);
+  }
+
+  /** The reasons why this attempt is inconclusive even if it passes. */
+  public List<String> inconclusiveReasons() {
+    return List.copyOf(inconclusiveReasons);
+  }
+
+  /** Marks the attempt as inconclusive if something finished only within the stretched limit. */
+  private void accept(Limit limit, Duration taken, Supplier<String> what) {
+    if (limit.excuses(taken)) {
+      markInconclusive(
+          "Expected within %d ms, but took %d ms, which only the limit for a busy machine (%d ms) allows: %s"
+              .formatted(
+                  limit.usual().toMillis(),
+                  taken.toMillis(),
+                  limit.granted().toMillis(),
+                  what.get()));
+    }
+  }
+
+  /** Runs a call on this thread, and fails the rule if it does not return in time. */
+  public void requireReturn(Limit limit, String what, Runnable call) {
+    long begin = nanoTime();
+    call.run();
+    Duration taken = Duration.ofNanos(nanoTime() - begin);
+    if (taken.compareTo(limit.granted()) > 0) {
+      throw LateError.ofCall(
+          "Expected within %d ms, but took %d ms: %s"
+              .formatted(limit.granted().toMillis(), taken.toMillis(), what));
+    }
+    accept(limit, taken, () -> what);
+  }
+
+  /*
+   * The highest load during the rule, averaged over the time that it waited or else over one
+   * lease.
+   */
+  MachineLoad highestLoad(@Nullable Throwable failure) {
+    Duration part =
+        failure instanceof LateError late && !late.waited().isZero() ? late.waited() : lease;
+    return meter.highest(Duration.ofNanos(nanoTime() - start), part);
+  }
+
+  /** Waits up to the limit for a condition, and returns whether it holds. */
+  public boolean holdsWithin(Duration limit, BooleanSupplier condition) {
+    if (harness.environment() instanceof VirtualTime time) {
+      return time.runUntil(condition, limit);
+    }
+    long end = System.nanoTime() + limit.toNanos();
+    while (!condition.getAsBoolean()) {
+      if (System.nanoTime() - end >= 0) {
+        return condition.getAsBoolean();
+      }
+      try {
+        Thread.sleep(POLL_MILLIS);
+      } catch (InterruptedException e) {
+        throw new AssertionError("The rule was interrupted because it took too long", e);
+      }
+    }
+    return true;
+  }
+
+  /** Waits for an event that the rule expects, and returns whether it happened. */
+  boolean happensWithin(Limit limit, Supplier<String> what, BooleanSupplier condition) {
+    long begin = nanoTime();
+    boolean happened = holdsWithin(limit.granted(), condition);
+    if (happened) {
+      accept(limit, Duration.ofNanos(nanoTime() - begin), what);
+    }
+    return happened;
+  }
+
+  /** Waits for a condition, and fails the rule if it does not hold in time. */
+  public void until(String what, BooleanSupplier condition) {
+    within(inTime(), what, condition);
+  }
+
+  /** Same, with a description that depends on what happens meanwhile. */
+  void until(Supplier<String> what, BooleanSupplier condition) {
+    within(inTime(), what, condition);
+  }
+
+  public void within(Limit limit, String what, BooleanSupplier condition) {
+    within(limit, () -> what, condition);
+  }
+
+  private void within(Limit limit, Supplier<String> what, BooleanSupplier condition) {
+    if (!happensWithin(limit, what, condition)) {
+      throw LateError.ofEvent(
+          limit.granted(),
+          "Expected within %d ms, but did not happen: %s%s"
+              .formatted(limit.granted().toMillis(), what.get(), calls.lastCall()));
+    }
+  }
+
+  /** Fails the rule if a condition holds during {@link BackendHarness#quietly}. */
+  public void never(String what, BooleanSupplier condition) {
+    if (holdsWithin(quietly(), condition)) {
+      throw new AssertionError("Happened, but is not allowed: " + what);
+    }
+  }
+
+  /** Runs a task soon, on a thread that rules share. */
+  public void execute(Runnable task) {
+    loop.execute(task);
+  }
+
+  public void pass(Duration duration) {
+    holdsWithin(duration, () -> false);
+  }
+
+  /** Waits for {@link BackendHarness#quietly}, so that late effects can arrive. */
+  public void settle() {
+    pass(quietly());
+  }
+
+  /** Waits for the result of a call, and fails the rule if the call fails or does not complete. */
+  public <T> T result(String what, CompletionStage<T> stage) {
+    return result(inTime(), what, stage);
+  }
+
+  public <T> T result(Limit limit, String what, CompletionStage<T> stage) {
+    CompletableFuture<T> future = stage.toCompletableFuture();
+    if (!happensWithin(limit, () -> what, future::isDone)) {
+      throw LateError.ofCall("No result within " + limit.granted().toMillis() + " ms: " + what);
+    }
+    try {
+      return future.join();
+    } catch (CompletionException e) {
+      throw LateError.ofCall("Expected success, but " + what + " failed: " + e.getCause());
+    }
+  }
+}

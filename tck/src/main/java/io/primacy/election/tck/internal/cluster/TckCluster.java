@@ -1,0 +1,473 @@
+package io.primacy.election.tck.internal.cluster;
+
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.primacy.election.ConfigurationException;
+import io.primacy.election.Elections;
+import io.primacy.election.ElectionsConfig;
+import io.primacy.election.Leadership;
+import io.primacy.election.Timing;
+import io.primacy.election.spi.BackendContext;
+import io.primacy.election.spi.ElectionBackend;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import io.primacy.election.spi.Environment;
+import io.primacy.election.spi.Settings;
+import io.primacy.election.tck.BackendHarness;
+import io.primacy.election.tck.Fault;
+import io.primacy.election.tck.Outage;
+import io.primacy.election.tck.internal.timing.Attempt;
+import io.primacy.election.tck.internal.timing.LateError;
+import io.primacy.election.tck.internal.timing.Limit;
+import io.primacy.election.tck.internal.timing.LoadMeter;
+import io.primacy.election.tck.sim.Machine;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** Everything that one rule uses: clients and nodes in a namespace of its own, and faults. */
+public final class TckCluster extends RuleContext {
+
+  private static final RecordKey MISSING = new RecordKey("tck", "missing");
+
+  /*
+   * A store is not slow if it answers within the time that the rule waited, divided by this.
+   */
+  private static final int FAST = 10;
+
+  /** Cleanup that runs after the rule. */
+  interface Undo {
+    void run() throws Exception;
+  }
+
+  private final String namespace;
+  private final int slot;
+  private final @Nullable LongFaults longFaults;
+  private final List<Client> clients = new ArrayList<>();
+  private final List<TestNode> nodes = new ArrayList<>();
+  private final Map<String, Long> forgottenRuns = new HashMap<>(); // By node.
+  private final Deque<Undo> undo = new ArrayDeque<>();
+
+  /**
+   * Creates a cluster without clients and nodes.
+   *
+   * @param slot differs between rules that run at the same time
+   * @param longFaults the faults since the start of the run; null for the cluster of these faults
+   */
+  public TckCluster(
+      BackendHarness harness,
+      LoadMeter meter,
+      String namespace,
+      int slot,
+      @Nullable LongFaults longFaults) {
+    super(harness, meter);
+    this.namespace = namespace;
+    this.slot = slot;
+    this.longFaults = longFaults;
+    undo.push(loop()::close);
+  }
+
+  public String namespace() {
+    return namespace;
+  }
+
+  /** Another namespace of the same rule. */
+  public String namespace(String suffix) {
+    return namespace + "-" + suffix;
+  }
+
+  /**
+   * The name of a node: a letter, and the slot of the rule. A network fault of one node therefore
+   * does not affect rules that run at the same time.
+   */
+  public String nameOf(String letter) {
+    return slot == 0 ? letter : letter + slot;
+  }
+
+  /** For rules with {@code Rule.late}. */
+  public LongFaults longFaults() {
+    LongFaults faults = requireNonNull(longFaults, "longFaults");
+    addLeniency(faults.leniency()); // The rule inherits the long faults' leniency.
+    return faults;
+  }
+
+  @Override
+  boolean hasNodes() {
+    return !nodes.isEmpty();
+  }
+
+  /* Clients */
+
+  /** Opens a client and waits until it is connected. */
+  public Client client(String letter) {
+    return client(letter, namespace, lease());
+  }
+
+  /**
+   * Opens a client whose call timeout is not stretched, for rules about this timeout. A stretched
+   * one would hide a fixed, longer timeout of the client library.
+   */
+  public Client clientWithExactTimeout(String letter) {
+    return client(letter, namespace, harness().lease());
+  }
+
+  public Client client(String letter, String inNamespace, Duration callTimeout) {
+    Client client = disconnectedClient(letter, inNamespace, callTimeout);
+    client.awaitStore(MISSING);
+    return client;
+  }
+
+  /** Opens a client without waiting until it is connected. */
+  public Client disconnectedClient(String letter, String inNamespace, Duration callTimeout) {
+    ElectionBackend backend = openBackend(letter, inNamespace, callTimeout);
+    return newClient(letter, backend, callTimeout);
+  }
+
+  /** Opens a client on a machine whose wall clock differs from that of the others. */
+  public Client clientWithClock(String letter, Duration offset) {
+    Machine machine = new Machine(harness().environment(), loop());
+    machine.stepWallClock(offset);
+    ElectionBackend backend =
+        openBackend(letter, namespace, lease(), harness().settings(nameOf(letter)), machine);
+    Client client = newClient(letter, backend, lease());
+    client.awaitStore(MISSING);
+    return client;
+  }
+
+  private Client newClient(String letter, ElectionBackend backend, Duration callTimeout) {
+    Client client = new Client(this, letter, backend, callTimeout);
+    clients.add(client);
+    undo.push(client::close);
+    return client;
+  }
+
+  private boolean answersWithin(Duration limit) {
+    List<CompletableFuture<?>> reads = new ArrayList<>();
+    clients.stream()
+        .filter(Client::isOpen)
+        .forEach(client -> reads.add(client.sendRead(MISSING).toCompletableFuture()));
+    return holdsWithin(limit, () -> reads.stream().allMatch(CompletableFuture::isDone))
+        && reads.stream().noneMatch(CompletableFuture::isCompletedExceptionally);
+  }
+
+  /** Opens a backend that the rule closes. */
+  public ElectionBackend openBackend(String letter, String inNamespace, Duration callTimeout) {
+    return openBackend(letter, inNamespace, callTimeout, harness().settings(nameOf(letter)));
+  }
+
+  /**
+   * Opens a backend with other settings.
+   *
+   * @throws ConfigurationException if a setting does not exist or has a wrong format
+   */
+  public ElectionBackend openBackend(
+      String letter, String inNamespace, Duration callTimeout, Map<String, String> raw) {
+    return openBackend(letter, inNamespace, callTimeout, raw, harness().environment());
+  }
+
+  private ElectionBackend openBackend(
+      String letter,
+      String inNamespace,
+      Duration callTimeout,
+      Map<String, String> raw,
+      Environment environment) {
+    List<String> problems = new ArrayList<>();
+    Settings settings =
+        Settings.check(
+            "election." + harness().provider().name() + ".",
+            harness().provider().settings(),
+            raw,
+            problems);
+    if (!problems.isEmpty()) {
+      throw new ConfigurationException(problems);
+    }
+    return harness()
+        .provider()
+        .open(
+            new BackendContext(
+                inNamespace, nameOf(letter), settings, callTimeout, lease(), environment));
+  }
+
+  /* Nodes */
+
+  /** Starts a node. */
+  public TestNode startNode(String letter) {
+    String name = nameOf(letter);
+    DisconnectableProvider provider =
+        new DisconnectableProvider(harness().provider(), loop(), calls());
+    ElectionsConfig.Builder config =
+        ElectionsConfig.builder()
+            .node(name)
+            .namespace(namespace)
+            .provider(provider)
+            .timing(timing(lease()));
+    harness()
+        .settings(name)
+        .forEach((key, value) -> config.set("election." + provider.name() + "." + key, value));
+    Machine machine = new Machine(harness().environment(), loop());
+    Elections elections = harness().open(config.build(), machine);
+    long open = nodes.stream().filter(node -> node.name().equals(name)).count();
+    long run = 1 + open + forgottenRuns.getOrDefault(name, 0L);
+    TestNode node = new TestNode(this, name + "#" + run, elections, provider, machine);
+    nodes.add(node);
+    history().watch(node.toString(), node::leaderships);
+    return node;
+  }
+
+  /** Removes a closed node from the cluster. Its run number is not used again. */
+  public void forget(TestNode node) {
+    nodes.remove(node);
+    history().forget(node.toString());
+    forgottenRuns.merge(node.name(), 1L, Long::sum);
+  }
+
+  /*
+   * Gives the best candidate a longer head start than the default, so that a busy machine cannot
+   * change the order.
+   */
+  private static Timing timing(Duration lease) {
+    Timing usual = Timing.ofLease(lease);
+    return new Timing(
+        lease,
+        usual.renewEvery(),
+        usual.callTimeout(),
+        usual.clockDrift(),
+        usual.margin(),
+        lease.dividedBy(8),
+        usual.drainLimit());
+  }
+
+  /** Starts a node and waits until it is the leader. */
+  public TestNode startLeader(String letter) {
+    TestNode node = startNode(letter);
+    node.campaign();
+    awaitLeader(node);
+    return node;
+  }
+
+  /** Starts the candidates a, b and c. */
+  public List<TestNode> threeCandidates() {
+    List<TestNode> candidates = List.of(startNode("a"), startNode("b"), startNode("c"));
+    candidates.forEach(TestNode::campaign);
+    return candidates;
+  }
+
+  public Optional<TestNode> leader() {
+    return nodes.stream().filter(TestNode::leads).findFirst();
+  }
+
+  /** Waits for a leader of {@link TestNode#LEDGER}. */
+  public TestNode awaitLeader() {
+    until("the election has a leader", () -> leader().isPresent());
+    return leader().orElseThrow(() -> new AssertionError("The leader stopped immediately"));
+  }
+
+  public void awaitLeaderOtherThan(TestNode old) {
+    until("another node becomes leader", () -> leader().filter(node -> node != old).isPresent());
+  }
+
+  /** Waits until a certain node is the leader. */
+  public Leadership awaitLeader(TestNode node) {
+    return awaitLeader(node, TestNode.LEDGER);
+  }
+
+  public Leadership awaitLeader(TestNode node, String election) {
+    until(node + " becomes leader of " + election, () -> node.leads(election));
+    return node.leadership(election)
+        .orElseThrow(() -> new AssertionError(node + " stopped leading immediately"));
+  }
+
+  /** Closes one leader after the other, so that every candidate must become leader once. */
+  public void requireEveryCandidateCanLead(List<TestNode> candidates) {
+    List<TestNode> left = new ArrayList<>(candidates);
+    while (!left.isEmpty()) {
+      TestNode leader = awaitLeader();
+      assertTrue(left.remove(leader), leader + " is leader after it was closed");
+      leader.close();
+    }
+  }
+
+  /* Faults. They end with the rule unless the rule ends them. */
+
+  /** Loses all packets between a node and the store. */
+  public Outage cutOff(String letter) throws Exception {
+    return begin("cut off " + letter, harness().cutOff(nameOf(letter)));
+  }
+
+  /**
+   * Makes every connection of a node fail, as if all servers were stopped, while other rules keep
+   * running. If the harness cannot close connections, this only drops the packets.
+   */
+  public Outage refuseConnections(String letter) throws Exception {
+    Outage cutOff = cutOff(letter);
+    if (!harness().faults().contains(Fault.RESET_CONNECTIONS)) {
+      return cutOff;
+    }
+    Outage reset = disturb(letter, Fault.RESET_CONNECTIONS);
+    return () -> {
+      reset.end();
+      cutOff.end();
+    };
+  }
+
+  /** Injects a network fault between a node and the store. */
+  public Outage disturb(String letter, Fault fault) throws Exception {
+    return disturbNode(nameOf(letter), fault);
+  }
+
+  public Outage disturbNode(String name, Fault fault) throws Exception {
+    return begin(fault + " for " + name, harness().disturb(name, fault));
+  }
+
+  public Outage stopStore() throws Exception {
+    return begin("stop the store", harness().stopService());
+  }
+
+  public void restartStore() throws Exception {
+    stopStore().end();
+  }
+
+  public Outage fillDisks() throws Exception {
+    return begin("fill the disks of all servers", harness().fillDisks());
+  }
+
+  public Outage stopOneServer() throws Exception {
+    return begin("stop one server", harness().stopOneServer());
+  }
+
+  public Outage freezeOneServer() throws Exception {
+    return begin("freeze one server", harness().freezeOneServer());
+  }
+
+  public Outage powerOffOneServer() throws Exception {
+    return begin("power off one server", harness().powerOffOneServer());
+  }
+
+  public Outage refuseWrites() throws Exception {
+    return begin("refuse writes", harness().refuseWrites(namespace));
+  }
+
+  public void deleteRecord(RecordKey key) throws Exception {
+    harness().deleteRecord(namespace, key);
+    calls().add("fault: deleted " + key);
+  }
+
+  /**
+   * Replaces a record by bytes that no node can read.
+   *
+   * @return the version of the damaged record
+   */
+  public long damageRecord(RecordKey key) {
+    Client client = client("desk");
+    AtomicLong damaged = new AtomicLong();
+    until(
+        key + " is damaged", // Retries, because the record's owner also writes it.
+        () -> {
+          long version = client.readNow(key).map(StoredRecord::version).orElse(0L);
+          if (version > 0
+              && client.write(key, version, "damaged")
+                  instanceof WriteOutcome.Committed committed) {
+            damaged.set(committed.version());
+          }
+          return damaged.get() > 0;
+        });
+    return damaged.get();
+  }
+
+  public void compactLog() throws Exception {
+    harness().compactLog();
+    calls().add("fault: compacted the log");
+  }
+
+  /** Logs a fault that has begun, and ends it with the rule. */
+  Outage begin(String fault, Outage outage) {
+    calls().add("fault: " + fault);
+    Outage once =
+        new Outage() {
+          private boolean ended;
+
+          @Override
+          public void end() throws Exception {
+            if (!ended) {
+              ended = true;
+              outage.end();
+              calls().add("fault ended: " + fault);
+            }
+          }
+        };
+    undo.push(once::end);
+    return once;
+  }
+
+  /**
+   * Closes everything that the rule opened, and checks its history.
+   *
+   * @param failure how the rule ended, or null if it ended normally
+   */
+  public Attempt finish(@Nullable Throwable failure) {
+    boolean answersFast =
+        failure instanceof LateError late
+            // Only for missed events: a fast read now says nothing about an earlier call that timed
+            // out.
+            && !late.waited().isZero()
+            && highestLoad(failure).isTooHigh()
+            && answersWithin(late.waited().dividedBy(FAST));
+    List<String> problems = new ArrayList<>();
+    if (failure != null) {
+      problems.add(describe(failure));
+    }
+    history().sample();
+    closeNodes(problems);
+    while (!undo.isEmpty()) {
+      try {
+        undo.pop().run();
+      } catch (AssertionError e) {
+        problems.add(describe(e));
+      } catch (Exception e) {
+        problems.add("Cannot clean up after the rule: " + e);
+      }
+    }
+    history().violations().forEach(violation -> problems.add(violation.toString()));
+    boolean isUnsafe = !history().violations().isEmpty();
+    return new Attempt(problems, failure, isUnsafe, answersFast, highestLoad(failure));
+  }
+
+  /*
+   * Removes JUnit's "expected: but was:" suffix, which helps only those who know the test's code.
+   */
+  static String describe(Throwable failure) {
+    return failure instanceof AssertionError
+        ? String.valueOf(failure.getMessage())
+            .replaceFirst(" ==> expected: <(true|false)> but was: <(true|false)>$", "")
+            .replaceFirst(
+                "(?s) ==> expected: <(.*)> but was: <(.*)>$", ": expected $1, but found $2")
+        : "Expected no exception, but found " + failure;
+  }
+
+  private void closeNodes(List<String> problems) {
+    List<CompletionStage<Void>> closing =
+        nodes.stream().map(node -> node.elections().closeAsync()).toList();
+    Limit limit = inTime();
+    boolean closed =
+        happensWithin(
+            limit,
+            () -> "the nodes close",
+            () -> closing.stream().allMatch(stage -> stage.toCompletableFuture().isDone()));
+    if (!closed) {
+      problems.add("The nodes did not close within " + limit.granted().toMillis() + " ms");
+    }
+    nodes.forEach(TestNode::recordClosed);
+    history().sample();
+  }
+}

@@ -1,0 +1,247 @@
+package io.primacy.election.tck.internal.report;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toList;
+
+import io.primacy.election.tck.history.JsonLine;
+import io.primacy.election.tck.internal.report.TckReport.Result;
+import io.primacy.election.tck.internal.report.TckReport.Verdict;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Writes a report as JSON for programs, as Markdown for reviews, and as HTML for browsers. */
+public final class ReportFiles {
+
+  private static final String STYLE =
+      """
+      body { font: 15px/1.45 system-ui, sans-serif; margin: 2em auto; max-width: 62em; padding: 0 1em;
+        color: #1c2430; background: #fff; }
+      h1 { margin-bottom: 0; } h2 { margin-top: 2em; }
+      table { border-collapse: collapse; width: 100%; }
+      th, td { text-align: left; vertical-align: top; padding: .35em .6em;
+        border-bottom: 1px solid #dde3ea; }
+      th { font-weight: 600; color: #5a6675; }
+      .why { color: #5a6675; font-style: italic; }
+      .verdict { white-space: nowrap; font-weight: 600; }
+      .passed { color: #146c2e; } .failed { color: #b3261e; }
+      .not_claimed, .not_run, .partial, .inconclusive { color: #8a5a00; }
+      .status { font-size: 1.25em; font-weight: 700; }
+      pre { white-space: pre-wrap; background: #f5f7fa; padding: .6em; overflow-x: auto; }
+      """;
+
+  private ReportFiles() {}
+
+  /** Writes {@code <provider>.json}, {@code .md} and {@code .html}. */
+  public static void write(TckReport report, Path folder) throws IOException {
+    Files.createDirectories(folder);
+    Files.writeString(folder.resolve(report.provider() + ".json"), json(report));
+    Files.writeString(folder.resolve(report.provider() + ".md"), markdown(report));
+    Files.writeString(folder.resolve(report.provider() + ".html"), html(report));
+  }
+
+  /** Deletes the report of an earlier run. */
+  public static void delete(String provider, Path folder) throws IOException {
+    for (String ending : List.of(".json", ".md", ".html")) {
+      Files.deleteIfExists(folder.resolve(provider + ending));
+    }
+  }
+
+  /* What was tested, and when. */
+  private static Map<String, String> facts(TckReport report) {
+    Map<String, String> facts = new LinkedHashMap<>();
+    facts.put("store", report.provider() + " " + report.version());
+    facts.putAll(new TreeMap<>(report.about()));
+    facts.put("compatibility kit", Specification.kitVersion());
+    facts.put("date", report.date().toString());
+    return facts;
+  }
+
+  private static String words(String property) {
+    return property.toLowerCase(Locale.ROOT).replace('_', ' ');
+  }
+
+  private static String json(TckReport report) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("provider", report.provider());
+    fields.put("version", report.version());
+    fields.put("kit", Specification.kitVersion());
+    fields.put("date", report.date().toString());
+    fields.put("status", report.status());
+    fields.put("complete", report.isComplete());
+    fields.put("capabilities", report.capabilities());
+    fields.put("about", new TreeMap<>(report.about()));
+    fields.put("properties", report.properties());
+    fields.put("passed", report.count(Verdict.PASSED));
+    fields.put("failed", report.count(Verdict.FAILED));
+    fields.put("inconclusive", report.count(Verdict.INCONCLUSIVE));
+    fields.put("notClaimed", report.count(Verdict.NOT_CLAIMED));
+    fields.put("notRun", report.count(Verdict.NOT_RUN));
+    fields.put("stretched", report.stretched());
+    fields.put("repeated", report.repeated());
+    fields.put("rules", report.results().stream().map(ReportFiles::fields).toList());
+    fields.put("mutants", Specification.mutants().stream().map(ReportFiles::fields).toList());
+    return fields.entrySet().stream()
+        .map(field -> "  " + JsonLine.quote(field.getKey()) + ": " + value(field.getValue()))
+        .collect(joining(",\n", "{\n", "\n}\n"));
+  }
+
+  private static Map<String, Object> fields(Result result) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("id", result.id());
+    fields.put("chapter", result.chapter());
+    fields.put("title", result.title());
+    fields.put("verdict", result.verdict());
+    fields.put("millis", result.millis());
+    fields.put("detail", result.detail());
+    fields.put("leaseFactor", result.leniency().leaseFactor());
+    fields.put("limitFactor", result.leniency().limitFactor());
+    fields.put("repetitions", result.leniency().repetitions());
+    return fields;
+  }
+
+  private static Map<String, Object> fields(Specification.KnownMutant mutant) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("name", mutant.name());
+    fields.put("verdict", "KILLED");
+    fields.put("by", mutant.detectedBy());
+    return fields;
+  }
+
+  private static String value(Object value) {
+    if (value instanceof Map<?, ?> object) {
+      return object.entrySet().stream()
+          .map(field -> value(field.getKey()) + ": " + value(field.getValue()))
+          .collect(joining(", ", "{", "}"));
+    }
+    if (value instanceof Collection<?> array) {
+      boolean hasObjects = array.stream().anyMatch(Map.class::isInstance);
+      String text =
+          array.stream().map(ReportFiles::value).collect(joining(hasObjects ? ",\n    " : ", "));
+      return hasObjects ? "[\n    " + text + "\n  ]" : "[" + text + "]";
+    }
+    boolean isText = value instanceof String || value instanceof Enum;
+    return isText ? JsonLine.quote(value.toString()) : value.toString();
+  }
+
+  private static String markdown(TckReport report) {
+    StringBuilder text = new StringBuilder();
+    text.append("# ").append(report.provider()).append("\n\n");
+    text.append(report.summary()).append("\n\n");
+    facts(report).forEach((name, value) -> text.append("* %s: %s\n".formatted(name, value)));
+    text.append("\n| Capability or fault | Result |\n|---|---|\n");
+    report
+        .properties()
+        .forEach((name, state) -> text.append("| %s | %s |\n".formatted(words(name), state)));
+    text.append("\n*Verified*: all rules that need it have passed. *Claimed*: some failed, were");
+    text.append(" inconclusive or did not run. *Untested*: the store does not declare the");
+    text.append(" capability, or its harness cannot inject the fault.\n");
+    text.append("\n| Rule | Title | Verdict | ms | Detail |\n|---|---|---|---|---|\n");
+    for (Result result : report.results()) {
+      String detail =
+          Stream.concat(result.detail().lines().limit(1), result.leniency().sentences().stream())
+              .collect(joining(" "))
+              .replace("|", "\\|");
+      text.append(
+          "| %s | %s | %s | %d | %s |\n"
+              .formatted(result.id(), result.title(), result.verdict(), result.millis(), detail));
+    }
+    return text.toString();
+  }
+
+  private static String html(TckReport report) {
+    List<Specification.KnownMutant> mutants = Specification.mutants();
+    Map<String, Integer> detected = new HashMap<>(); // Mutants by rule.
+    mutants.forEach(
+        mutant -> mutant.detectedBy().forEach(rule -> detected.merge(rule, 1, Integer::sum)));
+    Map<String, Specification.RuleText> texts = Specification.rules();
+    StringBuilder html = new StringBuilder();
+    html.append(
+        """
+        <!DOCTYPE html>
+        <html lang="en"><head><meta charset="utf-8">
+        <title>%1$s: %2$s</title>
+        <style>
+        %5$s</style></head><body>
+        <h1>%1$s</h1>
+        <p class="status %3$s">%4$s</p>
+        <table>
+        """
+            .formatted(
+                escape(report.provider()),
+                report.status(),
+                styleClass(report.status()),
+                escape(report.summary()),
+                STYLE));
+    facts(report).forEach((name, value) -> html.append(row(name, value)));
+    report.properties().forEach((name, state) -> html.append(row(words(name), state)));
+    html.append("</table>\n");
+    report.results().stream()
+        .collect(groupingBy(Result::chapter, LinkedHashMap::new, toList()))
+        .forEach(
+            (chapter, results) -> {
+              html.append("<h2>")
+                  .append(escape(chapter))
+                  .append("</h2>\n<table>\n<tr><th>Rule</th>");
+              html.append("<th>Requirement</th><th>Verdict</th><th>ms</th><th>Mutants</th></tr>\n");
+              for (Result result : results) {
+                int count = detected.getOrDefault(result.id(), 0);
+                html.append(
+                    row(result, requireNonNull(texts.get(result.id()), result.id()), count));
+              }
+              html.append("</table>\n");
+            });
+    html.append(
+            "<h2>Known mutants</h2>\n<p>The tests of the kit prove that exactly these rules detect")
+        .append(" each of %d deliberate defects.</p>\n<table>\n".formatted(mutants.size()))
+        .append("<tr><th>Mutant</th><th>Detected by</th></tr>\n");
+    mutants.forEach(
+        mutant -> html.append(row(mutant.name(), String.join(", ", mutant.detectedBy()))));
+    return html.append("</table>\n</body></html>\n").toString();
+  }
+
+  private static String row(String name, String value) {
+    return "<tr><th>%s</th><td>%s</td></tr>\n".formatted(escape(name), escape(value));
+  }
+
+  private static String row(Result result, Specification.RuleText text, int mutants) {
+    String lines =
+        Stream.concat(result.detail().lines(), result.leniency().sentences().stream())
+            .collect(joining("\n"));
+    String detail = lines.isEmpty() ? "" : "<pre>" + escape(lines) + "</pre>";
+    return """
+        <tr><td>%s</td><td>%s <span class="why">%s</span>%s</td>
+        <td class="verdict %s">%s</td><td>%d</td><td>%d</td></tr>
+        """
+        .formatted(
+            result.id(),
+            escape(text.requirement().replace("`", "")),
+            escape(text.reason().replace("`", "")),
+            detail,
+            styleClass(result.verdict()),
+            result.verdict().name().replace('_', ' '),
+            result.millis(),
+            mutants);
+  }
+
+  private static String styleClass(Enum<?> value) {
+    return value.name().toLowerCase(Locale.ROOT);
+  }
+
+  private static String escape(String text) {
+    return text.replace("&", "&amp;")
+        .replace("<", "&lt;")
+        .replace(">", "&gt;")
+        .replace("\"", "&quot;");
+  }
+}

@@ -1,0 +1,124 @@
+package io.primacy.election.tck.internal.report;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The rules in {@code docs/internals/spec.md}, and the known mutants in the resource {@code
+ * mutants.txt}.
+ */
+public final class Specification {
+
+  private static final Pattern RULE = Pattern.compile("\\*\\*([A-Z]+-\\d+): (.+)\\*\\*.*");
+  private static final Pattern MUTANT = Pattern.compile("([^#].*): ([A-Z]+-\\d.*)");
+  private static final String WHY = "Why: ";
+  private static final String CHECK = "Check: ";
+
+  /* Read once, because the report is written after every rule. */
+  private static final Map<String, RuleText> RULES = rules(lines("spec.md"));
+  private static final List<KnownMutant> MUTANTS = mutants(lines("mutants.txt"));
+
+  private Specification() {}
+
+  /**
+   * A rule as Markdown.
+   *
+   * @param requirement what the backend must do
+   * @param reason why Primacy needs this
+   * @param check what to check in the store if the rule fails; empty for election rules
+   */
+  public record RuleText(
+      String id, String title, String requirement, String reason, String check) {}
+
+  /** A defect that the kit detects. The tests of the kit prove that exactly these rules fail. */
+  public record KnownMutant(String name, List<String> detectedBy) {}
+
+  /** All rules by id, in the order of the document. */
+  public static Map<String, RuleText> rules() {
+    return RULES;
+  }
+
+  /*
+   * A reason given under a section's title applies to each of its rules that has no reason of its
+   * own.
+   */
+  public static Map<String, RuleText> rules(List<String> lines) {
+    Map<String, RuleText> rules = new LinkedHashMap<>();
+    String reasonOfSection = "";
+    for (String paragraph : String.join("\n", lines).strip().split("\n\n+", -1)) {
+      List<String> parts = paragraph.lines().toList();
+      Matcher rule = RULE.matcher(parts.get(0));
+      if (!rule.matches()) {
+        reasonOfSection = text("", "", parts, "").reason();
+        continue;
+      }
+      List<String> below = parts.subList(1, parts.size());
+      RuleText text = text(rule.group(1), rule.group(2), below, reasonOfSection);
+      if (rules.put(text.id(), text) != null) {
+        throw new IllegalArgumentException("spec.md contains " + text.id() + " twice");
+      }
+    }
+    return rules;
+  }
+
+  /** The version of this kit. Classes that are not in a jar have none. */
+  public static String kitVersion() {
+    return Optional.ofNullable(Specification.class.getPackage().getImplementationVersion())
+        .orElse("unknown");
+  }
+
+  /** Parses a rule. Its title is the first sentence of its requirement. */
+  private static RuleText text(
+      String id, String title, List<String> lines, String reasonOfSection) {
+    StringBuilder requirement = new StringBuilder(title).append('.');
+    StringBuilder reason = new StringBuilder();
+    StringBuilder check = new StringBuilder();
+    StringBuilder part = requirement;
+    for (String line : lines) {
+      part = line.startsWith(WHY) ? reason : line.startsWith(CHECK) ? check : part;
+      part.append(part.isEmpty() ? "" : " ").append(line);
+    }
+    return new RuleText(
+        id,
+        title,
+        requirement.toString(),
+        reason.isEmpty() ? reasonOfSection : reason.substring(WHY.length()),
+        check.isEmpty() ? "" : check.substring(CHECK.length()));
+  }
+
+  public static List<KnownMutant> mutants() {
+    return MUTANTS;
+  }
+
+  static List<KnownMutant> mutants(List<String> lines) {
+    List<KnownMutant> mutants = new ArrayList<>();
+    for (String line : lines) {
+      Matcher row = MUTANT.matcher(line);
+      if (row.matches()) {
+        mutants.add(new KnownMutant(row.group(1), List.of(row.group(2).split(", ", -1))));
+      }
+    }
+    return mutants;
+  }
+
+  private static List<String> lines(String document) {
+    try (InputStream in =
+        Specification.class.getResourceAsStream("/io/primacy/election/tck/" + document)) {
+      if (in == null) {
+        throw new IllegalStateException("The jar of the kit does not contain " + document);
+      }
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException("The jar of the kit is damaged: " + document, e);
+    }
+  }
+}

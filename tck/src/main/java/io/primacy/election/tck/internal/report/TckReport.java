@@ -1,0 +1,185 @@
+package io.primacy.election.tck.internal.report;
+
+import static java.util.stream.Collectors.toSet;
+
+import io.primacy.election.spi.Capability;
+import io.primacy.election.tck.internal.timing.Leniency;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The result of a run of the kit.
+ *
+ * @param provider the name of the tested provider
+ * @param version the version of the provider
+ * @param date when it was written
+ * @param capabilities the capabilities that the provider declares
+ * @param about versions and other facts that the harness reports
+ * @param results all rules in the order of the specification
+ * @param mutants the number of defects that this version of the kit is known to detect
+ */
+public record TckReport(
+    String provider,
+    String version,
+    Instant date,
+    List<String> capabilities,
+    Map<String, String> about,
+    List<Result> results,
+    int mutants) {
+
+  private static final Set<String> CAPABILITIES =
+      Stream.of(Capability.values()).map(Enum::name).collect(toSet());
+
+  /** The result of one rule. */
+  public enum Verdict {
+    /** The backend follows the rule. */
+    PASSED,
+
+    /** The backend breaks the rule. */
+    FAILED,
+
+    /**
+     * The rule found no defect, but could not verify the store either. A report with such a rule
+     * certifies nothing.
+     */
+    INCONCLUSIVE,
+
+    /** The harness cannot inject the fault, or the provider does not declare the capability. */
+    NOT_CLAIMED,
+
+    /** The rule did not run. A report with such a rule certifies nothing. */
+    NOT_RUN
+  }
+
+  /** The result of a whole run. */
+  enum Status {
+    /** The backend follows all rules that apply to it. */
+    PASSED,
+
+    /** The backend breaks a rule. */
+    FAILED,
+
+    /** No rule failed, but some are inconclusive, so the report certifies nothing. */
+    INCONCLUSIVE,
+
+    /** Some rules did not run, so the report certifies nothing. */
+    PARTIAL
+  }
+
+  /**
+   * A rule and its result.
+   *
+   * @param id the id of the rule, for example {@code WRITE-1}
+   * @param chapter the group of the rule
+   * @param title the rule as a sentence
+   * @param verdict the result
+   * @param millis the duration
+   * @param detail why the rule failed, is inconclusive or was not claimed; empty otherwise
+   * @param needs the capabilities and faults without which the rule is not claimed
+   * @param leniency what the kit stretched for the rule, and why it repeated the rule
+   */
+  public record Result(
+      String id,
+      String chapter,
+      String title,
+      Verdict verdict,
+      long millis,
+      String detail,
+      List<String> needs,
+      Leniency leniency) {
+
+    public Result ended(Verdict newVerdict, long newMillis, String newDetail) {
+      return new Result(id, chapter, title, newVerdict, newMillis, newDetail, needs, leniency);
+    }
+
+    public Result with(Leniency granted) {
+      return new Result(id, chapter, title, verdict, millis, detail, needs, granted);
+    }
+  }
+
+  /**
+   * What the run says about each capability and each fault: {@code verified} if all its rules that
+   * ran have passed, {@code untested} if none is claimed, otherwise {@code claimed}.
+   */
+  Map<String, String> properties() {
+    Map<String, String> properties = new LinkedHashMap<>();
+    results.stream()
+        .flatMap(result -> result.needs().stream())
+        .distinct()
+        .sorted()
+        .forEach(property -> properties.put(property, state(property)));
+    return properties;
+  }
+
+  private String state(String property) {
+    List<Verdict> verdicts =
+        results.stream()
+            .filter(result -> result.needs().contains(property))
+            .map(Result::verdict)
+            .filter(verdict -> verdict != Verdict.NOT_CLAIMED)
+            .toList();
+    if (verdicts.isEmpty()
+        || (CAPABILITIES.contains(property) && !capabilities.contains(property))) {
+      return "untested";
+    }
+    return verdicts.stream().allMatch(Verdict.PASSED::equals) ? "verified" : "claimed";
+  }
+
+  /** Whether every rule has run or is not claimed. */
+  boolean isComplete() {
+    return count(Verdict.NOT_RUN) == 0;
+  }
+
+  /** The result of the run. */
+  Status status() {
+    if (!isComplete()) {
+      return Status.PARTIAL;
+    }
+    if (count(Verdict.FAILED) > 0) {
+      return Status.FAILED;
+    }
+    return count(Verdict.INCONCLUSIVE) > 0 ? Status.INCONCLUSIVE : Status.PASSED;
+  }
+
+  /** The number of rules with a verdict. */
+  public long count(Verdict verdict) {
+    return results.stream().filter(result -> result.verdict() == verdict).count();
+  }
+
+  /** The number of rules that ran with a longer lease or longer limits than the harness has. */
+  long stretched() {
+    return results.stream().filter(result -> result.leniency().isStretched()).count();
+  }
+
+  /** The number of rules that ran more than once. */
+  long repeated() {
+    return results.stream().filter(result -> result.leniency().isRepeated()).count();
+  }
+
+  /** Whether a rule was stretched or repeated. */
+  public boolean isLenient() {
+    return stretched() + repeated() > 0;
+  }
+
+  /** The result in one line. */
+  public String summary() {
+    String leniency =
+        " Rules with a stretched lease or time limit: %d. Repeated rules: %d."
+            .formatted(stretched(), repeated());
+    long inconclusive = count(Verdict.INCONCLUSIVE);
+    return "%s%s: %d passed, %d failed, %s%d not claimed, %d not run.%s"
+        .formatted(
+            status(),
+            isComplete() && status() != Status.INCONCLUSIVE ? "" : " (certifies nothing)",
+            count(Verdict.PASSED),
+            count(Verdict.FAILED),
+            inconclusive > 0 ? inconclusive + " inconclusive, " : "",
+            count(Verdict.NOT_CLAIMED),
+            count(Verdict.NOT_RUN),
+            isLenient() ? leniency : "");
+  }
+}

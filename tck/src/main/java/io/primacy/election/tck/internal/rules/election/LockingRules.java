@@ -1,0 +1,219 @@
+package io.primacy.election.tck.internal.rules.election;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.primacy.election.FencingToken;
+import io.primacy.election.HeldLock;
+import io.primacy.election.LockSetView;
+import io.primacy.election.tck.Fault;
+import io.primacy.election.tck.internal.cluster.TckCluster;
+import io.primacy.election.tck.internal.cluster.TestNode;
+import io.primacy.election.tck.internal.rules.Rule;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+
+/** LOCK-*: nodes lock keys. */
+public class LockingRules {
+
+  private static final String SET = "coins";
+  private static final String KEY = "coin-1";
+  private static final Duration FOREVER = Duration.ofDays(1);
+  private static final int GRANTS = 3;
+
+  private static CompletableFuture<Optional<HeldLock>> request(
+      TestNode node, Duration wait, String... keys) {
+    return node.elections()
+        .locks(SET)
+        .tryLockAsync(Set.of(keys), "kit", wait)
+        .toCompletableFuture();
+  }
+
+  private static HeldLock lock(TckCluster cluster, TestNode node, String... keys) {
+    return granted(cluster, node + " locks " + List.of(keys), request(node, FOREVER, keys));
+  }
+
+  private static HeldLock granted(
+      TckCluster cluster, String what, CompletionStage<Optional<HeldLock>> request) {
+    return cluster
+        .result(what, request)
+        .orElseThrow(() -> new AssertionError("Expected a lock, but found none: " + what));
+  }
+
+  private static void requireBusy(TckCluster cluster, TestNode node, String... keys) {
+    Optional<HeldLock> lock =
+        cluster.result(node + " asks for " + List.of(keys), request(node, cluster.lease(), keys));
+    lock.ifPresent(HeldLock::close);
+    assertFalse(lock.isPresent(), node + " has locked " + List.of(keys) + " beside another holder");
+  }
+
+  /** Nodes that lock and release one key as fast as they can. */
+  private static final class Contest {
+
+    private final TckCluster cluster;
+    private final Map<TestNode, Integer> grants = new ConcurrentHashMap<>();
+    private final List<String> violations = new CopyOnWriteArrayList<>();
+    private @Nullable HeldLock last; // Guarded by this.
+    private volatile boolean isOver;
+
+    Contest(TckCluster cluster) {
+      this.cluster = cluster;
+    }
+
+    /* A failed request is repeated. The rule fails if that does not help in time. */
+    void enter(TestNode node) {
+      if (!isOver) {
+        request(node, FOREVER, KEY)
+            .thenAccept(lock -> lock.ifPresent(held -> use(node, held)))
+            .whenComplete((done, failure) -> cluster.execute(() -> enter(node)));
+      }
+    }
+
+    private synchronized void use(TestNode node, HeldLock lock) {
+      if (lock.isHeld()) {
+        if (last != null && last.isHeld()) {
+          violations.add(node + " has locked " + KEY + " beside another holder");
+        }
+        if (last != null && lock.token(KEY).compareTo(last.token(KEY)) <= 0) {
+          violations.add("token " + lock.token(KEY) + " after " + last.token(KEY));
+        }
+        last = lock;
+        grants.merge(node, 1, Integer::sum);
+      }
+      cluster.execute(lock::close);
+    }
+
+    void awaitGrants(TestNode... nodes) {
+      boolean hasSucceeded = false;
+      try {
+        for (TestNode node : nodes) {
+          cluster.until(
+              node + " gets the contested key " + GRANTS + " times",
+              () -> grants.getOrDefault(node, 0) >= GRANTS);
+        }
+        hasSucceeded = true;
+      } finally {
+        isOver = !hasSucceeded;
+      }
+    }
+
+    void end() {
+      isOver = true;
+      assertEquals(List.of(), violations, "What went wrong while the nodes competed");
+    }
+  }
+
+  @Rule("LOCK-1")
+  final void aKeyHasOneHolderAndEachHolderALargerToken(TckCluster cluster) {
+    TestNode a = cluster.startNode("a");
+    TestNode b = cluster.startNode("b");
+    try (HeldLock first = lock(cluster, a, KEY)) {
+      requireBusy(cluster, b, KEY);
+      assertTrue(first.isHeld(), "a still holds the key");
+    }
+
+    TestNode c = cluster.startNode("c");
+    Contest contest = new Contest(cluster);
+    List.of(a, b, c).forEach(contest::enter);
+    contest.awaitGrants(a, b, c);
+    contest.end();
+  }
+
+  @Rule("LOCK-2")
+  final void aRequestLocksAllItsKeysOrNone(TckCluster cluster) {
+    TestNode a = cluster.startNode("a");
+    TestNode b = cluster.startNode("b");
+    List<String> keys = List.of("coin-1", "coin-2", "coin-3");
+    for (String taken : List.of(keys.get(0), keys.get(2))) {
+      HeldLock one = lock(cluster, a, taken);
+      requireBusy(cluster, b, keys.toArray(String[]::new));
+      lock(cluster, a, keys.stream().filter(key -> !key.equals(taken)).toArray(String[]::new))
+          .close();
+      one.close();
+    }
+
+    HeldLock all = lock(cluster, b, keys.toArray(String[]::new));
+    requireBusy(cluster, a, keys.get(1));
+    all.close();
+  }
+
+  @Rule("LOCK-3")
+  final void theKeysOfADisconnectedNodeAreFreeAfterItsLease(TckCluster cluster) {
+    TestNode a = cluster.startNode("a");
+    TestNode b = cluster.startNode("b");
+    HeldLock old = lock(cluster, a, KEY);
+    FencingToken before = old.token(KEY);
+
+    a.disconnect();
+    try (HeldLock next = lock(cluster, b, KEY)) {
+      assertFalse(old.isHeld(), "a still holds the key when b has locked it");
+      assertTrue(next.token(KEY).compareTo(before) > 0, "b has a larger token than a");
+      assertEquals(
+          old.holder().generation(),
+          next.holder().lost().getOrDefault(a.name(), 0L),
+          "The generation of a that a fence must shut out");
+      assertEquals(
+          HeldLock.End.LOST, cluster.result("a learns of the end", old.ended()), "The end");
+    }
+
+    a.reconnect();
+    lock(cluster, a, KEY).close();
+  }
+
+  @Rule("LOCK-4")
+  final void waitersGetAKeyInTheOrderOfTheirClaims(TckCluster cluster) {
+    TestNode a = cluster.startNode("a");
+    HeldLock held = lock(cluster, a, KEY);
+    List<TestNode> waiters = List.of(cluster.startNode("c"), cluster.startNode("b"));
+    List<CompletableFuture<Optional<HeldLock>>> requests = new ArrayList<>();
+    for (TestNode waiter : waiters) {
+      requests.add(request(waiter, FOREVER, KEY));
+      cluster.until(waiter + " is listed as a waiter", () -> isWaiting(cluster, a, waiter));
+    }
+    requests.add(request(a, FOREVER, KEY));
+
+    held.close();
+    for (int i = 0; i < requests.size(); i++) {
+      granted(
+              cluster,
+              "request " + (i + 1) + " gets the key before the later ones",
+              requests.get(i))
+          .close();
+    }
+  }
+
+  private static boolean isWaiting(TckCluster cluster, TestNode reader, TestNode waiter) {
+    LockSetView view =
+        cluster.result(reader + " reads the locks", reader.elections().operations().locks(SET));
+    return view.keys().stream()
+        .flatMap(key -> key.waiters().stream())
+        .anyMatch(claim -> claim.node().equals(waiter.name()));
+  }
+
+  @Rule(value = "LOCK-5", needs = Fault.DELAY)
+  final void aDistantNodeGetsAKeyThatNearNodesKeepBusy(TckCluster cluster) throws Exception {
+    TestNode a = cluster.startNode("a");
+    TestNode b = cluster.startNode("b");
+    TestNode distant = cluster.startNode("c");
+    lock(cluster, distant, KEY).close();
+    cluster.disturb("c", Fault.DELAY);
+    Contest contest = new Contest(cluster);
+    contest.enter(a);
+    contest.enter(b);
+    contest.awaitGrants(a, b);
+
+    contest.enter(distant);
+    contest.awaitGrants(distant);
+    contest.end();
+  }
+}

@@ -1,0 +1,160 @@
+package io.primacy.election.tck.internal.rules.election;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.primacy.election.Candidacy;
+import io.primacy.election.SessionView;
+import io.primacy.election.spi.BackendException;
+import io.primacy.election.tck.internal.cluster.LeakCheck;
+import io.primacy.election.tck.internal.cluster.TckCluster;
+import io.primacy.election.tck.internal.cluster.TestNode;
+import io.primacy.election.tck.internal.rules.Rule;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** PROC-*: blocked threads, interrupts, duplicate processes and restarts. */
+public class ProcessRules {
+
+  private static final String OTHER = "other";
+
+  @Rule("PROC-1")
+  final void aNodeRespondsWhileACallbackIsBlocked(TckCluster cluster) {
+    TestNode a = cluster.startNode("a");
+    AtomicBoolean blocked = new AtomicBoolean(true);
+    AtomicBoolean inside = new AtomicBoolean();
+    a.contender()
+        .onGranted(
+            leadership -> {
+              inside.set(true);
+              cluster.until("the rule ends the blocked callback", () -> !blocked.get());
+            });
+    a.campaign();
+    cluster.until("the callback runs", inside::get);
+
+    requireReturn(cluster, "leadership", () -> a.election().leadership());
+    requireReturn(cluster, "isHeld", () -> a.election().leadership().ifPresent(l -> l.isHeld()));
+    requireReturn(cluster, "view", () -> a.election().view());
+    requireReturn(cluster, "session", () -> a.elections().session());
+    requireReturn(cluster, "observe", () -> a.election().observe(view -> {}));
+    requireReturn(cluster, "eligible", () -> a.election().eligible(true));
+    requireReturn(cluster, "campaign", () -> a.sendCampaign(OTHER, Candidacy.plain()));
+    cluster.awaitLeader(a, OTHER);
+    blocked.set(false);
+  }
+
+  @Rule("PROC-2")
+  final void interruptedThreadsDoNotAffectElections(TckCluster cluster) {
+    TestNode a = cluster.startNode("a");
+    TestNode b = cluster.startNode("b");
+    for (TestNode node : List.of(a, b)) {
+      node.contender().onGranted(leadership -> Thread.currentThread().interrupt());
+      node.contender().onRevoked(leadership -> Thread.currentThread().interrupt());
+    }
+    CompletionStage<Void> campaign =
+        interrupted(() -> a.sendCampaign(TestNode.LEDGER, Candidacy.plain()));
+    cluster.result("a becomes a candidate", campaign);
+    cluster.awaitLeader(a);
+    b.campaign();
+
+    CompletionStage<Void> leaving = interrupted(() -> a.election().withdraw());
+    cluster.result("a withdraws", leaving);
+    cluster.awaitLeader(b);
+    a.campaign();
+    b.withdraw();
+
+    cluster.awaitLeader(a);
+    cluster.until(
+        "the contender of b is notified of the end", () -> b.contender().revocations() == 1);
+    assertEquals(2, a.contender().granted().size(), "The number of granted callbacks of a");
+  }
+
+  @Rule("PROC-3")
+  final void everyCandidateCanLeadAfterANodeRanTwice(TckCluster cluster) {
+    TestNode a = cluster.startLeader("a");
+    TestNode b = cluster.startNode("b");
+    b.campaign();
+
+    runTwice(cluster);
+
+    cluster.requireEveryCandidateCanLead(List.of(a, b));
+  }
+
+  @Rule(value = "PROC-4", alone = true)
+  final void repeatedStartsOfANodeLeakNothing(TckCluster cluster) {
+    int repetitions = Math.max(20, cluster.harness().cycles() / 20);
+    LeakCheck.repeat(cluster, repetitions, () -> runOnce(cluster));
+
+    cluster.startLeader("a");
+  }
+
+  private static void runOnce(TckCluster cluster) {
+    TestNode run = cluster.startLeader("a");
+    run.close();
+    cluster.forget(run);
+  }
+
+  private static void runTwice(TckCluster cluster) {
+    TestNode twin;
+    try {
+      twin = cluster.startNode("a");
+    } catch (BackendException refusedByTheBackend) {
+      return;
+    }
+    twin.sendCampaign(TestNode.LEDGER, Candidacy.plain());
+    cluster.until(
+        "the second process of a reports that it waits",
+        () -> twin.elections().session().state() == SessionView.State.REFUSED);
+    twin.close();
+  }
+
+  /*
+   * Runs the call on its own thread, so that the rule fails instead of hanging if the call blocks.
+   */
+  private static void requireReturn(TckCluster cluster, String what, Runnable call) {
+    CountDownLatch done = new CountDownLatch(1);
+    Thread caller =
+        new Thread(
+            () -> {
+              call.run();
+              done.countDown();
+            },
+            "tck-query");
+    caller.setDaemon(true);
+    caller.start();
+    Duration limit = cluster.eventually();
+    boolean answered;
+    try {
+      answered = done.await(limit.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      throw new AssertionError("The rule was interrupted because it took too long", e);
+    }
+    assertTrue(
+        answered, () -> what + " must return within " + limit + " while a callback is blocked");
+  }
+
+  private interface Call<T> {
+    T make();
+  }
+
+  private static <T> T interrupted(Call<T> call) {
+    Thread.currentThread().interrupt();
+    try {
+      T result = call.make();
+      assertTrue(
+          Thread.currentThread().isInterrupted(), "The caller must keep its interrupt status");
+      return result;
+    } finally {
+      clearInterrupt();
+    }
+  }
+
+  @SuppressWarnings("ResultOfMethodCallIgnored")
+  private static void clearInterrupt() {
+    Thread.interrupted();
+  }
+}

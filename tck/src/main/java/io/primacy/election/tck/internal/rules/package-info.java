@@ -1,0 +1,11 @@
+/**
+ * The tests of the rules in {@code docs/internals/spec.md}: one class per chapter, and one method
+ * per rule. Those in {@code store} call the SPI directly, and those in {@code election} run whole
+ * nodes.
+ *
+ * <p>Start at {@code Rule}. May use {@code cluster} and {@code timing}.
+ */
+@NullMarked
+package io.primacy.election.tck.internal.rules;
+
+import org.jspecify.annotations.NullMarked;

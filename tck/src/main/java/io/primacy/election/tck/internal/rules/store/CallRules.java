@@ -1,0 +1,367 @@
+package io.primacy.election.tck.internal.rules.store;
+
+import io.primacy.election.ConfigurationException;
+import io.primacy.election.Timing;
+import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import io.primacy.election.spi.Setting;
+import io.primacy.election.tck.BackendHarness;
+import io.primacy.election.tck.Fault;
+import io.primacy.election.tck.Outage;
+import io.primacy.election.tck.internal.cluster.CallLog;
+import io.primacy.election.tck.internal.cluster.Client;
+import io.primacy.election.tck.internal.cluster.LongFaults;
+import io.primacy.election.tck.internal.cluster.TckCluster;
+import io.primacy.election.tck.internal.rules.Rule;
+import io.primacy.election.tck.internal.timing.Limit;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** CALL-*: every call completes in time, never blocks, and reports unknown results as unknown. */
+public class CallRules {
+
+  private static final RecordKey KEY = new RecordKey("tck", "call");
+  private static final int CHANGES = 500;
+  private static final int READS = 200;
+  private static final Duration BETWEEN_READS = Duration.ofMillis(2);
+
+  /** Not a valid file, host, port or number. */
+  private static final String INVALID = "/dev/null/nothing:99999";
+
+  @Rule(value = "CALL-1", needs = Fault.CUT_OFF_CLIENT)
+  final void everyCallCompletesWhileTheClientIsCutOff(TckCluster cluster) throws Exception {
+    Client a = cluster.clientWithExactTimeout("a");
+    long version = a.commit(KEY, 0, "first");
+
+    cluster.cutOff("a");
+
+    requireCompletion(cluster, a, version);
+  }
+
+  @Rule(value = "CALL-2", needs = Fault.RESTART_SERVICE)
+  final void everyCallCompletesWhileTheStoreIsStopped(TckCluster cluster) throws Exception {
+    Client a = cluster.clientWithExactTimeout("a");
+    long version = a.commit(KEY, 0, "first");
+
+    cluster.stopStore();
+
+    requireCompletion(cluster, a, version);
+  }
+
+  private static void requireCompletion(TckCluster cluster, Client client, long version) {
+    Limit limit = cluster.oneCallTimeout();
+    CompletionStage<?> read = client.sendRead(KEY);
+    CompletionStage<?> write = client.sendWrite(KEY, version, "second");
+    cluster.within(
+        limit,
+        "a read and a write complete",
+        () -> read.toCompletableFuture().isDone() && write.toCompletableFuture().isDone());
+  }
+
+  @Rule(value = "CALL-3", needs = Fault.CUT_OFF_CLIENT)
+  final void aWriteWithoutAResponseIsUnknown(TckCluster cluster) throws Exception {
+    Client a = cluster.client("a");
+    long version = a.commit(KEY, 0, "first");
+
+    cluster.cutOff("a");
+
+    requireUnknown(cluster, a.sendWrite(KEY, version, "with the current version"));
+    requireUnknown(cluster, a.sendWrite(KEY, version + 1, "with a wrong version"));
+  }
+
+  @Rule(value = "CALL-4", needs = Fault.CUT_OFF_CLIENT)
+  final void anUnknownWriteDoesNotTakeEffectAfterALaterWrite(TckCluster cluster) throws Exception {
+    Client a = cluster.client("a");
+    Client b = cluster.client("b");
+    long first = a.commit(KEY, 0, "first");
+    Outage outage = cluster.cutOff("a");
+    requireUnknown(cluster, a.sendWrite(KEY, first, "during the outage"));
+    outage.end();
+    a.awaitStore(KEY);
+    cluster.settle();
+
+    Optional<StoredRecord> before = b.current(KEY);
+    cluster.pass(a.callTimeout().multipliedBy(2));
+
+    Optional<StoredRecord> after = b.current(KEY);
+    if (!before.equals(after)) {
+      throw new AssertionError(
+          "A write that was reported as Unknown took effect long after the outage: the record changed from %s to %s"
+              .formatted(CallLog.describe(before), CallLog.describe(after)));
+    }
+  }
+
+  @Rule(value = "CALL-5", needs = Fault.CUT_OFF_CLIENT)
+  final void noCallBlocksItsCaller(TckCluster cluster) throws Exception {
+    Client a = cluster.client("a");
+    long version = a.commit(KEY, 0, "first");
+    cluster.cutOff("a");
+
+    requireImmediateReturn(cluster, "read", () -> a.sendRead(KEY));
+    requireImmediateReturn(cluster, "write", () -> a.sendWrite(KEY, version, "second"));
+    requireImmediateReturn(cluster, "watch", () -> a.watch(KEY));
+  }
+
+  private static void requireImmediateReturn(TckCluster cluster, String method, Runnable call) {
+    cluster.requireReturn(
+        cluster.oneLease().half(), method + " returns while the client is cut off", call);
+  }
+
+  @Rule(value = "CALL-6", needs = Fault.CUT_OFF_CLIENT)
+  final void callsSucceedAgainAfterAnOutage(TckCluster cluster) throws Exception {
+    Client a = cluster.client("a");
+    long version = a.commit(KEY, 0, "first");
+    Outage outage = cluster.cutOff("a");
+    cluster.pass(a.callTimeout());
+
+    outage.end();
+
+    a.awaitStore(KEY);
+    a.commitWhenPossible(KEY, version, "second");
+  }
+
+  @Rule(value = "CALL-7", needs = Fault.RESTART_SERVICE)
+  final void aBackendOpensWhileTheStoreIsStopped(TckCluster cluster) throws Exception {
+    Outage outage = cluster.stopStore();
+    Client a = openWithoutStore(cluster);
+    requireUnknown(cluster, a.sendWrite(KEY, 0, "while the store is stopped"));
+
+    outage.end();
+
+    a.awaitStore(KEY);
+    if (cluster.holdsWithin(cluster.lease(), () -> a.readNow(KEY).isPresent())) {
+      throw new AssertionError(
+          "A write was reported as Unknown while all servers were stopped, and took effect after they had started: the record contains "
+              + CallLog.describe(a.read(KEY))
+              + ". The client library queued the request or retried it");
+    }
+    a.commitWhenPossible(KEY, 0, "second");
+  }
+
+  private static Client openWithoutStore(TckCluster cluster) {
+    try {
+      return cluster.disconnectedClient("a", cluster.namespace(), cluster.lease());
+    } catch (BackendException e) {
+      throw new AssertionError(
+          "Opened a client while all servers were stopped. Expected that it opens and connects later, but it threw "
+              + e,
+          e);
+    }
+  }
+
+  @Rule(value = "CALL-8", needs = Fault.STOP_ONE_SERVER)
+  final void writesAndReadsContinueAfterTheLossOfOneServer(TckCluster cluster) throws Exception {
+    Client a = cluster.client("a");
+    Client b = cluster.client("b");
+    long version = a.commit(KEY, 0, "first");
+
+    LastWrite last = new LastWrite(cluster, cluster.client("c"));
+    last.writeNext();
+    cluster.settle();
+    Outage outage = cluster.stopOneServer();
+
+    last.requireStored();
+    long second = a.commitWhenPossible(KEY, version, "second");
+    b.catchUp(KEY, second);
+    outage.end();
+    if (cluster.harness().faults().contains(Fault.FREEZE_ONE_SERVER)) {
+      requireNoOldReads(cluster, second);
+    }
+  }
+
+  /**
+   * Writes continuously, so that a server is stopped immediately after it has confirmed a write.
+   */
+  private static final class LastWrite {
+
+    private static final RecordKey KEY = new RecordKey("tck", "call-counter");
+
+    private final TckCluster cluster;
+    private final Client client;
+    private volatile long version;
+    private final AtomicInteger number = new AtomicInteger();
+    private volatile boolean isDone;
+
+    LastWrite(TckCluster cluster, Client client) {
+      this.cluster = cluster;
+      this.client = client;
+    }
+
+    /*
+     * Keeps writing until a write is not confirmed.
+     */
+    void writeNext() {
+      client
+          .backend()
+          .write(KEY, version, Client.bytes(String.valueOf(number.get() + 1)))
+          .whenComplete(
+              (outcome, failure) -> {
+                if (!isDone && outcome instanceof WriteOutcome.Committed committed) {
+                  number.incrementAndGet();
+                  version = committed.version();
+                  cluster.execute(this::writeNext);
+                }
+              });
+    }
+
+    void requireStored() {
+      cluster.settle();
+      isDone = true;
+      Optional<StoredRecord> found = client.currentIfPresent(KEY);
+      if (found.map(StoredRecord::version).orElse(0L) < version) {
+        throw new AssertionError(
+            "One server stopped while a client wrote. The last confirmed write stored '%d' with version %d, but now the store has %s: it confirms writes before enough servers have them"
+                .formatted(number.get(), version, CallLog.describe(found)));
+      }
+    }
+  }
+
+  /*
+   * A suspended server has missed some changes. Clients that know those changes reconnect to it
+   * and read as soon as it resumes.
+   */
+  private static void requireNoOldReads(TckCluster cluster, long version) throws Exception {
+    Client a = cluster.client("a");
+    Client b = cluster.client("b");
+    Outage outage = cluster.freezeOneServer();
+    writeMany(cluster, a);
+    OptionalLong latest = a.commitWithin(cluster.inTime(), KEY, version, "while one is suspended");
+    if (latest.isEmpty()) {
+      return; // The client stuck to the frozen server, so it saw no changes. See READ-6.
+    }
+    b.current(KEY); // Now b also knows the latest version.
+    cluster.refuseConnections("a").end();
+    cluster.refuseConnections("b").end();
+    List<CompletableFuture<Optional<StoredRecord>>> reads = new ArrayList<>();
+    for (int i = 0; i < READS; i++) {
+      if (i == READS / 2) {
+        outage.end();
+      }
+      reads.add(a.backend().read(KEY).toCompletableFuture());
+      reads.add(b.backend().read(KEY).toCompletableFuture());
+      cluster.pass(BETWEEN_READS);
+    }
+    cluster.until("all reads complete", () -> reads.stream().allMatch(CompletableFuture::isDone));
+    reads.stream()
+        .filter(read -> !read.isCompletedExceptionally()) // The client was not connected yet.
+        .mapToLong(read -> read.join().map(StoredRecord::version).orElse(0L))
+        .filter(found -> found < latest.getAsLong())
+        .findFirst()
+        .ifPresent(
+            found -> {
+              throw new AssertionError(
+                  "A read returned version %d, but this client knew version %d. One server had been suspended and had missed changes: it answers reads before it has caught up"
+                      .formatted(found, latest.getAsLong()));
+            });
+  }
+
+  /*
+   * Writes enough that the suspended server needs some time to catch up.
+   */
+  private static void writeMany(TckCluster cluster, Client client) {
+    cluster.calls().add("a writes " + CHANGES + " other records");
+    byte[] value = new byte[StoredRecord.MAX_BYTES / 16];
+    List<CompletableFuture<WriteOutcome>> writes = new ArrayList<>();
+    for (int i = 0; i < CHANGES; i++) {
+      RecordKey key = new RecordKey("tck", "missed-" + i);
+      writes.add(client.backend().write(key, 0, value).toCompletableFuture());
+    }
+    cluster.until(
+        "writes complete while one server is suspended",
+        () -> writes.stream().allMatch(CompletableFuture::isDone));
+  }
+
+  @Rule(value = "CALL-9", needs = Fault.CUT_OFF_FOR_LONG, late = true)
+  final void callsSucceedSoonAfterALongOutage(TckCluster cluster) throws Exception {
+    cluster.client("a").commit(KEY, 0, "proves that the store works");
+    Limit limit =
+        new Limit(failoverLimit(cluster.harness().lease()), failoverLimit(cluster.lease()));
+
+    Client cutOff = cluster.longFaults().endOutage();
+
+    requireShortPauses(cluster.longFaults().longestPause(), limit.usual());
+    cluster.within(
+        limit,
+        "a write has a result after an outage of " + LongFaults.LENGTH.toSeconds() + " s",
+        () -> {
+          var write = cutOff.sendWrite(KEY, 0, "after the outage");
+          cluster.calls().add("The client that was cut off writes to " + KEY, write);
+          return !(cluster.result("a write to " + KEY, write) instanceof WriteOutcome.Unknown);
+        });
+  }
+
+  private static Duration failoverLimit(Duration lease) {
+    return Timing.ofLease(lease).worstCaseFailover(0);
+  }
+
+  /*
+   * Checks the client's longest reconnect backoff. If the outage had ended just as that pause
+   * began, calls would have failed for its whole length, so the verdict depends neither on when
+   * the outage really ended nor on a stretched limit. The factor of 2 allows for a client whose
+   * threads had to wait for a processor.
+   */
+  private static void requireShortPauses(Duration pause, Duration limit) {
+    if (pause.compareTo(limit.multipliedBy(2)) > 0) {
+      throw new AssertionError(
+          "Calls must succeed within %d ms after an outage, but during the outage the client did not try to connect for at least %d ms, although it had calls to send"
+              .formatted(limit.toMillis(), pause.toMillis()));
+    }
+  }
+
+  @Rule("CALL-10")
+  final void invalidSettingsAreRejected(TckCluster cluster) {
+    BackendHarness harness = cluster.harness();
+    for (Setting<?> setting : harness.provider().settings()) {
+      if (!setting.isPassThrough()) {
+        opens(cluster, setting.name(), INVALID);
+      }
+    }
+    harness
+        .unusableSettings()
+        .forEach(
+            (name, value) -> {
+              if (opens(cluster, name, value)) {
+                throw new AssertionError(
+                    "Opened a backend with the invalid setting %s = %s. Expected a BackendException, but it opened"
+                        .formatted(name, value));
+              }
+            });
+  }
+
+  /** Whether a backend opens with one setting replaced. Fails if it throws the wrong exception. */
+  private static boolean opens(TckCluster cluster, String name, String value) {
+    Map<String, String> settings = new HashMap<>(cluster.harness().settings(cluster.nameOf("a")));
+    settings.put(name, value);
+    String problem;
+    try {
+      cluster.openBackend("a", cluster.namespace(), cluster.lease(), settings).close();
+      return true;
+    } catch (ConfigurationException rejectedBeforeOpening) {
+      return false;
+    } catch (BackendException e) {
+      if (!String.valueOf(e.getMessage()).isBlank()) {
+        return false;
+      }
+      problem = "without a message";
+    } catch (RuntimeException e) {
+      problem = e.toString();
+    }
+    throw new AssertionError(
+        "Opened a backend with %s = %s. Expected a BackendException with a reason, but it threw %s"
+            .formatted(name, value, problem));
+  }
+
+  private static void requireUnknown(TckCluster cluster, CompletionStage<WriteOutcome> write) {
+    Client.requireUnknown(cluster.result("a write without a response", write));
+  }
+}

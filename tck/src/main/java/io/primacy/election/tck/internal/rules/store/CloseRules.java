@@ -1,0 +1,90 @@
+package io.primacy.election.tck.internal.rules.store;
+
+import io.primacy.election.spi.ElectionBackend;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import io.primacy.election.tck.Fault;
+import io.primacy.election.tck.internal.cluster.Client;
+import io.primacy.election.tck.internal.cluster.LeakCheck;
+import io.primacy.election.tck.internal.cluster.TckCluster;
+import io.primacy.election.tck.internal.rules.Rule;
+import io.primacy.election.tck.internal.timing.Limit;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+
+/** CLOSE-*: closing a backend is fast, complete and repeatable. */
+public class CloseRules {
+
+  private static final RecordKey KEY = new RecordKey("tck", "close");
+  private static final int REPETITIONS = 5;
+
+  @Rule("CLOSE-1")
+  final void aBackendCanBeClosedTwice(TckCluster cluster) {
+    Client a = cluster.client("a");
+
+    a.close();
+    a.close();
+  }
+
+  @Rule("CLOSE-2")
+  final void callsAfterClosingComplete(TckCluster cluster) {
+    Client a = cluster.clientWithExactTimeout("a");
+    a.close();
+
+    CompletionStage<?> read = a.sendRead(KEY);
+    CompletionStage<WriteOutcome> write = a.sendWrite(KEY, 0, "after closing");
+    a.watch(KEY).registration().close();
+
+    Limit limit = cluster.oneCallTimeout();
+    requireCompletion(cluster, limit, read, "a read after closing");
+    requireCompletion(cluster, limit, write, "a write after closing");
+    Client.requireUnknown(write.toCompletableFuture().join());
+  }
+
+  @Rule(value = "CLOSE-3", needs = Fault.CUT_OFF_CLIENT)
+  final void closingCompletesOpenCalls(TckCluster cluster) throws Exception {
+    Client a = cluster.client("a", cluster.namespace(), cluster.eventually());
+    cluster.cutOff("a");
+    CompletionStage<?> read = a.sendRead(KEY);
+    CompletionStage<?> write = a.sendWrite(KEY, 0, "during the outage");
+
+    a.close();
+
+    requireCompletion(cluster, cluster.oneLease(), read, "the open read");
+    requireCompletion(cluster, cluster.oneLease(), write, "the open write");
+  }
+
+  private static void requireCompletion(
+      TckCluster cluster, Limit limit, CompletionStage<?> call, String what) {
+    cluster.within(limit, what + " completes", () -> call.toCompletableFuture().isDone());
+  }
+
+  @Rule(value = "CLOSE-4", needs = Fault.CUT_OFF_CLIENT)
+  final void closingReturnsInTimeWhileTheClientIsCutOff(TckCluster cluster) throws Exception {
+    Client a = cluster.clientWithExactTimeout("a");
+    cluster.cutOff("a");
+
+    cluster.requireReturn(cluster.oneCallTimeout(), "closing a client that is cut off", a::close);
+  }
+
+  @Rule(value = "CLOSE-5", alone = true)
+  final void closingLeavesNoThreads(TckCluster cluster) {
+    useAndClose(cluster); // Warm-up: some resources are created once and reused.
+    Set<Thread> before = LeakCheck.threads();
+
+    for (int i = 0; i < REPETITIONS; i++) {
+      useAndClose(cluster);
+    }
+
+    LeakCheck.requireNoMoreThreads(cluster, before, REPETITIONS, REPETITIONS);
+  }
+
+  private static void useAndClose(TckCluster cluster) {
+    ElectionBackend backend = cluster.openBackend("a", cluster.namespace(), cluster.lease());
+    Client client = new Client(cluster, "a", backend, cluster.lease());
+    client.awaitStore(KEY);
+    client.watch(KEY);
+    client.write(KEY, 0, "value");
+    backend.close();
+  }
+}

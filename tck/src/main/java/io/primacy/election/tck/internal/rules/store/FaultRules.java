@@ -1,0 +1,366 @@
+package io.primacy.election.tck.internal.rules.store;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.primacy.election.spi.Capability;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import io.primacy.election.tck.BackendHarness;
+import io.primacy.election.tck.Fault;
+import io.primacy.election.tck.Outage;
+import io.primacy.election.tck.internal.cluster.CallLog;
+import io.primacy.election.tck.internal.cluster.Client;
+import io.primacy.election.tck.internal.cluster.LeakCheck;
+import io.primacy.election.tck.internal.cluster.TckCluster;
+import io.primacy.election.tck.internal.rules.Rule;
+import io.primacy.election.tck.internal.timing.Limit;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+
+/** FAULT-*: network and store faults cause neither data loss nor wrong results. */
+public class FaultRules {
+
+  private static final RecordKey KEY = new RecordKey("tck", "fault");
+  private static final int REPETITIONS = 20;
+  private static final int LARGE_VALUE_BYTES = 200;
+
+  @Rule(value = "FAULT-1", needs = Fault.LOSE_REQUESTS)
+  final void aWriteIsUnknownAndHasNoEffectIfItsRequestIsLost(TckCluster cluster) throws Exception {
+    Client a = cluster.client("a");
+    Client b = cluster.client("b");
+    long first = a.commit(KEY, 0, "first");
+    b.catchUp(KEY, first);
+    Outage outage = cluster.disturb("a", Fault.LOSE_REQUESTS);
+
+    WriteOutcome outcome = a.write(KEY, first, "never received");
+    outage.end();
+
+    Client.requireUnknown(outcome);
+    a.awaitStore(KEY);
+    cluster.pass(a.callTimeout());
+    b.requireStored(KEY, "first");
+  }
+
+  @Rule(value = "FAULT-2", needs = Fault.LOSE_ANSWERS)
+  final void aWriteWhoseResponseIsLostIsNotAConflict(TckCluster cluster) throws Exception {
+    Client a = cluster.client("a");
+    Client b = cluster.client("b");
+    long first = a.commit(KEY, 0, "first");
+    cluster.settle(); // A client may send requests of its own after its first write.
+    Outage outage = cluster.disturb("a", Fault.LOSE_ANSWERS);
+
+    CompletionStage<WriteOutcome> write = a.sendWrite(KEY, first, "second");
+    b.awaitEffect(KEY, "second", write);
+    cluster.settle(); // By now the response has been dropped.
+    outage.end();
+
+    Duration limit = a.callTimeout().multipliedBy(2); // CALL-1 checks the timeout itself.
+    WriteOutcome outcome =
+        cluster.result(new Limit(limit, limit), "the write without a response", write);
+    if (outcome instanceof WriteOutcome.Conflict) {
+      throw new AssertionError(
+          "The write took effect, but its response was lost. Expected Unknown or Committed, but the backend returned "
+              + CallLog.describe(outcome));
+    }
+    Optional<StoredRecord> stored = b.current(KEY);
+    Client.requireValue("second", stored, "The record " + KEY);
+    long version = stored.orElseThrow().version();
+    if (outcome instanceof WriteOutcome.Committed committed) {
+      assertEquals(version, committed.version(), "The version that the write returned");
+    }
+    a.commitWhenPossible(KEY, version, "third");
+  }
+
+  @Rule(value = "FAULT-3", needs = Fault.RESET_CONNECTIONS)
+  final void watchesSurviveClosedConnections(TckCluster cluster) throws Exception {
+    Client a = cluster.client("a");
+    Client b = cluster.client("b");
+    long version = b.commit(KEY, 0, "first");
+    Client.Watch watch = a.watch(KEY);
+    Outage outage = cluster.disturb("a", Fault.RESET_CONNECTIONS);
+    for (int i = 0; i < REPETITIONS; i++) {
+      version = b.commit(KEY, version, "value " + i);
+      cluster.pass(cluster.quietly().dividedBy(REPETITIONS));
+    }
+
+    outage.end();
+
+    a.awaitStore(KEY);
+    a.catchUp(KEY, version);
+    int before = watch.count();
+    long last = b.commit(KEY, version, "last");
+    watch.await(cluster, before, last, "a change after connections were closed");
+  }
+
+  @Rule(value = "FAULT-4", needs = Fault.DELAY)
+  final void aSlowConnectionDoesNotFailCalls(TckCluster cluster) throws Exception {
+    Client a = cluster.client("a");
+    long version = a.commit(KEY, 0, "first");
+    cluster.disturb("a", Fault.DELAY);
+
+    for (int i = 0; i < REPETITIONS; i++) {
+      version = a.commit(KEY, version, "value " + i);
+    }
+
+    a.catchUp(KEY, version);
+  }
+
+  @Rule(value = "FAULT-5", needs = Fault.DRIP)
+  final void slowConnectionsTransferCompleteRecords(TckCluster cluster) throws Exception {
+    Client a = cluster.client("a");
+    Client b = cluster.client("b");
+    String value = "x".repeat(LARGE_VALUE_BYTES) + ".";
+    long version = b.commit(KEY, 0, value);
+    cluster.disturb("a", Fault.DRIP);
+
+    cluster.until("a slow read returns the complete value", () -> reads(a, value));
+
+    long next = a.commitWhenPossible(KEY, version, value + value);
+    b.catchUp(KEY, next);
+    b.requireRead(KEY, value + value);
+  }
+
+  @Rule(value = "FAULT-6", needs = Fault.REFUSE_WRITES)
+  final void aRejectedWriteIsNotCommitted(TckCluster cluster) throws Exception {
+    Client a = cluster.client("a");
+    long version = a.commit(KEY, 0, "first");
+    Outage outage = cluster.refuseWrites();
+
+    WriteOutcome outcome = a.write(KEY, version, "rejected");
+
+    Client.requireUnknown(outcome);
+    a.requireRead(KEY, "first");
+    outage.end();
+    a.commitWhenPossible(KEY, version, "third");
+  }
+
+  @Rule(
+      value = "FAULT-7",
+      needs = {Fault.COMPACT_LOG, Fault.RESTART_SERVICE},
+      claims = Capability.SURVIVES_FULL_RESTART)
+  final void committedWritesSurviveASnapshot(TckCluster cluster) throws Exception {
+    Client a = cluster.client("a");
+    List<Long> versions = new ArrayList<>();
+    for (int i = 0; i < REPETITIONS; i++) {
+      versions.add(a.commit(key(i), 0, "before the snapshot"));
+    }
+    cluster.compactLog();
+    for (int i = 0; i < REPETITIONS; i += 2) {
+      versions.set(i, a.commit(key(i), versions.get(i), "after the snapshot"));
+    }
+
+    cluster.restartStore();
+
+    a.awaitStore(KEY);
+    for (int i = 0; i < REPETITIONS; i++) {
+      a.catchUp(key(i), versions.get(i));
+      Optional<StoredRecord> found = a.read(key(i));
+      assertEquals(
+          versions.get(i),
+          found.map(StoredRecord::version).orElse(0L),
+          "The version of " + key(i) + " after a snapshot and a restart");
+      String expected = i % 2 == 0 ? "after the snapshot" : "before the snapshot";
+      Client.requireValue(expected, found, "A read of " + key(i));
+      a.commitWhenPossible(key(i), versions.get(i), "after the restart");
+    }
+  }
+
+  private static RecordKey key(int number) {
+    return new RecordKey("tck", "fault-" + number);
+  }
+
+  @Rule(value = "FAULT-8", alone = true)
+  final void repeatedOpeningAndClosingLeaksNothing(TckCluster cluster) {
+    LeakCheck.repeat(
+        cluster,
+        cluster.harness().cycles(),
+        () -> {
+          try (var backend = cluster.openBackend("a", cluster.namespace(), cluster.lease())) {
+            Client client = new Client(cluster, "a", backend, cluster.lease());
+            client.awaitStore(KEY);
+            client.watch(KEY);
+          }
+        });
+  }
+
+  @Rule(
+      value = "FAULT-9",
+      needs = {Fault.CUT_OFF_CLIENT, Fault.COUNT_REQUESTS})
+  final void aTimedOutWriteIsNeverSentAgain(TckCluster cluster) throws Exception {
+    BackendHarness harness = cluster.harness();
+    String node = cluster.nameOf("a");
+    Client a = cluster.client("a", cluster.namespace(), cluster.lease().dividedBy(4));
+    String committed = cluster.namespace() + " committed";
+    String timedOut = cluster.namespace() + " timed out";
+    LongSupplier committedRequests = harness.countRequests(node, Client.bytes(committed));
+    LongSupplier timedOutRequests = harness.countRequests(node, Client.bytes(timedOut));
+    long first = a.commitWhenPossible(KEY, 0, committed);
+    assertTrue(
+        committedRequests.getAsLong() > 0,
+        "The backend confirmed a write, but the harness counted no request with its value. Either the backend does not send its writes, or countRequests() of the harness cannot read the connection");
+
+    requireNotSentLater(cluster, a, first, timedOut, timedOutRequests, cluster.cutOff("a"));
+
+    long second = a.commitWhenPossible(KEY, first, committed);
+    Outage refusing = cluster.refuseConnections("a");
+    cluster.settle(); // By now the library knows that it is disconnected, and may queue requests.
+    requireNotSentLater(cluster, a, second, timedOut, timedOutRequests, refusing);
+  }
+
+  private static void requireNotSentLater(
+      TckCluster cluster,
+      Client a,
+      long version,
+      String value,
+      LongSupplier requests,
+      Outage outage)
+      throws Exception {
+    // These reads make the write queue up if the client limits its open calls.
+    for (int i = 0; i < REPETITIONS; i++) {
+      a.sendRead(KEY);
+    }
+    Client.requireUnknown(a.write(KEY, version, value));
+
+    cluster.pass(a.callTimeout()); // Waits until the original request has been counted.
+    long before = requests.getAsLong();
+    cluster.pass(a.callTimeout().multipliedBy(2));
+    outage.end();
+    a.awaitStore(KEY);
+    cluster.pass(a.callTimeout().multipliedBy(2));
+    long later = requests.getAsLong() - before;
+    if (later > 0) {
+      throw new AssertionError(
+          "The backend had returned Unknown for a write. Expected no other request with its value, but the backend sent %d"
+              .formatted(later));
+    }
+  }
+
+  @Rule(value = "FAULT-10", needs = Fault.HOLD_REQUESTS)
+  final void aDelayedWriteIsStillConditional(TckCluster cluster) throws Exception {
+    Client a = cluster.client("a", cluster.namespace(), cluster.lease().dividedBy(4));
+    Client b = cluster.client("b");
+    long first = b.commit(KEY, 0, "first");
+    Outage outage = cluster.disturb("a", Fault.HOLD_REQUESTS);
+    Client.requireUnknown(a.write(KEY, first, "delayed"));
+    b.commit(KEY, first, "second");
+
+    outage.end();
+
+    a.awaitStore(KEY);
+    cluster.pass(cluster.lease().dividedBy(2));
+    b.requireStored(KEY, "second");
+    Client c = cluster.client("c");
+    for (int percent : List.of(50, 67, 80, 90)) {
+      requireRightOutcomes(cluster, c, b, percent);
+    }
+  }
+
+  private record Delayed(RecordKey key, CompletionStage<WriteOutcome> write) {}
+
+  /*
+   * Delivers writes after the given percentage of the call timeout.
+   */
+  private static void requireRightOutcomes(TckCluster cluster, Client c, Client b, int percent)
+      throws Exception {
+    String value = "delivered after " + percent + " % of the call timeout";
+    Map<RecordKey, Long> versions = new LinkedHashMap<>();
+    for (int i = 0; i < REPETITIONS; i++) {
+      RecordKey key = new RecordKey("tck", "fault-delayed-" + percent + "-" + i);
+      versions.put(key, b.commit(key, 0, "first"));
+    }
+    List<Delayed> delayed = new ArrayList<>();
+    Outage outage = cluster.disturb("c", Fault.HOLD_REQUESTS);
+    versions.forEach((key, v) -> delayed.add(new Delayed(key, c.sendWrite(key, v, value))));
+    cluster.pass(c.callTimeout().multipliedBy(percent).dividedBy(100));
+    outage.end();
+    delayed.forEach(each -> cluster.result("a delayed write", each.write()));
+    cluster.settle();
+    for (Delayed each : delayed) {
+      WriteOutcome outcome = cluster.result("a delayed write", each.write());
+      Optional<StoredRecord> stored = b.current(each.key());
+      if (outcome instanceof WriteOutcome.Conflict && value.equals(Client.text(stored))) {
+        throw new AssertionError(
+            "The backend reported a write as Conflict, but it took effect: the network had delivered '%s'. A record that is unchanged after a timeout does not prove that the write failed"
+                .formatted(value));
+      }
+      if (outcome instanceof WriteOutcome.Committed) {
+        Client.requireValue(
+            value, stored, "A record whose delayed write was reported as Committed");
+      }
+    }
+  }
+
+  @Rule(value = "FAULT-11", needs = Fault.POWER_OFF_ONE_SERVER)
+  final void writesContinueWhileOneServerDoesNotRespond(TckCluster cluster) throws Exception {
+    Client a = cluster.client("a");
+    Client b = cluster.client("b");
+    long version = a.commit(KEY, 0, "first");
+
+    Outage outage = cluster.powerOffOneServer();
+
+    long second = a.commitWhenPossible(KEY, version, "second");
+    b.catchUp(KEY, second);
+    outage.end();
+    a.commitWhenPossible(KEY, second, "third");
+  }
+
+  @Rule(value = "FAULT-12", needs = Fault.FILL_DISKS, claims = Capability.SURVIVES_FULL_RESTART)
+  final void committedWritesSurviveFullDisks(TckCluster cluster) throws Exception {
+    Client a = cluster.client("a");
+    long version = a.commit(KEY, 0, "0");
+    Outage outage = cluster.fillDisks();
+    int number = 0;
+    while (number < REPETITIONS
+        && a.write(KEY, version, Integer.toString(number + 1))
+            instanceof WriteOutcome.Committed committed) {
+      version = committed.version();
+      number++;
+    }
+
+    outage.end();
+
+    a.awaitStore(KEY);
+    Optional<StoredRecord> found = a.currentIfPresent(KEY);
+    long stored = found.map(StoredRecord::version).orElse(0L);
+    // The last write, whose outcome was unknown, may have taken effect.
+    String expected = Integer.toString(stored > version ? number + 1 : number);
+    if (stored < version || !expected.equals(Client.text(found))) {
+      throw new AssertionError(
+          "Committed writes have disappeared: the last one stored '%d' with version %d, but after the fault the store has %s"
+              .formatted(number, version, CallLog.describe(found)));
+    }
+    a.commitWhenPossible(KEY, stored, "after the fault");
+  }
+
+  @Rule(value = "FAULT-13", needs = Fault.SILENCE_CONNECTIONS)
+  final void aConnectionThatBecomesSilentIsReplaced(TckCluster cluster) throws Exception {
+    Client a = cluster.clientWithExactTimeout("a");
+    Client b = cluster.client("b");
+    long first = a.commit(KEY, 0, "first");
+    Client.Watch watch = a.watch(KEY);
+
+    cluster.disturb("a", Fault.SILENCE_CONNECTIONS);
+
+    cluster.within( // Some client libraries need 40 s, for example that of etcd.
+        cluster.inTime().times(3),
+        "a write has a result after the connections became silent",
+        () -> !(a.write(KEY, 0, Client.PROBE) instanceof WriteOutcome.Unknown));
+    long second = a.commitWhenPossible(KEY, first, "second");
+    int before = watch.count();
+    long third = b.commit(KEY, second, "third");
+    watch.await(cluster, before, third, "a change by another client, on a new connection");
+    a.catchUp(KEY, third);
+  }
+
+  private static boolean reads(Client client, String value) {
+    return value.equals(Client.text(client.readNow(KEY)));
+  }
+}

@@ -1,0 +1,124 @@
+package io.primacy.election.tck.internal.rules.store;
+
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import io.primacy.election.tck.internal.cluster.CallLog;
+import io.primacy.election.tck.internal.cluster.Client;
+import io.primacy.election.tck.internal.cluster.TckCluster;
+import io.primacy.election.tck.internal.rules.Rule;
+import io.primacy.election.tck.internal.timing.LateError;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/** KEY-*: keys, namespaces and values are stored unchanged. */
+public class KeyRules {
+
+  private static final RecordKey KEY = new RecordKey("tck", "key");
+
+  /** Some stores or encodings do not distinguish all of these. */
+  private static final List<RecordKey> SIMILAR =
+      List.of(
+          new RecordKey("tck", "key"),
+          new RecordKey("tck", "KEY"),
+          new RecordKey("TCK", "key"),
+          new RecordKey("tck", "key.1"),
+          new RecordKey("tck", "key-1"),
+          new RecordKey("tck", "key_1"),
+          new RecordKey("tck.key", "1"),
+          new RecordKey("tck-key", "1"),
+          new RecordKey("tck_key", "1"),
+          new RecordKey("tck", "tck"),
+          new RecordKey("key", "tck"));
+
+  @Rule("KEY-1")
+  final void differentKeysAreDifferentRecords(TckCluster cluster) {
+    Client a = cluster.client("a");
+
+    SIMILAR.forEach(key -> a.commit(key, 0, key.toString()));
+
+    SIMILAR.forEach(key -> a.requireStored(key, key.toString()));
+  }
+
+  @Rule("KEY-2")
+  final void differentNamespacesAreDifferentRecords(TckCluster cluster) {
+    List<String> namespaces =
+        List.of(
+            cluster.namespace("tck"),
+            cluster.namespace("tck").replace("-tck", ".tck"),
+            cluster.namespace("TCK"),
+            cluster.namespace("tck-tck"));
+    List<Client> clients =
+        namespaces.stream().map(name -> cluster.client("a", name, cluster.lease())).toList();
+
+    for (int i = 0; i < clients.size(); i++) {
+      Client.requireMissing(
+          clients.get(i).read(KEY), "A read in the empty namespace " + namespaces.get(i));
+      clients.get(i).commit(KEY, 0, namespaces.get(i));
+    }
+
+    for (int i = 0; i < clients.size(); i++) {
+      clients.get(i).requireStored(KEY, namespaces.get(i));
+    }
+  }
+
+  @Rule("KEY-3")
+  final void allBytesAreStoredUnchanged(TckCluster cluster) {
+    Client a = cluster.client("a");
+    byte[] all = new byte[256];
+    for (int i = 0; i < all.length; i++) {
+      all[i] = (byte) i;
+    }
+
+    requireUnchanged(cluster, a, new RecordKey("tck", "empty"), new byte[0]);
+    requireUnchanged(cluster, a, new RecordKey("tck", "all"), all);
+    byte[] text = Client.bytes("Wähler 選挙 \uD83D\uDDF3");
+    requireUnchanged(cluster, a, new RecordKey("tck", "utf-8"), text);
+  }
+
+  @Rule("KEY-4")
+  final void theLargestValueIsStoredCompletely(TckCluster cluster) {
+    Client a = cluster.client("a");
+    byte[] largest = new byte[StoredRecord.MAX_BYTES];
+    for (int i = 0; i < largest.length; i++) {
+      largest[i] = (byte) (i * 31 + i / 251);
+    }
+
+    requireUnchanged(cluster, a, KEY, largest);
+  }
+
+  @Rule("KEY-5")
+  final void theLongestNamesAreStoredCompletely(TckCluster cluster) {
+    Client a = cluster.client("a");
+    String longest = "x".repeat(119);
+    List<RecordKey> keys =
+        List.of(
+            new RecordKey(longest + "1", longest + "1"),
+            new RecordKey(longest + "1", longest + "2"));
+
+    keys.forEach(key -> a.commit(key, 0, key.name()));
+
+    keys.forEach(key -> a.requireStored(key, key.name()));
+  }
+
+  private static void requireUnchanged(
+      TckCluster cluster, Client client, RecordKey key, byte[] value) {
+    WriteOutcome outcome =
+        cluster.result("a write to " + key, client.sendWrite(key, 0, value.clone()));
+    if (!(outcome instanceof WriteOutcome.Committed committed)) {
+      throw LateError.ofOutcome(
+          outcome,
+          "Created %s with %d bytes. Expected Committed, but the store returned %s"
+              .formatted(key, value.length, CallLog.describe(outcome)));
+    }
+    client.catchUp(key, committed.version());
+    Optional<StoredRecord> found = client.read(key);
+    int same = found.map(record -> Arrays.mismatch(value, record.value())).orElse(0);
+    if (found.isEmpty() || same >= 0) {
+      throw new AssertionError(
+          "Wrote %d bytes to %s. Expected that a read returns them unchanged, but after %d bytes the value differs: found %s"
+              .formatted(value.length, key, same, CallLog.describe(found)));
+    }
+  }
+}

@@ -1,0 +1,243 @@
+package io.primacy.election.tck.internal.rules.store;
+
+import io.primacy.election.spi.Capability;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import io.primacy.election.tck.Fault;
+import io.primacy.election.tck.internal.cluster.CallLog;
+import io.primacy.election.tck.internal.cluster.Client;
+import io.primacy.election.tck.internal.cluster.LongFaults;
+import io.primacy.election.tck.internal.cluster.TckCluster;
+import io.primacy.election.tck.internal.rules.Rule;
+import io.primacy.election.tck.internal.timing.LateError;
+import io.primacy.election.tck.internal.timing.Limit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** WRITE-*: writes to one key are linearizable and conditional on the version. */
+public class WriteRules {
+
+  private static final RecordKey KEY = new RecordKey("tck", "write");
+  private static final int ROUNDS = 20;
+  private static final int MANY = 1_000;
+  private static final int EXISTING_EVERY = 100;
+  private static final int ROUNDS_OF_SEVERAL = 3;
+  private static final int SEVERAL = 100;
+
+  @Rule("WRITE-1")
+  final void aMissingRecordIsCreated(TckCluster cluster) {
+    Client a = cluster.client("a");
+
+    long version = a.commit(KEY, 0, "first");
+
+    a.catchUp(KEY, version);
+    a.requireRead(KEY, "first");
+  }
+
+  @Rule("WRITE-2")
+  final void anExistingRecordIsNotCreatedAgain(TckCluster cluster) {
+    Client a = cluster.client("a");
+    Client b = cluster.client("b");
+    long version = a.commit(KEY, 0, "first");
+
+    b.conflict(KEY, 0, "second");
+
+    b.catchUp(KEY, version);
+    b.requireRead(KEY, "first");
+  }
+
+  @Rule("WRITE-3")
+  final void aRecordIsReplacedAtTheExpectedVersion(TckCluster cluster) {
+    Client a = cluster.client("a");
+    Client b = cluster.client("b");
+    long first = a.commit(KEY, 0, "first");
+
+    long second = b.commit(KEY, first, "second");
+
+    a.catchUp(KEY, second);
+    a.requireRead(KEY, "second");
+    requireVersion(second, a.read(KEY), "A read of " + KEY);
+  }
+
+  @Rule("WRITE-4")
+  final void aWriteWithAnotherExpectedVersionHasNoEffect(TckCluster cluster) {
+    Client a = cluster.client("a");
+    long first = a.commit(KEY, 0, "first");
+    long second = a.commit(KEY, first, "second");
+
+    a.conflict(KEY, first, "version is too old");
+    a.conflict(KEY, second + 1, "version does not exist yet");
+    a.requireStored(KEY, "second");
+
+    a.commit(KEY, second, "first");
+    a.conflict(KEY, first, "version is too old, although it had the same value");
+    a.requireStored(KEY, "first");
+  }
+
+  @Rule("WRITE-5")
+  final void aMissingRecordIsNotReplaced(TckCluster cluster) {
+    Client a = cluster.client("a");
+
+    Optional<StoredRecord> existing = a.conflict(KEY, 1, "record does not exist");
+
+    Client.requireMissing(existing, "The Conflict for a missing record");
+    Client.requireMissing(a.read(KEY), "A read after the Conflict for a missing record");
+  }
+
+  @Rule("WRITE-6")
+  final void aConflictContainsTheCurrentRecord(TckCluster cluster) {
+    Client a = cluster.client("a");
+    Client b = cluster.client("b");
+    long first = a.commit(KEY, 0, "first");
+    long second = a.commit(KEY, first, "second");
+
+    Optional<StoredRecord> existing = b.conflict(KEY, first, "version is too old");
+
+    Client.requireValue("second", existing, "The record in the Conflict");
+    requireVersion(second, existing, "The record in the Conflict");
+  }
+
+  @Rule("WRITE-7")
+  final void exactlyOneOfSeveralConcurrentWritesSucceeds(TckCluster cluster) {
+    List<Client> clients = List.of(cluster.client("a"), cluster.client("b"), cluster.client("c"));
+    long version = 0;
+    for (int round = 0; round < ROUNDS; round++) {
+      List<CompletionStage<WriteOutcome>> sent = new ArrayList<>();
+      for (Client client : clients) {
+        sent.add(client.sendWrite(KEY, version, "round " + round + " by " + sent.size()));
+      }
+      version = requireOneWinner(cluster, clients.get(0), sent, round);
+    }
+    requireOneWinnerOfEach(cluster, clients);
+  }
+
+  /*
+   * Uses many records, because a store that compares and writes in two steps fails only if another
+   * write lands between them. Uses equal values, so that a store cannot infer the winner from the
+   * content.
+   */
+  private static void requireOneWinnerOfEach(TckCluster cluster, List<Client> clients) {
+    long[] versions = new long[SEVERAL];
+    for (int round = 0; round < ROUNDS_OF_SEVERAL; round++) {
+      List<List<CompletionStage<WriteOutcome>>> sent = new ArrayList<>();
+      for (int i = 0; i < SEVERAL; i++) {
+        List<CompletionStage<WriteOutcome>> writes = new ArrayList<>();
+        for (Client client : clients) {
+          writes.add(client.sendWrite(key(i), versions[i], "equal in round " + round));
+        }
+        sent.add(writes);
+      }
+      for (int i = 0; i < SEVERAL; i++) {
+        int winners = 0;
+        int unknown = 0;
+        for (CompletionStage<WriteOutcome> write : sent.get(i)) {
+          WriteOutcome outcome = cluster.result("a concurrent write to " + key(i), write);
+          winners += outcome instanceof WriteOutcome.Committed ? 1 : 0;
+          unknown += outcome instanceof WriteOutcome.Unknown ? 1 : 0;
+        }
+        if (unknown == clients.size()
+            && versions[i] == 0
+            && clients.get(0).currentIfPresent(key(i)).isEmpty()) {
+          throw LateError.ofCall(
+              "Expected Committed or Conflict without a fault, but the store returned Unknown for each write to "
+                  + key(i));
+        }
+        if (winners > 1) {
+          throw new AssertionError(
+              "%d clients wrote the same value to %s at the same time with expected version %d. Expected one Committed, but the store returned %d"
+                  .formatted(clients.size(), key(i), versions[i], winners));
+        }
+        versions[i] = clients.get(0).currentVersion(key(i));
+      }
+    }
+  }
+
+  private static long requireOneWinner(
+      TckCluster cluster, Client reader, List<CompletionStage<WriteOutcome>> sent, int round) {
+    List<Integer> winners = new ArrayList<>();
+    long version = 0;
+    for (int i = 0; i < sent.size(); i++) {
+      WriteOutcome outcome = cluster.result("a concurrent write to " + KEY, sent.get(i));
+      if (outcome instanceof WriteOutcome.Committed committed) {
+        winners.add(i);
+        version = committed.version();
+      } else if (outcome instanceof WriteOutcome.Unknown) {
+        throw LateError.ofCall(
+            "Expected Committed or Conflict without a fault, but the store returned "
+                + CallLog.describe(outcome));
+      }
+    }
+    if (winners.size() != 1) {
+      throw new AssertionError(
+          "%d clients wrote %s at the same time with the same expected version. Expected one Committed, but the store returned %d"
+              .formatted(sent.size(), KEY, winners.size()));
+    }
+    reader.catchUp(KEY, version);
+    reader.requireRead(KEY, "round " + round + " by " + winners.get(0));
+    return version;
+  }
+
+  @Rule(value = "WRITE-8", alone = true)
+  final void aThousandConcurrentWritesAreAllStored(TckCluster cluster) {
+    Limit timeout = cluster.inTime();
+    Client a = cluster.client("a", cluster.namespace(), timeout.granted());
+    for (int i = 0; i < MANY; i += EXISTING_EVERY) {
+      a.commitWhenPossible(key(i), 0, "existing");
+    }
+    List<CompletionStage<WriteOutcome>> sent = new ArrayList<>();
+    for (int i = 0; i < MANY; i++) {
+      sent.add(a.sendWrite(key(i), 0, "value " + i));
+    }
+
+    for (int i = 0; i < MANY; i++) {
+      WriteOutcome outcome = cluster.result(timeout, "the write to " + key(i), sent.get(i));
+      boolean exists = i % EXISTING_EVERY == 0; // Its conflict must not affect the other writes.
+      if (outcome instanceof WriteOutcome.Unknown && !exists) {
+        a.commitWhenPossible(key(i), 0, "value " + i);
+      } else if (outcome instanceof WriteOutcome.Committed == exists) {
+        throw new AssertionError(
+            "Created %s with %d other records. Expected %s, but the store returned %s"
+                .formatted(
+                    key(i),
+                    MANY - 1,
+                    exists ? "Conflict, because it exists" : "Committed",
+                    CallLog.describe(outcome)));
+      }
+      a.requireStored(key(i), exists ? "existing" : "value " + i);
+    }
+  }
+
+  private static RecordKey key(int number) {
+    return new RecordKey("tck", "many-" + number);
+  }
+
+  @Rule(value = "WRITE-9", claims = Capability.SURVIVES_FULL_RESTART, late = true)
+  final void aRecordOutlivesItsWriter(TckCluster cluster) {
+    requireUnchanged(cluster, LongFaults.OF_CLOSED_WRITER);
+  }
+
+  @Rule(
+      value = "WRITE-10",
+      needs = Fault.CUT_OFF_CLIENT,
+      claims = Capability.SURVIVES_FULL_RESTART,
+      late = true)
+  final void aRecordOutlivesAWriterThatCrashed(TckCluster cluster) {
+    requireUnchanged(cluster, LongFaults.OF_CRASHED_WRITER);
+  }
+
+  private static void requireVersion(long expected, Optional<StoredRecord> found, String source) {
+    if (found.map(StoredRecord::version).orElse(0L) != expected) {
+      throw new AssertionError(
+          "%s: expected version %d, but found %s"
+              .formatted(source, expected, CallLog.describe(found)));
+    }
+  }
+
+  private static void requireUnchanged(TckCluster cluster, RecordKey key) {
+    LongFaults faults = cluster.longFaults();
+    faults.requireUnchanged(key, cluster.client("b", faults.namespace(), cluster.lease()));
+  }
+}

@@ -1,0 +1,234 @@
+package io.primacy.election.tck.internal.servers;
+
+import io.primacy.election.tck.BackendHarness;
+import io.primacy.election.tck.Fault;
+import io.primacy.election.tck.Outage;
+import io.primacy.election.tck.ServerFaults;
+import io.primacy.election.tck.wire.NodeNetwork;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * Injects faults into the servers of a store, and into each node's connections to them. Processes
+ * and containers share this class, so a certificate means the same for both.
+ *
+ * @param <S> a server as the vendor's harness sees it
+ */
+public final class ServerGroup<S> {
+
+  public static final Duration LEASE = Duration.ofSeconds(3);
+  public static final Duration EVENTUALLY = Duration.ofSeconds(20);
+  public static final int RULES_AT_ONCE = 8;
+
+  private static final Duration START_LIMIT = Duration.ofSeconds(60);
+  private static final long POLL_MILLIS = 20;
+
+  /** The vendor's check of whether a server can serve clients. */
+  public interface Readiness<S> {
+    boolean isReady(S server) throws Exception;
+  }
+
+  private final BackendHarness harness;
+  private final Class<?> baseClass;
+  private final List<S> servers;
+  private final Function<S, ManagedServer> managed;
+  private final Readiness<S> readiness;
+  private final Map<String, NodeNetwork> networks = new ConcurrentHashMap<>();
+  private final Set<S> frozen = ConcurrentHashMap.newKeySet();
+
+  /**
+   * @param baseClass the class of the kit that the vendor's harness extends
+   */
+  public ServerGroup(
+      BackendHarness harness,
+      Class<?> baseClass,
+      List<S> servers,
+      Function<S, ManagedServer> managed,
+      Readiness<S> readiness) {
+    this.harness = harness;
+    this.baseClass = baseClass;
+    this.servers = servers;
+    this.managed = managed;
+    this.readiness = readiness;
+  }
+
+  /** The faults of this class, and those that the vendor has implemented. The set is mutable. */
+  public Set<Fault> faults() {
+    Set<Fault> faults = EnumSet.copyOf(NodeNetwork.FAULTS);
+    faults.addAll(
+        List.of(
+            Fault.DELETE_RECORD,
+            Fault.RESTART_SERVICE,
+            Fault.CUT_OFF_CLIENT,
+            Fault.CUT_OFF_FOR_LONG,
+            Fault.COUNT_REQUESTS));
+    if (servers.size() > 2) {
+      faults.addAll(
+          List.of(Fault.STOP_ONE_SERVER, Fault.FREEZE_ONE_SERVER, Fault.POWER_OFF_ONE_SERVER));
+    }
+    if (isOverridden("fillDisks")) {
+      faults.add(Fault.FILL_DISKS);
+    }
+    if (isOverridden("compactLog")) {
+      faults.add(Fault.COMPACT_LOG);
+    }
+    if (isOverridden("refuseWrites", String.class)) {
+      faults.add(Fault.REFUSE_WRITES);
+    }
+    return faults;
+  }
+
+  private boolean isOverridden(String method, Class<?>... parameters) {
+    try {
+      Class<?> declaring = harness.getClass().getMethod(method, parameters).getDeclaringClass();
+      return !declaring.isAssignableFrom(baseClass);
+    } catch (NoSuchMethodException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  /** Describes the servers for the report. */
+  public Map<String, String> about(Callable<String> version) {
+    try {
+      String number = servers.size() == 1 ? "" : ", " + servers.size() + " servers";
+      return Map.of("server", version.call() + number);
+    } catch (Exception e) {
+      throw new IllegalStateException("The version of the servers is unknown", e);
+    }
+  }
+
+  public NodeNetwork network(String node) {
+    return networks.computeIfAbsent(
+        node,
+        name ->
+            NodeNetwork.toAddresses(
+                all().stream().map(ManagedServer::address).toList(), harness.lease()));
+  }
+
+  /** Starts every server that is not running, including those that died from a fault. */
+  public void startAll() throws Exception {
+    for (ManagedServer server : all()) {
+      if (!server.isRunning()) {
+        server.start();
+      }
+    }
+    awaitReady();
+  }
+
+  public void awaitReady() throws Exception {
+    long end = System.nanoTime() + START_LIMIT.toNanos();
+    for (S server : servers) {
+      while (!readiness.isReady(server)) {
+        // A server that stays unready may be waiting for another one, which has exited.
+        boolean isLate = System.nanoTime() - end > 0;
+        for (ManagedServer each : isLate ? all() : List.of(managed.apply(server))) {
+          if (!each.isRunning()) {
+            throw new IllegalStateException(each.log().explain("exited"));
+          }
+        }
+        if (isLate) {
+          String problem =
+              "is not ready after %d s: check that it listens on %s"
+                  .formatted(START_LIMIT.toSeconds(), managed.apply(server).listenAddress());
+          throw new IllegalStateException(managed.apply(server).log().explain(problem));
+        }
+        TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+      }
+    }
+  }
+
+  public Outage killAll() {
+    all().forEach(ManagedServer::kill);
+    return this::startAll;
+  }
+
+  public Outage kill(S server) {
+    managed.apply(server).kill();
+    return this::startAll;
+  }
+
+  public Outage powerOff(S server) throws Exception {
+    Outage loss = managed.apply(server).powerOff();
+    return () -> {
+      loss.end();
+      startAll();
+    };
+  }
+
+  public Outage freeze(S server) throws IOException {
+    managed.apply(server).pause();
+    frozen.add(server);
+    return () -> {
+      managed.apply(server).resume();
+      frozen.remove(server);
+      if (frozen.isEmpty()) { // A server may need the others to become ready.
+        awaitReady();
+      }
+    };
+  }
+
+  /** Empty if the vendor freezes servers in another way, because ours may then have no effect. */
+  public List<ServerFaults> faultsOfEachServer(Callable<S> leader) {
+    return isOverridden("freezeOneServer")
+        ? List.of()
+        : servers.stream().map(server -> faultsOf(server, leader)).toList();
+  }
+
+  private ServerFaults faultsOf(S server, Callable<S> leader) {
+    return new ServerFaults() {
+      @Override
+      public Outage freeze() throws IOException {
+        return ServerGroup.this.freeze(server);
+      }
+
+      @Override
+      public Outage refuse(String node) {
+        return network(node).refuse(servers.indexOf(server));
+      }
+
+      @Override
+      public long connectionAttempts(String node) {
+        return network(node).connectionAttempts(servers.indexOf(server));
+      }
+
+      @Override
+      public boolean isLeader() throws Exception {
+        return server.equals(leader.call());
+      }
+    };
+  }
+
+  /** Closes the proxies and removes the servers. One failure does not leave the others running. */
+  public void close() throws Exception {
+    List<AutoCloseable> parts = new ArrayList<>(networks.values());
+    all().forEach(server -> parts.add(server::remove));
+    Exception first = null;
+    for (AutoCloseable part : parts) {
+      try {
+        part.close();
+      } catch (Exception e) {
+        if (first == null) {
+          first = e;
+        } else {
+          first.addSuppressed(e);
+        }
+      }
+    }
+    if (first != null) {
+      throw first;
+    }
+  }
+
+  private List<ManagedServer> all() {
+    return servers.stream().map(managed).toList();
+  }
+}

@@ -1,0 +1,73 @@
+package io.primacy.election.tck.internal.timing;
+
+import io.primacy.election.tck.BackendHarness;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * What the kit granted a rule beyond the lease and the limits of the harness, and beyond one
+ * attempt. A rule that passed with it proves less, so the report states it.
+ *
+ * @param leaseFactor the longest lease, divided by the harness's lease
+ * @param limitFactor the same for {@link BackendHarness#eventually} and {@link
+ *     BackendHarness#quietly}
+ * @param repetitions the reason for each attempt after the first
+ */
+public record Leniency(double leaseFactor, double limitFactor, List<String> repetitions) {
+
+  public static final Leniency NONE = new Leniency(1, 1, List.of());
+
+  public static Leniency ofLease(Duration usual, Duration used) {
+    return new Leniency(factor(usual, used), 1, List.of());
+  }
+
+  public static Leniency ofLimit(Duration usual, Duration used) {
+    return new Leniency(1, factor(usual, used), List.of());
+  }
+
+  public static Leniency ofRepetition(String reason) {
+    return new Leniency(1, 1, List.of(reason));
+  }
+
+  /* Rounded up, so that a small stretch is not reported as none. */
+  private static double factor(Duration usual, Duration used) {
+    return used.compareTo(usual) <= 0
+        ? 1
+        : BigDecimal.valueOf(used.toNanos())
+            .divide(BigDecimal.valueOf(usual.toNanos()), 1, RoundingMode.UP)
+            .doubleValue();
+  }
+
+  /** Combines two leniencies: takes the larger factors, and the repetitions of both. */
+  public Leniency and(Leniency other) {
+    return new Leniency(
+        Math.max(leaseFactor, other.leaseFactor),
+        Math.max(limitFactor, other.limitFactor),
+        Stream.concat(repetitions.stream(), other.repetitions.stream()).toList());
+  }
+
+  public boolean isStretched() {
+    return leaseFactor > 1 || limitFactor > 1;
+  }
+
+  public boolean isRepeated() {
+    return !repetitions.isEmpty();
+  }
+
+  /** One sentence for each thing that was granted. */
+  public List<String> sentences() {
+    List<String> sentences = new ArrayList<>();
+    if (leaseFactor > 1) {
+      sentences.add("Lease stretched by a factor of " + leaseFactor + ".");
+    }
+    if (limitFactor > 1) {
+      sentences.add("Time limits stretched by a factor of " + limitFactor + ".");
+    }
+    repetitions.forEach(reason -> sentences.add("Repeated because " + reason + "."));
+    return sentences;
+  }
+}

@@ -1,0 +1,147 @@
+package io.primacy.election.tck.internal.timing;
+
+import io.primacy.election.spi.Environment;
+import io.primacy.election.spi.EventLoop;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Measures how slowly threads run on this machine: periodically does a short piece of work, and
+ * compares its elapsed time with its CPU time.
+ */
+public final class SlowdownMeter implements LoadMeter {
+
+  private static final long PAUSE = Duration.ofMillis(200).toNanos();
+
+  /*
+   * Longer than a scheduler time slice, so that other runnable threads get to preempt the work.
+   */
+  private static final long WORK = Duration.ofMillis(5).toNanos();
+
+  /*
+   * If the work takes longer than this, the whole process was paused.
+   */
+  private static final long LONGEST_WORK = 50 * WORK;
+
+  /*
+   * Enough to cover the longest rule.
+   */
+  private static final int MAX_SAMPLES = 2_000;
+
+  /*
+   * The slowdown that is reported for a paused process.
+   */
+  private static final long MAX_SLOWDOWN = 100;
+
+  private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+
+  private final EventLoop loop = Environment.system().newLoop("tck-load");
+  private final List<Sample> samples = new ArrayList<>(); // Guarded by this.
+
+  /**
+   * A pause, and the work after it. All times are in nanoseconds.
+   *
+   * @param end when the work ended
+   * @param late how much longer than planned the pause was
+   * @param taken how long the work took
+   * @param worked its CPU time
+   */
+  record Sample(long end, long late, long taken, long worked) {
+
+    private long shared() {
+      return Math.min(taken, LONGEST_WORK);
+    }
+
+    private long stoodStill() {
+      return late + taken - shared();
+    }
+  }
+
+  private SlowdownMeter() {}
+
+  public static SlowdownMeter start() {
+    SlowdownMeter meter = new SlowdownMeter();
+    if (THREADS.isCurrentThreadCpuTimeSupported()) {
+      meter.pause();
+    }
+    return meter;
+  }
+
+  private void pause() {
+    long planned = System.nanoTime() + PAUSE;
+    loop.schedule(Duration.ofNanos(PAUSE), () -> measure(planned));
+  }
+
+  private void measure(long planned) {
+    long start = System.nanoTime();
+    long before = THREADS.getCurrentThreadCpuTime();
+    long worked = 0;
+    while (worked < WORK) {
+      worked = THREADS.getCurrentThreadCpuTime() - before;
+    }
+    long end = System.nanoTime();
+    add(new Sample(end, Math.max(0, start - planned), end - start, worked));
+    pause();
+  }
+
+  private synchronized void add(Sample sample) {
+    samples.add(sample);
+    if (samples.size() > MAX_SAMPLES) {
+      samples.remove(0);
+    }
+  }
+
+  @Override
+  public MachineLoad highest(Duration last, Duration part) {
+    List<Sample> all;
+    synchronized (this) {
+      all = List.copyOf(samples);
+    }
+    return MachineLoad.now(highest(all, System.nanoTime(), last.toNanos(), part.toNanos()));
+  }
+
+  /**
+   * How many times slower a thread ran than on a free processor, averaged over the worst window of
+   * length {@code part} within the period {@code last}.
+   *
+   * @return 0 if nothing has been measured
+   */
+  static double highest(List<Sample> samples, long now, long last, long part) {
+    double highest = slowdown(samples, now, part);
+    for (int i = 0; i < samples.size(); i++) {
+      long end = samples.get(i).end();
+      if (now - end <= last - part) {
+        highest = Math.max(highest, slowdown(samples.subList(0, i + 1), end, part));
+      }
+    }
+    return highest;
+  }
+
+  private static double slowdown(List<Sample> samples, long end, long period) {
+    if (samples.isEmpty()) {
+      return 0;
+    }
+    long shared = 1;
+    long worked = 1;
+    // The next sample may be overdue, which also counts as a stall.
+    long stoodStill =
+        Math.max(0, end - samples.get(samples.size() - 1).end() - PAUSE - LONGEST_WORK);
+    for (Sample sample : samples) {
+      if (end - sample.end() < period) {
+        shared += sample.shared();
+        worked += sample.worked();
+        stoodStill += sample.stoodStill();
+      }
+    }
+    long ran = Math.max(period - stoodStill, period / MAX_SLOWDOWN);
+    return Math.min(MAX_SLOWDOWN, (double) period / ran * shared / worked);
+  }
+
+  @Override
+  public void close() {
+    loop.close();
+  }
+}
