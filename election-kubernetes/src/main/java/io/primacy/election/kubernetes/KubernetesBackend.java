@@ -1,5 +1,14 @@
 package io.primacy.election.kubernetes;
 
+import io.primacy.election.kubernetes.internal.client.ApiServer;
+import io.primacy.election.kubernetes.internal.config.Access;
+import io.primacy.election.kubernetes.internal.config.KubernetesSettings;
+import io.primacy.election.kubernetes.internal.endpoint.LeaderEndpoint;
+import io.primacy.election.kubernetes.internal.leases.ChangeWatch;
+import io.primacy.election.kubernetes.internal.leases.KubernetesRecovery;
+import io.primacy.election.kubernetes.internal.leases.LeaseListing;
+import io.primacy.election.kubernetes.internal.leases.LeaseObject;
+import io.primacy.election.kubernetes.internal.leases.LeaseRecords;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.Calls;
 import io.primacy.election.spi.ElectionBackend;

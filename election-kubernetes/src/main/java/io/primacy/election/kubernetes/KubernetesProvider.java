@@ -1,5 +1,7 @@
 package io.primacy.election.kubernetes;
 
+import io.primacy.election.kubernetes.internal.config.Access;
+import io.primacy.election.kubernetes.internal.config.KubernetesSettings;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.Capability;
 import io.primacy.election.spi.ElectionBackend;

@@ -12,6 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.primacy.election.kubernetes.internal.Json;
+import io.primacy.election.kubernetes.internal.leases.LeaseObject;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
@@ -104,7 +106,7 @@ final class FailuresTest {
     Queue<Long> hints = new ConcurrentLinkedQueue<>();
     long version = commit(store, 0, "one");
     String lease = server.shell("kubectl get lease -o json " + Stores.NAME);
-    long raw = LeaseObject.resourceVersion(LeaseObject.JSON.readTree(lease));
+    long raw = LeaseObject.resourceVersion(Json.MAPPER.readTree(lease));
     Registration watch = store.watch(LEDGER, hints::add);
     try (watch) {
       Stores.await("hint").until(() -> !hints.isEmpty());

@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.primacy.election.kubernetes.internal.Json;
+import io.primacy.election.kubernetes.internal.leases.LeaseObject;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -29,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Imitates the answers of an API server for Lease objects, so that tests need no Kubernetes. What
  * it does was measured with a real one; {@link KubernetesTckTest} checks the store on that.
  */
-final class FakeKubernetes implements AutoCloseable {
+public final class FakeKubernetes implements AutoCloseable {
 
   private static final String LEASES = "/apis/coordination.k8s.io/v1/namespaces/shop/leases";
 
@@ -49,14 +51,14 @@ final class FakeKubernetes implements AutoCloseable {
   final Queue<String> requests = new ConcurrentLinkedQueue<>();
   final Queue<String> tokens = new ConcurrentLinkedQueue<>();
 
-  FakeKubernetes() throws IOException {
+  public FakeKubernetes() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.setExecutor(threads);
     server.createContext("/", this::handle);
     server.start();
   }
 
-  String address() {
+  public String address() {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 
@@ -83,7 +85,7 @@ final class FakeKubernetes implements AutoCloseable {
   }
 
   /** Restores the state at a version. Later versions are used again. */
-  synchronized void restore(Map<String, ObjectNode> backup, int version) {
+  public synchronized void restore(Map<String, ObjectNode> backup, int version) {
     objects.clear();
     backup.forEach((name, object) -> objects.put(name, object.deepCopy()));
     events.subList(version, events.size()).clear();
@@ -91,7 +93,7 @@ final class FakeKubernetes implements AutoCloseable {
   }
 
   /** Adds objects of another server with their versions. Later changes get higher ones. */
-  synchronized void load(List<ObjectNode> stored) {
+  public synchronized void load(List<ObjectNode> stored) {
     for (ObjectNode object : stored) {
       objects.put(LeaseObject.name(object), object.deepCopy());
       while (events.size() < LeaseObject.resourceVersion(object)) {
@@ -101,52 +103,52 @@ final class FakeKubernetes implements AutoCloseable {
     compact();
   }
 
-  synchronized Map<String, ObjectNode> backup() {
+  public synchronized Map<String, ObjectNode> backup() {
     Map<String, ObjectNode> copy = new TreeMap<>();
     objects.forEach((name, object) -> copy.put(name, object.deepCopy()));
     return copy;
   }
 
-  synchronized int version() {
+  public synchronized int version() {
     return events.size();
   }
 
   /** The clock of the server, which began an hour ago and moves only here. */
-  synchronized Instant pass(Duration time) {
+  public synchronized Instant pass(Duration time) {
     now = now.plus(time);
     return now;
   }
 
   /** Other objects of the cluster use up so many versions. */
-  synchronized void skip(int versions) {
+  public synchronized void skip(int versions) {
     events.addAll(Collections.nCopies(versions, ""));
     compact();
   }
 
   /** Lists come from a cache that is so many versions behind. */
-  synchronized void lagLists(int versions) {
+  public synchronized void lagLists(int versions) {
     listLag = versions;
   }
 
   /** Creates an object as a backup tool does: the server sets its version and its time. */
-  synchronized void create(ObjectNode object) {
+  public synchronized void create(ObjectNode object) {
     object.withObject("/metadata").put("creationTimestamp", now.toString());
     object.withObject("/metadata").put("uid", UUID.randomUUID().toString());
     objects.put(LeaseObject.name(object), object);
     changed("ADDED", object);
   }
 
-  synchronized void deleteAll() {
+  public synchronized void deleteAll() {
     List.copyOf(objects.keySet()).forEach(this::delete);
   }
 
   /** Deletes an object as {@code kubectl delete lease} does. */
-  synchronized void delete(String name) {
+  public synchronized void delete(String name) {
     changed("DELETED", objects.remove(name));
   }
 
   /** Sets an annotation as {@code kubectl annotate lease} does. */
-  synchronized void annotate(String name, String annotation, String value) {
+  public synchronized void annotate(String name, String annotation, String value) {
     ObjectNode object = objects.get(name);
     object.withObject("/metadata/annotations").put(annotation, value);
     changed("MODIFIED", object);
@@ -163,7 +165,7 @@ final class FakeKubernetes implements AutoCloseable {
   }
 
   private static String status(int code, String reason, String message) {
-    ObjectNode status = LeaseObject.JSON.createObjectNode().put("kind", "Status");
+    ObjectNode status = Json.MAPPER.createObjectNode().put("kind", "Status");
     status.put("message", message).put("reason", reason).put("code", code);
     status.putObject("details").put("name", "x");
     return status.toString();
@@ -216,13 +218,13 @@ final class FakeKubernetes implements AutoCloseable {
     if (!path.startsWith(LEASES)) {
       return new Answered(404, status(404, "NotFound", "namespaces not found"));
     }
-    JsonNode sent = body.length == 0 ? null : LeaseObject.JSON.readTree(body);
+    JsonNode sent = body.length == 0 ? null : Json.MAPPER.readTree(body);
     String name =
         method.equals("POST")
             ? sent.path("metadata").path("name").asText()
             : path.substring(LEASES.length()).replace("/", "");
     if (name.isEmpty()) {
-      ObjectNode list = LeaseObject.JSON.createObjectNode();
+      ObjectNode list = Json.MAPPER.createObjectNode();
       list.putObject("metadata").put("resourceVersion", "" + Math.max(1, events.size() - listLag));
       objects.values().stream()
           .filter(each -> each.at("/metadata/labels").has(LeaseObject.NAMESPACE))
@@ -245,7 +247,7 @@ final class FakeKubernetes implements AutoCloseable {
       if (!expected.equals(object.path("metadata").path("resourceVersion").asText())) {
         return new Answered(409, status(409, "Conflict", "the object has been modified"));
       }
-      LeaseObject.JSON.readerForUpdating(object).readValue(body);
+      Json.MAPPER.readerForUpdating(object).readValue(body);
       changed("MODIFIED", object);
     }
     return new Answered(200, object.toString());
@@ -282,7 +284,7 @@ final class FakeKubernetes implements AutoCloseable {
       return null;
     }
     return from < compacted
-        ? event("ERROR", LeaseObject.JSON.createObjectNode().put("code", 410))
+        ? event("ERROR", Json.MAPPER.createObjectNode().put("code", 410))
         : events.get(position);
   }
 

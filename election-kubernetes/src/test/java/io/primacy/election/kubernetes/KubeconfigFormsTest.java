@@ -7,6 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.primacy.election.kubernetes.internal.Json;
+import io.primacy.election.kubernetes.internal.client.ForwardProxy;
+import io.primacy.election.kubernetes.internal.config.Access;
+import io.primacy.election.kubernetes.internal.config.KubeYaml;
+import io.primacy.election.kubernetes.internal.config.KubernetesTls;
+import io.primacy.election.kubernetes.internal.config.Route;
+import io.primacy.election.kubernetes.internal.leases.LeaseObject;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.kubernetes.KubernetesProcesses;
@@ -324,12 +331,12 @@ final class KubeconfigFormsTest {
                 "ca.crt, tls-server-name: api.example, extensions: [{name:"
                     + " client.authentication.k8s.io/exec, extension: {audience: a, number: 1}}]"));
     assertEquals("shop", kubectl());
-    JsonNode expected = LeaseObject.JSON.readTree(content("info.json"));
+    JsonNode expected = Json.MAPPER.readTree(content("info.json"));
     Files.delete(directory.resolve("info.json"));
 
     assertEquals("shop", primacy());
 
-    assertEquals(expected, LeaseObject.JSON.readTree(content("info.json")));
+    assertEquals(expected, Json.MAPPER.readTree(content("info.json")));
     assertNotEquals(0, expected.at("/spec/cluster/config").size());
   }
 

@@ -1,5 +1,6 @@
 package io.primacy.election.kubernetes;
 
+import io.primacy.election.kubernetes.internal.leases.LeaseObject;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.tck.Outage;
 import io.primacy.election.tck.ServersHarness;

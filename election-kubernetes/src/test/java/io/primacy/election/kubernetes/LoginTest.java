@@ -11,6 +11,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.primacy.election.kubernetes.internal.Json;
+import io.primacy.election.kubernetes.internal.config.Access;
+import io.primacy.election.kubernetes.internal.config.ExecPlugin;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.ElectionBackend;
 import java.io.IOException;
@@ -134,7 +137,7 @@ final class LoginTest {
 
   @Test
   void aProgramThatHangsIsKilledAtItsTimeLimit() {
-    ObjectNode entry = LeaseObject.JSON.createObjectNode().put("command", "sleep");
+    ObjectNode entry = Json.MAPPER.createObjectNode().put("command", "sleep");
     entry.putArray("args").add("601");
     ExecPlugin plugin =
         new ExecPlugin(

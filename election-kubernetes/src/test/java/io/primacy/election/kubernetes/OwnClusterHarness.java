@@ -2,6 +2,10 @@ package io.primacy.election.kubernetes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.primacy.election.kubernetes.internal.client.Answer;
+import io.primacy.election.kubernetes.internal.client.ApiServer;
+import io.primacy.election.kubernetes.internal.config.Access;
+import io.primacy.election.kubernetes.internal.leases.LeaseObject;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.Capability;

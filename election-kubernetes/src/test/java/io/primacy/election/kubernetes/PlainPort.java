@@ -1,5 +1,6 @@
 package io.primacy.election.kubernetes;
 
+import io.primacy.election.kubernetes.internal.config.KubernetesTls;
 import io.primacy.kubernetes.KubernetesServer;
 import io.primacy.testing.JavaCommand;
 import java.io.IOException;

@@ -2,6 +2,7 @@ package io.primacy.election.kubernetes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.primacy.election.kubernetes.internal.leases.LeaseObject;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
@@ -24,22 +25,22 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.core.ConditionFactory;
 
 /** Opens stores, and waits for the results of their calls. */
-final class Stores {
+public final class Stores {
 
   /** For calls that are answered, also on a busy machine. */
-  static final Duration PATIENCE = Duration.ofMinutes(1);
+  public static final Duration PATIENCE = Duration.ofMinutes(1);
 
-  static final RecordKey LEDGER = new RecordKey("elections", "ledger");
-  static final String NAME = LeaseObject.name("default/elections/ledger");
+  public static final RecordKey LEDGER = new RecordKey("elections", "ledger");
+  public static final String NAME = LeaseObject.name("default/elections/ledger");
 
   private Stores() {}
 
-  static ElectionBackend open(Path kubeconfig, Duration callTimeout) {
+  public static ElectionBackend open(Path kubeconfig, Duration callTimeout) {
     return new KubernetesProvider()
         .open(context(Map.of("kubeconfig", kubeconfig.toString()), callTimeout));
   }
 
-  static BackendContext context(Map<String, String> raw, Duration callTimeout) {
+  public static BackendContext context(Map<String, String> raw, Duration callTimeout) {
     List<String> problems = new ArrayList<>();
     Settings settings =
         Settings.check("election.kubernetes.", new KubernetesProvider().settings(), raw, problems);
@@ -51,7 +52,7 @@ final class Stores {
   }
 
   /** Writes a kubeconfig that names a server and a file with the token. */
-  static Path kubeconfig(Path directory, String server) throws IOException {
+  public static Path kubeconfig(Path directory, String server) throws IOException {
     Files.writeString(directory.resolve("token"), "first");
     return Files.writeString(
         directory.resolve("config"),
@@ -64,11 +65,11 @@ final class Stores {
             .formatted(server));
   }
 
-  static Optional<StoredRecord> read(ElectionBackend store) {
+  public static Optional<StoredRecord> read(ElectionBackend store) {
     return store.read(LEDGER).toCompletableFuture().orTimeout(2, TimeUnit.MINUTES).join();
   }
 
-  static WriteOutcome write(ElectionBackend store, long expectedVersion, String value) {
+  public static WriteOutcome write(ElectionBackend store, long expectedVersion, String value) {
     return store
         .write(LEDGER, expectedVersion, value.getBytes(UTF_8))
         .toCompletableFuture()
@@ -76,7 +77,7 @@ final class Stores {
         .join();
   }
 
-  static long commit(ElectionBackend store, long expectedVersion, String value) {
+  public static long commit(ElectionBackend store, long expectedVersion, String value) {
     WriteOutcome outcome = write(store, expectedVersion, value);
     if (outcome instanceof WriteOutcome.Committed committed) {
       return committed.version();
@@ -84,19 +85,19 @@ final class Stores {
     throw new AssertionError(outcome.toString());
   }
 
-  static Inspection inspect(ElectionBackend store) {
+  public static Inspection inspect(ElectionBackend store) {
     return join(store.recovery().orElseThrow().inspect());
   }
 
-  static <T> T join(CompletionStage<T> call) {
+  public static <T> T join(CompletionStage<T> call) {
     return call.toCompletableFuture().orTimeout(2, TimeUnit.MINUTES).join();
   }
 
-  static String text(Optional<StoredRecord> record) {
+  public static String text(Optional<StoredRecord> record) {
     return record.map(found -> new String(found.value(), UTF_8)).orElse("none");
   }
 
-  static ConditionFactory await(String expected) {
+  public static ConditionFactory await(String expected) {
     return Await.await(expected).atMost(PATIENCE);
   }
 }

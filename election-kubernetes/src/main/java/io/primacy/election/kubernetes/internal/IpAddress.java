@@ -1,0 +1,39 @@
+package io.primacy.election.kubernetes.internal;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.Optional;
+
+/** Parses IP addresses without a DNS lookup. */
+public final class IpAddress {
+
+  private static final String BYTE = "(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
+
+  private IpAddress() {}
+
+  public static boolean isLiteral(String text) {
+    return !text.startsWith("[") && parse(text).isPresent();
+  }
+
+  /** Whether the host of a URL is on the loopback interface. */
+  public static boolean isThisMachine(String host) {
+    return host.equalsIgnoreCase("localhost")
+        || host.matches("127[.][.0-9]+")
+        || parse(host).filter(InetAddress::isLoopbackAddress).isPresent();
+  }
+
+  /** The address, with or without the brackets of a URL; empty for a host name. */
+  public static Optional<InetAddress> parse(String text) {
+    String plain = text.replaceFirst("^\\[(.*)]$", "$1");
+    try {
+      if (plain.matches(BYTE + "(\\." + BYTE + "){3}")) {
+        return Optional.of(InetAddress.getByName(plain));
+      }
+      return plain.matches("[0-9a-fA-F]*:[0-9a-fA-F:.]+")
+          ? Optional.of(InetAddress.getByName("[" + plain + "]"))
+          : Optional.empty();
+    } catch (UnknownHostException e) {
+      return Optional.empty();
+    }
+  }
+}

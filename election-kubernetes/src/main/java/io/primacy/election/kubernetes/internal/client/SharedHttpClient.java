@@ -1,0 +1,102 @@
+package io.primacy.election.kubernetes.internal.client;
+
+import io.primacy.election.kubernetes.internal.KubernetesThreads;
+import io.primacy.election.kubernetes.internal.config.KubernetesTls;
+import io.primacy.election.spi.BackendException;
+import java.io.IOException;
+import java.lang.ref.WeakReference;
+import java.net.InetSocketAddress;
+import java.net.ProxySelector;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * An HTTP client shared by all stores in this process that use the same certificates and proxy.
+ * Java 17 cannot close an HTTP client; its thread exits only after the client is garbage collected.
+ * Reusing a client avoids leaving threads behind.
+ */
+final class SharedHttpClient {
+
+  private static final List<WeakReference<SharedHttpClient>> SHARED =
+      new ArrayList<>(); // Guarded by itself.
+
+  private final KubernetesTls tls;
+  private final Optional<InetSocketAddress> proxy;
+  private final HttpClient client;
+  private volatile boolean hasWorked;
+  private volatile boolean hasFailed;
+
+  private SharedHttpClient(URI server, KubernetesTls tls, Optional<InetSocketAddress> proxy) {
+    this.tls = tls;
+    this.proxy = proxy;
+    try {
+      HttpClient.Builder builder =
+          HttpClient.newBuilder()
+              // With HTTP/2, the JDK would keep sending requests on a dead connection.
+              .version(HttpClient.Version.HTTP_1_1)
+              .sslContext(tls.context())
+              .executor(KubernetesThreads.SHARED);
+      proxy.map(ProxySelector::of).ifPresent(builder::proxy);
+      this.client = builder.build();
+    } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+      throw new BackendException(
+          "The certificates for Kubernetes at "
+              + server
+              + " cannot be used: "
+              + e.getMessage()
+              + ". Correct the kubeconfig.",
+          e);
+    }
+  }
+
+  /**
+   * Returns the current client for these certificates, creating it if necessary.
+   *
+   * @param server only for messages
+   * @param proxy empty for the JVM's default proxy, which is usually none
+   * @throws BackendException if the certificates cannot be used
+   */
+  static SharedHttpClient with(URI server, KubernetesTls tls, Optional<InetSocketAddress> proxy) {
+    synchronized (SHARED) {
+      for (Iterator<WeakReference<SharedHttpClient>> all = SHARED.iterator(); all.hasNext(); ) {
+        SharedHttpClient one = all.next().get();
+        if (one == null || one.hasFailed) {
+          all.remove();
+        } else if (one.isFor(tls, proxy)) {
+          return one;
+        }
+      }
+      SharedHttpClient created = new SharedHttpClient(server, tls, proxy);
+      SHARED.add(new WeakReference<>(created));
+      return created;
+    }
+  }
+
+  boolean isFor(KubernetesTls otherTls, Optional<InetSocketAddress> otherProxy) {
+    return tls.equals(otherTls) && proxy.equals(otherProxy);
+  }
+
+  HttpClient client() {
+    return client;
+  }
+
+  void worked() {
+    hasWorked = true;
+  }
+
+  /**
+   * Retires this client after a failed request, because its other pooled connections may be dead
+   * too, and each would fail one more request. A client that has never succeeded has no pooled
+   * connections, so it is kept.
+   */
+  void failed() {
+    if (hasWorked) {
+      hasFailed = true;
+    }
+  }
+}

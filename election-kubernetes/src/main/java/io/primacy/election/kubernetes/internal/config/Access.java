@@ -1,0 +1,210 @@
+package io.primacy.election.kubernetes.internal.config;
+
+import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.Settings;
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The API server's address and this process's credentials.
+ *
+ * <p>Where the rules of {@code kubectl} differ from those of earlier releases, the earlier rules
+ * win. Otherwise an updated node could use a different cluster or namespace from its peers, and
+ * both would lead.
+ *
+ * @param routes the routes to the server, in order of preference
+ * @param namespace the Kubernetes namespace that contains the objects
+ * @param headers added to each request
+ * @param warnings about parts of the configuration that may not do what the user meant
+ */
+public record Access(
+    List<Route> routes,
+    String namespace,
+    KubernetesTls tls,
+    Credentials credentials,
+    List<Map.Entry<String, String>> headers,
+    List<String> warnings) {
+
+  /** Where Kubernetes mounts the service account's files in each container. */
+  public static final Path SERVICE_ACCOUNT =
+      Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
+
+  private static final String HOST = "KUBERNETES_SERVICE_HOST";
+
+  /** The server's address, without a trailing slash. */
+  public URI server() {
+    return routes.get(0).server();
+  }
+
+  public Access with(List<Route> otherRoutes, Credentials otherCredentials) {
+    return new Access(otherRoutes, namespace, tls, otherCredentials, headers, warnings);
+  }
+
+  /**
+   * Finds the API server. Tries the setting, the KUBECONFIG variable, the pod's service account and
+   * ~/.kube/config, in that order.
+   *
+   * @param variables the environment variables
+   * @param account the directory that contains the pod's token
+   * @throws BackendException if none is found, or a file cannot be used
+   */
+  public static Access find(
+      Settings settings, Function<String, @Nullable String> variables, Path account) {
+    return new Finder(settings, variables, account).find();
+  }
+
+  /** Omits secrets. */
+  @Override
+  public String toString() {
+    return routes + ", namespace " + namespace;
+  }
+
+  private record Finder(
+      Settings settings, Function<String, @Nullable String> variables, Path account) {
+
+    Access find() {
+      Optional<String> configured = settings.find(KubernetesSettings.KUBECONFIG);
+      if (configured.isPresent()) {
+        return of(new Kubeconfig(files(configured.get())));
+      }
+      boolean isPod =
+          settings.find(KubernetesSettings.CONTEXT).isEmpty()
+              && Files.isReadable(account.resolve("token"));
+      Optional<String> listed = variable("KUBECONFIG");
+      if (listed.isPresent()) {
+        List<Path> files = files(listed.get());
+        if (isPod && variable(HOST).isPresent() && selectsNoContext(files)) {
+          return ofPod(
+              List.of(
+                  "KUBECONFIG ("
+                      + listed.get()
+                      + ") selects no context, so the service account of this pod is used, as"
+                      + " kubectl does. Correct the variable, or remove it."));
+        }
+        return of(new Kubeconfig(files));
+      }
+      Path file = Path.of(variable("HOME").orElse(""), ".kube", "config");
+      if (variable("HOME").isEmpty() && !Files.exists(file)) {
+        file = Path.of(System.getProperty("user.home"), ".kube", "config");
+      }
+      // Setting KUBERNETES_SERVICE_HOST to "" is the usual way to make kubectl ignore the pod.
+      if (isPod && !("".equals(variables.apply(HOST)) && Files.exists(file))) {
+        return ofPod(List.of());
+      }
+      if (!Files.exists(file)) {
+        throw new BackendException(
+            "No Kubernetes cluster was found: there is neither a service account in "
+                + account
+                + " nor the file "
+                + file
+                + ". Run this in a pod, or set election.kubernetes.kubeconfig.");
+      }
+      return of(new Kubeconfig(List.of(file)));
+    }
+
+    private Optional<String> variable(String name) {
+      return Optional.ofNullable(variables.apply(name)).filter(value -> !value.isBlank());
+    }
+
+    private static List<Path> files(String names) {
+      return Stream.of(names.split(File.pathSeparator, -1))
+          .filter(file -> !file.isBlank())
+          .map(Path::of)
+          .toList();
+    }
+
+    private static boolean selectsNoContext(List<Path> files) {
+      return files.stream().allMatch(Files::notExists)
+          || new Kubeconfig(files).currentContext().isEmpty();
+    }
+
+    private Access of(Kubeconfig files) {
+      KubeContext context = files.context(settings.find(KubernetesSettings.CONTEXT));
+      Optional<String> namespace = settings.find(KubernetesSettings.NAMESPACE);
+      return new Access(
+          withProxies(List.of(context.route())),
+          namespace.orElse(context.namespace()),
+          context.tls(),
+          context.credentials(),
+          context.headers(),
+          namespace.isPresent() ? List.of() : context.warnings());
+    }
+
+    private Access ofPod(List<String> warnings) {
+      // Some pods clear the environment before they start their program.
+      String host = variable(HOST).orElse("kubernetes.default.svc");
+      List<Route> routes =
+          Stream.concat(
+                  Stream.of(variable("KUBERNETES_SERVICE_PORT_HTTPS").orElse("443")),
+                  variable("KUBERNETES_SERVICE_PORT").stream())
+              .distinct()
+              .flatMap(port -> podRoute(host, port).stream())
+              .toList();
+      if (routes.isEmpty()) {
+        throw new BackendException(
+            HOST + " and KUBERNETES_SERVICE_PORT are not a host and a port. Correct them.");
+      }
+      return new Access(
+          withProxies(routes),
+          settings.find(KubernetesSettings.NAMESPACE).orElseGet(this::podNamespace),
+          new KubernetesTls(accountFile("ca.crt"), "", ""),
+          new TokenFile(account.resolve("token"), ""),
+          List.of(),
+          warnings);
+    }
+
+    private static Optional<Route> podRoute(String host, String port) {
+      try {
+        String name = host.contains(":") ? "[" + host + "]" : host;
+        return Optional.of(URI.create("https://" + name + ":" + port))
+            .filter(server -> server.getHost() != null && server.getPort() <= 0xffff)
+            .map(Route::to);
+      } catch (IllegalArgumentException e) {
+        return Optional.empty();
+      }
+    }
+
+    private String podNamespace() {
+      String mounted = accountFile("namespace");
+      return mounted.isEmpty() ? variable("POD_NAMESPACE").orElse("default") : mounted;
+    }
+
+    /*
+     * A missing file reads as empty, because a projected volume may contain only the token.
+     */
+    private String accountFile(String name) {
+      Path file = account.resolve(name);
+      try {
+        return Files.notExists(file) ? "" : Credentials.text(file);
+      } catch (IOException e) {
+        throw new BackendException(
+            "The service account of this pod cannot be read ("
+                + e
+                + "). Check the volumes that are mounted at "
+                + account
+                + ".",
+            e);
+      }
+    }
+
+    private List<Route> withProxies(List<Route> routes) {
+      List<Route> all = new ArrayList<>(routes);
+      for (Route route : routes) {
+        if (route.proxy().isEmpty()) {
+          ProxyVariables.proxyFor(route, variables).map(route::through).ifPresent(all::add);
+        }
+      }
+      return List.copyOf(all);
+    }
+  }
+}

@@ -1,0 +1,295 @@
+package io.primacy.election.kubernetes.internal.config;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.primacy.election.kubernetes.internal.Json;
+import io.primacy.election.kubernetes.internal.KubernetesThreads;
+import io.primacy.election.kubernetes.internal.SharedRun;
+import io.primacy.election.spi.Excerpt;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.ProcessBuilder.Redirect;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A kubeconfig exec plugin: a program that prints a token or a certificate, as many managed
+ * clusters require. It runs again when the credentials expire or are rejected.
+ */
+public final class ExecPlugin implements Credentials {
+
+  static final Duration LIMIT = Duration.ofSeconds(30);
+
+  private static final int MAX_OUTPUT = 1024 * 1024;
+
+  /*
+   * Backoff, so that a program that fails immediately is not started for every request.
+   */
+  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /**
+   * How the program is run.
+   *
+   * @param entry the user's {@code exec} entry
+   * @param directory the kubeconfig's directory
+   * @param cluster what {@code provideClusterInfo} tells the program
+   * @param isOptional whether the user also has a certificate, with which {@code kubectl} would not
+   *     run the program at all. Earlier releases did, and the server may accept only the program's
+   *     token
+   */
+  public record Program(
+      JsonNode entry, Path directory, JsonNode cluster, boolean isOptional, Duration limit) {}
+
+  private record Login(String token, String certificate, String key, Instant expiry) {
+
+    boolean isValid() {
+      return Instant.now().isBefore(expiry);
+    }
+  }
+
+  private record LoginOf(Program program, Login login) {}
+
+  private record Failure(IOException cause, long at) {}
+
+  /*
+   * A command opens several stores, one after the other. They share the process's last login,
+   * because the program can take seconds or ask for a one-time code.
+   */
+  private static final AtomicReference<@Nullable LoginOf> LATEST = new AtomicReference<>();
+
+  private final Program program;
+  private final SharedRun<Login> refresh = new SharedRun<>(this::refresh);
+  private volatile @Nullable Login login;
+  private volatile @Nullable Failure failure;
+  private volatile @Nullable Process running;
+  private volatile boolean closed;
+
+  public ExecPlugin(Program program) {
+    this.program = program;
+  }
+
+  @Override
+  public Optional<String> token() throws IOException {
+    return Optional.of(valid().token).filter(token -> !token.isEmpty());
+  }
+
+  @Override
+  public KubernetesTls tls(KubernetesTls configured) throws IOException {
+    Login last = login; // No expiry check: the request has just made one when it asked for the
+    // token.
+    Login present = last == null ? valid() : last;
+    return present.certificate.isEmpty() || program.isOptional
+        ? configured
+        : new KubernetesTls(configured.authorities(), present.certificate, present.key);
+  }
+
+  @Override
+  public void rejected() {
+    Login last = login;
+    LATEST.updateAndGet(latest -> latest != null && latest.login.equals(last) ? null : latest);
+    login = null;
+  }
+
+  @Override
+  public Optional<String> delay() {
+    return running == null
+        ? Optional.empty()
+        : Optional.of(problem("is still running. Check that 'kubectl get leases' needs no input."));
+  }
+
+  @Override
+  public boolean isSameAs(Credentials other) {
+    return other instanceof ExecPlugin plugin && plugin.program.equals(program);
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    Process process = running;
+    if (process != null) {
+      kill(process);
+    }
+  }
+
+  private Login valid() throws IOException {
+    Login last = login;
+    return last != null && last.isValid() ? last : refresh.get();
+  }
+
+  private Login refresh() throws IOException {
+    LoginOf latest = LATEST.get();
+    if (latest != null && latest.program.equals(program) && latest.login.isValid()) {
+      login = latest.login;
+      return latest.login;
+    }
+    Failure last = failure;
+    if (last != null && System.nanoTime() - last.at < PAUSE_NANOS) {
+      throw last.cause;
+    }
+    Login next;
+    try {
+      next = read(run());
+      LATEST.set(new LoginOf(program, next));
+    } catch (IOException e) {
+      if (!program.isOptional) {
+        failure = new Failure(e, System.nanoTime());
+        throw e;
+      }
+      System.getLogger("io.primacy.election.kubernetes.ExecPlugin")
+          .log(Level.WARNING, "Only the client certificate is used, because {0}", e.getMessage());
+      next = new Login("", "", "", Instant.MAX);
+    }
+    login = next;
+    return next;
+  }
+
+  private Login read(byte[] printed) throws IOException {
+    JsonNode status;
+    try {
+      status = KubeYaml.parse(printed).path("status");
+    } catch (IOException e) {
+      throw new IOException(problem("printed no ExecCredential. Check its arguments."));
+    }
+    String token = status.path("token").asText();
+    String certificate = status.path("clientCertificateData").asText();
+    String key = status.path("clientKeyData").asText();
+    if (certificate.isEmpty() || key.isEmpty()) {
+      certificate = "";
+      if (token.isEmpty()) {
+        throw new IOException(
+            problem("printed no token, and no certificate with its key. Check its arguments."));
+      }
+    }
+    Instant expiry;
+    try {
+      expiry = Instant.parse(status.path("expirationTimestamp").asText());
+    } catch (DateTimeParseException e) {
+      expiry = Instant.MAX; // Valid until Kubernetes rejects them.
+    }
+    return new Login(token, certificate, key, expiry);
+  }
+
+  private byte[] run() throws IOException {
+    long end = System.nanoTime() + program.limit.toNanos();
+    Process process = start();
+    running = process;
+    try {
+      if (closed) {
+        throw new IOException(problem("was stopped."));
+      }
+      process.getOutputStream().close();
+      // A read from a pipe cannot time out, so do it on another thread.
+      FutureTask<byte[]> output = new FutureTask<>(() -> output(process));
+      KubernetesThreads.SHARED.execute(output);
+      byte[] printed = output.get(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+      if (printed.length > MAX_OUTPUT) {
+        throw new IOException(problem("printed more than 1 MiB. Check its arguments."));
+      }
+      if (!process.waitFor(end - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+        throw new TimeoutException();
+      }
+      if (process.exitValue() != 0) {
+        throw new IOException(
+            problem("failed with exit code " + process.exitValue() + ". Log in again."));
+      }
+      return printed;
+    } catch (TimeoutException e) {
+      throw new IOException(
+          problem(
+              "did not finish in "
+                  + program.limit.toSeconds()
+                  + " s and was killed. Log in with 'kubectl get leases' first."));
+    } catch (ExecutionException e) {
+      throw new IOException(problem("was stopped."));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException(problem("was stopped."));
+    } finally {
+      running = null;
+      kill(process);
+    }
+  }
+
+  private static byte[] output(Process process) throws IOException {
+    try (InputStream output = process.getInputStream()) {
+      return output.readNBytes(MAX_OUTPUT + 1);
+    }
+  }
+
+  /*
+   * Kills the children too, because the program is often a shell script that waits for the real
+   * one.
+   */
+  private static void kill(Process process) {
+    if (process.isAlive()) {
+      List<ProcessHandle> children = process.descendants().toList();
+      process.toHandle().destroyForcibly();
+      children.forEach(ProcessHandle::destroyForcibly);
+    }
+  }
+
+  // Some JDKs return a console even without a terminal. The program then detects that itself.
+  @SuppressWarnings("SystemConsoleNull")
+  private Process start() throws IOException {
+    JsonNode entry = program.entry;
+    boolean isInteractive =
+        entry.path("interactiveMode").asText().equals("Always") && System.console() != null;
+    ObjectNode request = Json.MAPPER.createObjectNode();
+    request.put("apiVersion", entry.path("apiVersion").asText()).put("kind", "ExecCredential");
+    ObjectNode spec = request.putObject("spec").put("interactive", isInteractive);
+    if (entry.path("provideClusterInfo").asText().matches("(?i)true|yes|y|on")) {
+      spec.set("cluster", program.cluster);
+    }
+    try {
+      List<String> command = new ArrayList<>(List.of(command()));
+      entry.path("args").forEach(argument -> command.add(argument.asText()));
+      // Its error output is meant for the user at the terminal.
+      ProcessBuilder builder = new ProcessBuilder(command).redirectError(Redirect.INHERIT);
+      builder.redirectInput(isInteractive ? Redirect.INHERIT : Redirect.PIPE);
+      for (JsonNode each : entry.path("env")) {
+        builder.environment().put(each.path("name").asText(), each.path("value").asText());
+      }
+      builder.environment().put("KUBERNETES_EXEC_INFO", request.toString());
+      return builder.start();
+    } catch (IllegalArgumentException e) { // The exception's message can contain a secret, so it is
+      // dropped.
+      throw new IOException(problem("has an invalid command or env. Correct the kubeconfig."));
+    } catch (IOException e) {
+      String hint = entry.path("installHint").asText().replaceAll("[\\s\\p{C}]+", " ").strip();
+      String remedy =
+          hint.isEmpty() ? "Install it." : "Install it: " + hint.replaceFirst("\\.?$", ".");
+      throw new IOException(problem("cannot be started (" + e.getMessage() + "). " + remedy));
+    }
+  }
+
+  /*
+   * Resolves a relative command against the kubeconfig's directory. Falls back to the working
+   * directory, where earlier releases looked.
+   */
+  private String command() {
+    String command = program.entry.path("command").asText();
+    Path path = Path.of(command);
+    Path besideFile = program.directory.resolve(path);
+    return path.getParent() == null || (Files.exists(path) && !Files.exists(besideFile))
+        ? command
+        : besideFile.toString();
+  }
+
+  private String problem(String what) {
+    String command = program.entry.path("command").asText();
+    return "the login program '" + Excerpt.of(command) + "' " + what;
+  }
+}

@@ -1,0 +1,138 @@
+package io.primacy.election.kubernetes.internal.config;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import io.primacy.election.kubernetes.internal.Json;
+import java.io.IOException;
+import java.io.StringReader;
+import java.util.Iterator;
+import java.util.List;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.nodes.Tag;
+
+/**
+ * Reads YAML and JSON as {@code kubectl} does: in UTF-8 or UTF-16, with anchors and merge keys. A
+ * null value counts as missing.
+ */
+public final class KubeYaml {
+
+  static final int MAX_BYTES = 8 * 1024 * 1024;
+
+  /*
+   * Limits alias expansion: aliases can be recursive, or expand a short text to billions of
+   * values.
+   */
+  private static final int MAX_DEPTH = 50;
+  private static final int MAX_VALUES = 500_000;
+
+  private static final ObjectMapper PLAIN = new ObjectMapper(new YAMLFactory());
+
+  private int values;
+
+  private KubeYaml() {}
+
+  /**
+   * Reads the first document.
+   *
+   * @throws IOException with a message fragment that never quotes the input, which contains secrets
+   */
+  public static JsonNode parse(byte[] bytes) throws IOException {
+    boolean isWide = bytes.length > 1 && (bytes[0] & 0xfe) == 0xfe && (bytes[0] ^ bytes[1]) == 1;
+    String text = new String(bytes, isWide ? UTF_16 : UTF_8).replaceFirst("^\\x{FEFF}", "");
+    LoaderOptions options = new LoaderOptions();
+    options.setCodePointLimit(MAX_BYTES);
+    options.setMaxAliasesForCollections(MAX_VALUES);
+    options.setTagInspector(tag -> true); // No object is ever created from a tag.
+    try {
+      Iterator<Node> all = new Yaml(options).composeAll(new StringReader(asYaml(text))).iterator();
+      return all.hasNext() ? new KubeYaml().convert(all.next(), 0) : MissingNode.getInstance();
+    } catch (MarkedYAMLException e) {
+      int line = e.getProblemMark() == null ? 0 : e.getProblemMark().getLine() + 1;
+      throw new IOException("is not valid YAML, near line " + line);
+    } catch (YAMLException | JsonProcessingException e) {
+      throw new IOException("is not valid YAML");
+    }
+  }
+
+  /**
+   * Parses as earlier releases did, which ignored merge keys. Returns a missing node if they could
+   * not parse the input.
+   */
+  static JsonNode parseAsReleased(byte[] bytes) {
+    try {
+      return PLAIN.readTree(bytes);
+    } catch (IOException e) {
+      return MissingNode.getInstance();
+    }
+  }
+
+  /*
+   * Normalizes JSON input, because SnakeYAML rejects some valid JSON, for example with tabs.
+   */
+  private static String asYaml(String text) {
+    try {
+      return text.stripLeading().startsWith("{") ? Json.MAPPER.readTree(text).toString() : text;
+    } catch (JsonProcessingException notJson) {
+      return text;
+    }
+  }
+
+  private JsonNode convert(Node node, int depth) throws IOException {
+    if (depth > MAX_DEPTH || ++values > MAX_VALUES) {
+      throw new IOException("has recursive aliases, or too many values");
+    }
+    if (node instanceof MappingNode mapping) {
+      return mapping(mapping, depth);
+    }
+    if (node instanceof SequenceNode sequence) {
+      ArrayNode array = PLAIN.createArrayNode();
+      for (Node each : sequence.getValue()) {
+        JsonNode value = convert(each, depth + 1);
+        array.add(value.isMissingNode() ? TextNode.valueOf("") : value);
+      }
+      return array;
+    }
+    String text = ((ScalarNode) node).getValue();
+    if (node.getTag().equals(Tag.NULL)) {
+      return MissingNode.getInstance();
+    }
+    // Convert numbers as earlier releases did, so that a numeric-looking namespace stays the same.
+    boolean isText = !List.of(Tag.INT, Tag.FLOAT, Tag.BOOL).contains(node.getTag());
+    return isText ? TextNode.valueOf(text) : PLAIN.readTree(text);
+  }
+
+  private JsonNode mapping(MappingNode mapping, int depth) throws IOException {
+    ObjectNode object = PLAIN.createObjectNode();
+    ObjectNode inherited = PLAIN.createObjectNode();
+    for (NodeTuple entry : mapping.getValue()) {
+      JsonNode value = convert(entry.getValueNode(), depth + 1);
+      if (entry.getKeyNode().getTag().equals(Tag.MERGE)) {
+        for (JsonNode each : value.isArray() ? value : List.of(value)) {
+          each.properties().forEach(one -> inherited.putIfAbsent(one.getKey(), one.getValue()));
+        }
+      } else if (entry.getKeyNode() instanceof ScalarNode key) {
+        object.set(key.getValue(), value);
+      }
+    }
+    inherited.setAll(object);
+    inherited.properties().removeIf(entry -> entry.getValue().isMissingNode());
+    return inherited;
+  }
+}

@@ -1,0 +1,168 @@
+package io.primacy.election.kubernetes.internal.config;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.Excerpt;
+import io.primacy.election.spi.ShortFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The kubeconfig files that {@code kubectl} uses to find a cluster. If there are several, the first
+ * one that contains an entry wins.
+ */
+final class Kubeconfig {
+
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  private record Content(byte[] bytes, JsonNode root, Path directory) {}
+
+  private final List<Content> contents = new ArrayList<>();
+  private final String names;
+
+  /**
+   * Reads the files.
+   *
+   * @throws BackendException if they are missing or invalid
+   */
+  Kubeconfig(List<Path> files) {
+    this.names = files.size() == 1 ? files.get(0).toString() : files.toString();
+    for (Path file : files) {
+      // kubectl accepts missing files in a list, too.
+      if (files.size() == 1 || Files.exists(file)) {
+        contents.add(read(file));
+      }
+    }
+    if (contents.isEmpty()) {
+      throw new BackendException(
+          "No file of the kubeconfig " + names + " exists. Check the file names.");
+    }
+  }
+
+  private static Content read(Path file) {
+    byte[] bytes;
+    try {
+      bytes = ShortFile.read(file, KubeYaml.MAX_BYTES);
+    } catch (IOException e) {
+      throw new BackendException(
+          "The kubeconfig " + file + " cannot be read (" + e + "). Check the file name.", e);
+    }
+    try {
+      Path directory = Optional.ofNullable(file.toAbsolutePath().getParent()).orElse(file);
+      return new Content(bytes, KubeYaml.parse(bytes), directory);
+    } catch (IOException e) {
+      throw new BackendException("The kubeconfig " + file + " " + e.getMessage() + ". Correct it.");
+    }
+  }
+
+  Optional<String> currentContext() {
+    return contents.stream()
+        .map(each -> each.root.path("current-context").asText())
+        .filter(name -> !name.isEmpty())
+        .findFirst();
+  }
+
+  /**
+   * Finds a context, its cluster and its user.
+   *
+   * @param named the name of a context; by default the current one
+   * @throws BackendException if one of them is missing
+   */
+  KubeContext context(Optional<String> named) {
+    String name =
+        named
+            .or(this::currentContext)
+            .orElseThrow(
+                () ->
+                    new BackendException(
+                        "The kubeconfig "
+                            + names
+                            + " has no current context. Choose one with 'kubectl config"
+                            + " use-context NAME', or set election.kubernetes.context."));
+    JsonNode context = entry("context", name).content();
+    KubeContext.Entry cluster = entry("cluster", context.path("cluster").asText());
+    String userName = context.path("user").asText();
+    // Behind 'kubectl proxy', the user does not matter.
+    boolean isPlain = cluster.text("server").startsWith("http://");
+    KubeContext.Entry user =
+        userName.isEmpty() || (isPlain && find("user", userName, Content::root).isEmpty())
+            ? new KubeContext.Entry(MissingNode.getInstance(), cluster.directory())
+            : entry("user", userName);
+    String namespace = context.path("namespace").asText();
+    List<String> warnings = new ArrayList<>();
+    if (!namespace.matches("|default") && usedDefaultNamespace(name, context)) {
+      warnings.add(
+          ("The context '%s' of the kubeconfig %s gets its namespace '%s' only from a merge key (<<)."
+                  + " Earlier releases ignored that, so the namespace 'default' stays in use. To"
+                  + " move, stop all nodes and set election.kubernetes.namespace.")
+              .formatted(name, names, namespace));
+      namespace = "";
+    }
+    String alias = released("context", name).path("namespace").asText("");
+    if (!namespace.isEmpty() && !alias.isEmpty() && !alias.equals(namespace)) {
+      warnings.add(
+          ("The context '%s' of the kubeconfig %s gets its namespace '%s' from an alias. Earlier"
+                  + " releases used a namespace '%s' instead. If nodes still run there, set"
+                  + " election.kubernetes.namespace, or both will have a leader.")
+              .formatted(name, names, namespace, Excerpt.of(alias)));
+    }
+    return new KubeContext(
+        names, namespace.isEmpty() ? "default" : namespace, cluster, user, warnings);
+  }
+
+  /*
+   * Whether an earlier release would have used the default namespace with this context. If one is
+   * still running, switching to another namespace would create a second leader.
+   */
+  private boolean usedDefaultNamespace(String name, JsonNode context) {
+    JsonNode released = released("context", name);
+    if (released.has("namespace") || !released.path("cluster").equals(context.path("cluster"))) {
+      return false;
+    }
+    String server = released("cluster", released.path("cluster").asText()).path("server").asText();
+    JsonNode user = released("user", released.path("user").asText());
+    boolean hadLogin = user.size() > (user.has("<<") ? 1 : 0);
+    return server.startsWith("http://") || (server.startsWith("https://") && hadLogin);
+  }
+
+  private JsonNode released(String kind, String name) {
+    return find(kind, name, each -> KubeYaml.parseAsReleased(each.bytes))
+        .map(KubeContext.Entry::content)
+        .orElse(MissingNode.getInstance());
+  }
+
+  private Optional<KubeContext.Entry> find(
+      String kind, String name, Function<Content, JsonNode> root) {
+    for (Content each : contents) {
+      for (JsonNode entry : root.apply(each).path(kind + "s")) {
+        if (entry.path("name").asText().equals(name)) {
+          return Optional.of(new KubeContext.Entry(entry.path(kind), each.directory));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private KubeContext.Entry entry(String kind, String name) {
+    return find(kind, name, Content::root).orElseThrow(() -> missing(kind, name));
+  }
+
+  private BackendException missing(String kind, String name) {
+    List<String> others = new ArrayList<>();
+    for (Content each : contents) {
+      each.root.path(kind + "s").forEach(entry -> others.add(entry.path("name").asText()));
+    }
+    return new BackendException(
+        "The kubeconfig %s has no %s '%s'%s. Correct the name."
+            .formatted(
+                names,
+                kind,
+                name,
+                others.isEmpty() ? "" : ", only " + Excerpt.of(others.toString())));
+  }
+}

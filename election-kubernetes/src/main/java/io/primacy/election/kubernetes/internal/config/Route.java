@@ -1,0 +1,76 @@
+package io.primacy.election.kubernetes.internal.config;
+
+import java.net.URI;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * One route to the API server.
+ *
+ * @param server its address, without a trailing slash
+ * @param proxy with a port, and possibly with a password
+ * @param serverName the name in the server's certificate, if it is not the host of the address
+ */
+public record Route(URI server, Optional<URI> proxy, Optional<String> serverName) {
+
+  public static Route to(URI server) {
+    return new Route(server, Optional.empty(), Optional.empty());
+  }
+
+  public Route through(URI other) {
+    return new Route(server, Optional.of(other), serverName);
+  }
+
+  public int port() {
+    return server.getPort() >= 0 ? server.getPort() : isTls() ? 443 : 80;
+  }
+
+  boolean isTls() {
+    return server.getScheme().equals("https");
+  }
+
+  /** Whether the JDK's HTTP client needs a {@code Tunnel} to use this route. */
+  public boolean needsTunnel() {
+    return serverName.isPresent()
+        || proxy.filter(p -> !p.getScheme().equals("http") || p.getUserInfo() != null).isPresent();
+  }
+
+  /** The prefix of request URLs. The client verifies the certificate against its host. */
+  public String base() {
+    return serverName
+        .map(name -> name.contains(":") ? "[" + name + "]" : name)
+        .map(host -> "https://" + host + ":" + port() + server.getRawPath())
+        .orElse(server.toString());
+  }
+
+  /** Parses a proxy URL; empty if it is invalid. */
+  static Optional<URI> parseProxy(String text) {
+    try {
+      URI proxy = URI.create(text.strip());
+      String scheme = String.valueOf(proxy.getScheme()).toLowerCase(Locale.ROOT);
+      int usual =
+          switch (scheme) {
+            case "http" -> 80;
+            case "https" -> 443;
+            case "socks5", "socks5h" -> 1080;
+            default -> 0;
+          };
+      if (usual == 0 || proxy.getHost() == null || proxy.getPort() > 0xffff) {
+        return Optional.empty();
+      }
+      String user = proxy.getRawUserInfo() == null ? "" : proxy.getRawUserInfo() + "@";
+      int port = proxy.getPort() < 0 ? usual : proxy.getPort();
+      return Optional.of(URI.create(scheme + "://" + user + proxy.getHost() + ":" + port));
+    } catch (IllegalArgumentException e) { // The exception's message contains the password, so it
+      // is dropped.
+      return Optional.empty();
+    }
+  }
+
+  /** Omits the proxy's password. */
+  @Override
+  public String toString() {
+    return server
+        + proxy.map(p -> " through the proxy " + p.getHost() + ":" + p.getPort()).orElse("");
+  }
+}

@@ -1,0 +1,45 @@
+package io.primacy.election.kubernetes.internal.config;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * The token in a file, which Kubernetes replaces before the old one expires. While the file is
+ * missing or empty, the last token stays in use.
+ */
+final class TokenFile implements Credentials {
+
+  private final Path file;
+  private final String first;
+  private volatile String last;
+
+  /**
+   * @param first the token until the file can be read; empty if there is none
+   */
+  TokenFile(Path file, String first) {
+    this.file = file;
+    this.first = first;
+    this.last = first;
+  }
+
+  @Override
+  public Optional<String> token() throws IOException {
+    try {
+      String token = Credentials.text(file);
+      if (!token.isEmpty()) {
+        last = token;
+      }
+    } catch (IOException e) {
+      if (last.isEmpty()) {
+        throw new IOException("the token cannot be read (" + e + "). Check the file.", e);
+      }
+    }
+    return Optional.of(last).filter(token -> !token.isEmpty());
+  }
+
+  @Override
+  public boolean isSameAs(Credentials other) {
+    return other instanceof TokenFile that && that.file.equals(file) && that.first.equals(first);
+  }
+}

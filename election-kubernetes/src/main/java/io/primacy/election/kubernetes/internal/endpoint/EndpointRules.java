@@ -1,0 +1,97 @@
+package io.primacy.election.kubernetes.internal.endpoint;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.primacy.election.kubernetes.internal.leases.LeaseObject;
+import io.primacy.election.kubernetes.internal.leases.RecordText.Session;
+import io.primacy.election.kubernetes.internal.leases.RecordText.Term;
+import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.Excerpt;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides how a node changes the leader's EndpointSlice.
+ *
+ * @param election the Primacy namespace and the election name: {@code default/ledger}
+ * @param addresses the IP addresses of this pod
+ */
+record EndpointRules(String election, List<String> addresses) {
+
+  private static final String ELECTION = "primacy.io/election";
+  private static final String TOKEN = "primacy.io/token";
+  private static final String LEADER = "primacy.io/leader";
+
+  /**
+   * The body of a PATCH, which succeeds only while the slice is unchanged; empty if nothing has to
+   * change.
+   *
+   * @param term the leadership, which must have been read after the slice
+   * @param own the session of this process
+   * @throws BackendException if the slice cannot be used
+   */
+  Optional<ObjectNode> change(JsonNode slice, Optional<Term> term, Optional<Session> own) {
+    JsonNode annotations = slice.path("metadata").path("annotations");
+    requireOurs(slice, annotations.path(ELECTION).asText());
+    String address = address(slice);
+    String written = annotations.path(TOKEN).asText();
+    boolean isCurrent = term.filter(t -> Long.toString(t.token()).equals(written)).isPresent();
+    JsonNode endpoints = slice.path("endpoints");
+
+    ObjectNode patch = JsonNodeFactory.instance.objectNode();
+    ObjectNode notes =
+        patch
+            .putObject("metadata")
+            .put("resourceVersion", Long.toString(LeaseObject.resourceVersion(slice)))
+            .putObject("annotations");
+    if (term.isPresent() && own.equals(term.map(Term::leader))) {
+      // Writing the token changes the slice even if the address is the same, so older writes fail.
+      notes.put(ELECTION, election).put(TOKEN, Long.toString(term.get().token()));
+      notes.put(LEADER, term.get().leader().node());
+      ObjectNode endpoint = patch.putArray("endpoints").addObject();
+      endpoint.putArray("addresses").add(address);
+      endpoint.putObject("conditions").put("ready", true);
+      return isCurrent && patch.path("endpoints").equals(endpoints)
+          ? Optional.empty()
+          : Optional.of(patch);
+    }
+    // A former leader's address can be reassigned to another pod, so stop routing requests to it.
+    notes.putNull(LEADER);
+    patch.putArray("endpoints");
+    return isCurrent || written.isEmpty() || endpoints.isEmpty()
+        ? Optional.empty()
+        : Optional.of(patch);
+  }
+
+  private void requireOurs(JsonNode slice, String owner) {
+    String manager =
+        slice
+            .path("metadata")
+            .path("labels")
+            .path("endpointslice.kubernetes.io/managed-by")
+            .asText();
+    if (manager.endsWith("-controller.k8s.io")) {
+      throw BackendException.refused(
+          "Kubernetes manages it and would undo each change. Create an EndpointSlice of your own,"
+              + " for a Service without a selector.");
+    }
+    if (!owner.isEmpty() && !owner.equals(election)) {
+      throw BackendException.refused(
+          "It belongs to the election %s. Give %s a slice of its own, or remove the annotation %s."
+              .formatted(Excerpt.of(owner), election, ELECTION));
+    }
+  }
+
+  private String address(JsonNode slice) {
+    String type = slice.path("addressType").asText();
+    return addresses.stream()
+        .filter(address -> type.equals(address.contains(":") ? "IPv6" : "IPv4"))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                BackendException.refused(
+                    "Its addressType is '%s', but this pod has only %s. Create it with that type."
+                        .formatted(Excerpt.of(type), String.join(" and ", addresses))));
+  }
+}

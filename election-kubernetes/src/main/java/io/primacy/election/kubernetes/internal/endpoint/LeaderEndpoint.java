@@ -1,0 +1,236 @@
+package io.primacy.election.kubernetes.internal.endpoint;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.primacy.election.kubernetes.internal.client.Answer;
+import io.primacy.election.kubernetes.internal.client.ApiServer;
+import io.primacy.election.kubernetes.internal.config.KubernetesSettings;
+import io.primacy.election.kubernetes.internal.leases.LeaseRecords;
+import io.primacy.election.kubernetes.internal.leases.RecordText;
+import io.primacy.election.kubernetes.internal.leases.RecordText.Session;
+import io.primacy.election.kubernetes.internal.leases.RecordText.Term;
+import io.primacy.election.spi.BackendContext;
+import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.EventLoop;
+import io.primacy.election.spi.Registration;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps one EndpointSlice pointed at the leader's pod, so that a Service reaches only the leader.
+ * No election call waits for it.
+ *
+ * <p>A former leader cannot undo the write of its successor, because each attempt reads the slice,
+ * then the election, and then writes on condition that the slice is unchanged. If the election
+ * still named this node, the slice was read before the successor could write it. So the late write
+ * either fails or is overwritten.
+ *
+ * <p>The state is confined to the event loop.
+ */
+public final class LeaderEndpoint {
+
+  private static final Logger LOG =
+      System.getLogger("io.primacy.election.kubernetes.LeaderEndpoint");
+
+  /*
+   * Enough to lose races against both the former leader and a standby, which each remove the old
+   * address.
+   */
+  private static final int MAX_CONFLICTS = 3;
+
+  private final ApiServer api;
+  private final LeaseRecords records;
+  private final EventLoop loop;
+  private final BackendContext context;
+  private final String name;
+  private final RecordKey election;
+  private final EndpointRules rules;
+  private Optional<Session> own = Optional.empty();
+  private Optional<Term> term = Optional.empty();
+  private boolean awaitsElection = true; // Until its record is seen, or a lookup is scheduled.
+  private boolean isOutdated; // Something has changed since the running attempt began.
+  private Registration timer = () -> {};
+  private volatile CompletableFuture<Boolean> idle = completedFuture(true);
+  private volatile String problem = "";
+
+  public LeaderEndpoint(
+      KubernetesSettings.Endpoint settings,
+      ApiServer api,
+      LeaseRecords records,
+      EventLoop loop,
+      BackendContext context) {
+    this.api = api;
+    this.records = records;
+    this.loop = loop;
+    this.context = context;
+    this.name = settings.slice();
+    this.election = new RecordKey(RecordText.ELECTIONS, settings.election());
+    this.rules =
+        new EndpointRules(context.namespace() + "/" + settings.election(), settings.addresses());
+  }
+
+  /**
+   * Learns this process's session and the current leader from the results of election calls.
+   *
+   * @param isOwnWrite whether this process wrote the record. Only a session's owner opens it
+   */
+  public void seen(RecordKey key, byte[] value, boolean isOwnWrite) {
+    boolean led = leads();
+    Optional<Term> before = term;
+    if (key.equals(election)) {
+      term = new RecordText(value).term();
+      awaitsElection = false;
+    } else if (key.kind().equals(RecordText.SESSIONS)) {
+      Optional<Session> open = new RecordText(value).openSession(key.name());
+      if (isOwnWrite && open.isPresent()) {
+        own = open;
+        if (awaitsElection) {
+          // A mistyped election name never appears in any result, so look it up explicitly in order
+          // to report it.
+          awaitsElection = false;
+          timer = loop.schedule(context.lease(), this::update);
+        }
+      } else if (!open.equals(own)) {
+        own = own.filter(session -> !session.node().equals(key.name()));
+      }
+    }
+    if (led != leads() || !before.equals(term)) {
+      update();
+    }
+  }
+
+  private boolean leads() {
+    return own.isPresent() && own.equals(term.map(Term::leader));
+  }
+
+  private void update() {
+    isOutdated = true;
+    if (idle.isDone()) {
+      idle = new CompletableFuture<>();
+      begin();
+    }
+  }
+
+  private void begin() {
+    isOutdated = false;
+    timer.close();
+    long deadline = context.environment().time().nanoTime() + context.callTimeout().toNanos() * 2;
+    attempt(MAX_CONFLICTS, deadline).whenCompleteAsync((done, failure) -> ended(failure), loop);
+  }
+
+  private CompletableFuture<Boolean> attempt(int conflicts, long deadline) {
+    return api.send("GET", url(), null, deadline)
+        .thenApply(this::slice)
+        .thenCompose(
+            slice ->
+                records
+                    .read(context.namespace() + "/" + election, deadline)
+                    .thenApply(found -> change(slice, found)))
+        .thenCompose(
+            change ->
+                change.isEmpty()
+                    ? completedFuture(true)
+                    : write(change.get(), conflicts, deadline));
+  }
+
+  private Optional<ObjectNode> change(JsonNode slice, Optional<StoredRecord> record) {
+    Optional<ObjectNode> change =
+        rules.change(slice, record.flatMap(found -> new RecordText(found.value()).term()), own);
+    if (record.isEmpty() && change.isEmpty()) {
+      throw BackendException.refused(
+          "The election '%s' does not exist in the namespace '%s' of Primacy. Check election.kubernetes.endpoint-election."
+              .formatted(election.name(), context.namespace()));
+    }
+    return change;
+  }
+
+  private CompletableFuture<Boolean> write(JsonNode change, int conflicts, long deadline) {
+    return api.send("PATCH", url(), change.toString().getBytes(UTF_8), deadline)
+        .thenCompose(
+            answer -> {
+              if (answer.kind(false) == Answer.Kind.CONFLICT && conflicts > 0) {
+                return attempt(conflicts - 1, deadline);
+              }
+              JsonNode endpoints = slice(answer).path("endpoints");
+              if (!endpoints.isEmpty()) {
+                String address = endpoints.path(0).path("addresses").path(0).asText();
+                LOG.log(Level.INFO, "The EndpointSlice {0} points at this pod, {1}", name, address);
+              }
+              return completedFuture(true);
+            });
+  }
+
+  private JsonNode slice(Answer answer) {
+    return switch (answer.kind(false)) {
+      case DONE -> answer.body();
+      case MISSING ->
+          throw BackendException.refused(
+              "It does not exist in the namespace "
+                  + api.access().namespace()
+                  + ". Create it as in examples/kubernetes/leader-service.yaml.");
+      case CONFLICT ->
+          throw new BackendException("Something else keeps changing it. Check its managedFields.");
+      default -> throw answer.failureOfEndpointSlice(api.access(), name);
+    };
+  }
+
+  private void ended(@Nullable Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    String found =
+        cause == null
+            ? ""
+            : "The EndpointSlice " + name + " may not point at the leader. " + cause.getMessage();
+    if (!found.isEmpty() && !found.equals(problem)) {
+      LOG.log(Level.WARNING, "{0}", found);
+    }
+    problem = found;
+    if (isOutdated) {
+      begin();
+      return;
+    }
+    // The leader keeps checking, because a deployment tool can replace the slice at any time.
+    if (cause != null || leads()) {
+      boolean lasts = cause == null || (cause instanceof BackendException e && e.isRefusal());
+      Duration pause = lasts ? context.lease() : context.lease().dividedBy(10);
+      timer = loop.schedule(pause, this::update);
+    }
+    idle.complete(true);
+  }
+
+  /** Why the last attempt failed. Can be called on any thread. */
+  public Optional<String> problem() {
+    return Optional.of(problem).filter(found -> !found.isEmpty());
+  }
+
+  /** Gives a stopping leader time to remove its address. Must not be called on the loop. */
+  public void finish() {
+    try {
+      idle.get(context.callTimeout().toNanos() / 2, TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.log(
+          Level.WARNING, "The EndpointSlice {0} was not updated before this node stopped", name);
+    }
+  }
+
+  private String url() {
+    return "/apis/discovery.k8s.io/v1/namespaces/"
+        + api.access().namespace()
+        + "/endpointslices/"
+        + name;
+  }
+}

@@ -1,0 +1,237 @@
+package io.primacy.election.kubernetes.internal.leases;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.primacy.election.kubernetes.internal.Json;
+import io.primacy.election.kubernetes.internal.KubernetesThreads;
+import io.primacy.election.kubernetes.internal.client.Answer;
+import io.primacy.election.kubernetes.internal.client.ApiServer;
+import io.primacy.election.spi.ElectionBackend.Hint;
+import io.primacy.election.spi.EventLoop;
+import io.primacy.election.spi.ReconnectPause;
+import io.primacy.election.spi.TimeSource;
+import io.primacy.election.spi.Watchers;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One watch for all records of a namespace. It starts at the version of a list, and resumes from
+ * the last change that it reported. It lists again only if Kubernetes no longer has the changes
+ * since then, or if a restored cluster was recovered; all watchers are then told that they may have
+ * missed something.
+ *
+ * <p>The state is confined to the event loop. Hints run on other threads.
+ */
+public final class ChangeWatch {
+
+  private static final Logger LOG = System.getLogger("io.primacy.election.kubernetes.ChangeWatch");
+  private static final int GONE = 410;
+
+  /*
+   * The watch timeout. It bounds how long a dead connection goes unnoticed, even if this process
+   * writes nothing.
+   */
+  private static final int SECONDS = 30;
+
+  private final ApiServer api;
+  private final LeaseRecords records;
+  private final Watchers watchers; // Keyed by object name.
+  private final EventLoop loop;
+  private final TimeSource time;
+  private final Duration callTimeout;
+  private final String selector;
+  private final String marker; // The recovery marker's object name.
+  private final ReconnectPause pause = new ReconnectPause(Duration.ofMillis(200));
+  private volatile @Nullable Stream stream;
+  private boolean isStarted;
+  private boolean isChecked;
+  private volatile String problem = "";
+
+  /** One watch request. */
+  private final class Stream {
+
+    final long begun = time.nanoTime();
+    final int era; // The era that the position belongs to.
+    volatile long position; // The version of the last change.
+    volatile boolean isGone;
+    CompletableFuture<Answer> end = new CompletableFuture<>();
+
+    Stream(long position, int era) {
+      this.era = era;
+      this.position = position;
+    }
+
+    void line(byte[] line) {
+      JsonNode event;
+      try {
+        event = Json.MAPPER.readTree(line);
+      } catch (IOException e) {
+        throw new IllegalStateException("an event of the watch is not JSON", e);
+      }
+      String type = event.path("type").asText();
+      JsonNode object = event.path("object");
+      if (type.equals("ERROR")) {
+        isGone = true; // Whatever the error is, start over with a list.
+        return;
+      }
+      problem = "";
+      long version = LeaseObject.resourceVersion(object);
+      if (LeaseObject.name(object).equals(marker)) {
+        records.markerFreshness().invalidate();
+      } else if (!type.equals("BOOKMARK")) {
+        long added = LeaseObject.added(object);
+        // With an outdated offset, the sum would look like a version that is already known.
+        boolean hasVersion = !type.equals("DELETED") && added >= records.offset();
+        watchers.hint(LeaseObject.name(object), hasVersion ? version + added : Hint.UNKNOWN);
+      }
+      position = version;
+      if (this == stream) {
+        records.markerFreshness().watched(version);
+      }
+    }
+  }
+
+  public ChangeWatch(
+      ApiServer api,
+      LeaseRecords records,
+      Watchers watchers,
+      EventLoop loop,
+      TimeSource time,
+      Duration callTimeout,
+      String namespace) {
+    this.api = api;
+    this.records = records;
+    this.watchers = watchers;
+    this.loop = loop;
+    this.time = time;
+    this.callTimeout = callTimeout;
+    this.marker = LeaseObject.markerName(namespace);
+    this.selector =
+        "?labelSelector=" + LeaseObject.NAMESPACE + "%3D" + LeaseObject.label(namespace);
+  }
+
+  /** Called when the first record is watched, because a CLI command may never watch one. */
+  public void start() {
+    loop.execute(
+        () -> {
+          if (!isStarted) {
+            isStarted = true;
+            list();
+          }
+        });
+  }
+
+  /** Why Kubernetes refuses the watch; empty if it does not. */
+  public Optional<String> problem() {
+    return Optional.of(problem).filter(found -> !found.isEmpty());
+  }
+
+  private void list() {
+    int era = records.era();
+    api.send(
+            "GET",
+            records.collection() + selector + "&limit=1",
+            null,
+            time.nanoTime() + callTimeout.toNanos())
+        .whenComplete(
+            (answer, failure) -> {
+              if (failure != null || era != records.era()) {
+                again(this::list);
+              } else if (answer.kind(false) != Answer.Kind.DONE) {
+                refused(answer);
+                again(this::list);
+              } else {
+                long version = LeaseObject.resourceVersion(answer.body());
+                records.listed(version);
+                KubernetesThreads.SHARED.execute(watchers::hintAll);
+                follow(version, era);
+              }
+            });
+  }
+
+  private void follow(long position, int era) {
+    if (era != records.era()) { // The position predates a restore, so the server would send nothing
+      // until it got there again.
+      stream = null;
+      list();
+      return;
+    }
+    Stream started = new Stream(position, era);
+    stream = started;
+    records.markerFreshness().watching(position);
+    started.end =
+        api.follow(
+            records.collection()
+                + selector
+                + "&watch=true&allowWatchBookmarks=true&timeoutSeconds="
+                + SECONDS
+                + "&resourceVersion="
+                + position,
+            started::line);
+    loop.schedule(Duration.ofSeconds(SECONDS).plus(callTimeout), () -> replace(started));
+    CompletableFuture<?> ignored =
+        started.end.whenComplete((answer, failure) -> ended(started, answer, failure));
+  }
+
+  private void ended(Stream ended, @Nullable Answer answer, @Nullable Throwable failure) {
+    if (ended != stream) {
+      return; // It was replaced.
+    }
+    boolean isRefused = answer != null && answer.status() != 200;
+    if (answer != null && isRefused && answer.status() != GONE) {
+      refused(answer);
+    } else if (failure == null) {
+      problem = "";
+    }
+    boolean isGone = ended.isGone || isRefused;
+    if (failure == null && !isGone && time.nanoTime() - ended.begun > callTimeout.toNanos()) {
+      follow(ended.position, ended.era);
+    } else {
+      again(isGone ? this::list : () -> follow(ended.position, ended.era));
+    }
+  }
+
+  private void again(Runnable attempt) {
+    loop.schedule(pause.begin(time.nanoTime(), false), attempt);
+  }
+
+  private void refused(Answer answer) {
+    String found = String.valueOf(answer.failure(api.access()).getMessage());
+    if (!found.equals(problem)) {
+      LOG.log(Level.WARNING, "Changes to records will be noticed late: {0}", found);
+    }
+    problem = found;
+  }
+
+  /*
+   * Replaces a watch whose connection may have died without an error.
+   */
+  private void replace(Stream old) {
+    if (old == stream) {
+      follow(old.position, old.era);
+      old.end.cancel(true);
+    }
+  }
+
+  /** This process has written a record, so the watch must report it soon. */
+  public void written(long resourceVersion) {
+    Stream current = stream;
+    if (current != null && current.era != records.era()) {
+      replace(current);
+    } else if (!isChecked && current != null && current.position < resourceVersion) {
+      isChecked = true;
+      loop.schedule(
+          callTimeout,
+          () -> {
+            isChecked = false;
+            if (current.position < resourceVersion) {
+              replace(current);
+            }
+          });
+    }
+  }
+}

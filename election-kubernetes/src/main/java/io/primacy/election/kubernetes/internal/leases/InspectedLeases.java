@@ -1,0 +1,71 @@
+package io.primacy.election.kubernetes.internal.leases;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The Leases of one Primacy namespace as a recovery found them, and the versions derived from them.
+ *
+ * @param offsetLease empty if it is missing and this process may not create it
+ * @param objects the records, by path
+ * @param resourceVersion the cluster's resourceVersion when they were listed
+ */
+record InspectedLeases(
+    RecoveryMarker marker,
+    Optional<JsonNode> offsetLease,
+    Map<String, JsonNode> objects,
+    long resourceVersion) {
+
+  /** The version that the cluster had when this recovery began, or has if it begins now. */
+  long began() {
+    return marker.progress().isPresent() ? marker.began() : resourceVersion;
+  }
+
+  /**
+   * The records. Each uses its own offset, so that raising one does not make the others look
+   * raised. No version is lower than the cluster's at the start of the recovery, so that the floor
+   * includes etcd's {@code --bump-revision}.
+   */
+  Map<String, StoredRecord> records() {
+    Map<String, StoredRecord> records = new HashMap<>();
+    objects.forEach(
+        (path, object) -> {
+          long version =
+              Math.max(LeaseObject.resourceVersion(object), marker.began())
+                  + Math.max(LeaseObject.added(object), offset());
+          records.put(path, new StoredRecord(version, LeaseObject.value(object)));
+        });
+    return records;
+  }
+
+  /**
+   * The offset that puts every write after the marker's last one just above the floor. With the
+   * floor itself as the offset, tokens would be ahead of the clock by the version of the cluster,
+   * and a second restore of the same backup could repeat them.
+   */
+  long offsetFor(long floor) {
+    return objects.values().stream()
+        .mapToLong(LeaseObject::added)
+        .reduce(Math.max(offset(), floor - marker.resourceVersion()), Math::max);
+  }
+
+  /**
+   * The floor that all versions were raised above, either by a recovery or by the manual command
+   * that earlier releases print; 0 if there is no evidence of either. That command raises the
+   * offset, waits for the last leader, and then deletes the records, so it counts only once no
+   * older record is left.
+   */
+  long raisedAbove() {
+    long annotated = offsetLease.filter(OffsetLease::wasRaised).map(LeaseObject::added).orElse(0L);
+    long byCommand =
+        objects.values().stream().mapToLong(LeaseObject::added).reduce(annotated, Math::min);
+    return Math.max(marker.floor(), byCommand);
+  }
+
+  private long offset() {
+    return offsetLease.map(OffsetLease::offset).orElse(0L);
+  }
+}

@@ -1,0 +1,220 @@
+package io.primacy.election.kubernetes.internal.leases;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.primacy.election.kubernetes.internal.client.Answer;
+import io.primacy.election.kubernetes.internal.client.ApiServer;
+import io.primacy.election.spi.BackendContext;
+import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.StoreRecovery;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The requests that recover one Primacy namespace after etcd was restored. They need only a node's
+ * Role, and all answers arrive on the event loop.
+ */
+public final class KubernetesRecovery implements StoreRecovery {
+
+  private static final int RECORDS_PER_STEP = 32;
+  private static final String UNKNOWN_CLUSTER = "an unknown cluster";
+
+  private final ApiServer api;
+  private final LeaseRecords records;
+  private final BackendContext context;
+  private final String namespace;
+  private final OffsetLease offsetLease;
+
+  public KubernetesRecovery(ApiServer api, LeaseRecords records, BackendContext context) {
+    this.api = api;
+    this.records = records;
+    this.context = context;
+    this.namespace = context.namespace();
+    this.offsetLease = records.offsetLease();
+  }
+
+  @Override
+  public Policy policy() {
+    return context.settings().get(Policy.SETTING);
+  }
+
+  @Override
+  public boolean isNeeded() {
+    return records.suspicion().isPresent();
+  }
+
+  @Override
+  public void release() {} // It has no connections of its own.
+
+  @Override
+  public CompletionStage<Inspection> inspect() {
+    return api.send("GET", records.markerUrl(), null, deadline())
+        .thenCompose(
+            answer -> {
+              RecoveryMarker marker = RecoveryMarker.of(answer, api.access());
+              return offsetLease
+                  .findOrCreate(deadline())
+                  .thenCompose(lease -> list(marker, lease))
+                  .thenApply(leases -> new Steps(leases, findings(leases, time(answer))));
+            });
+  }
+
+  private CompletableFuture<InspectedLeases> list(RecoveryMarker marker, Optional<JsonNode> lease) {
+    Map<String, JsonNode> objects = new HashMap<>();
+    return new LeaseListing(api, records.collection(), Integer.MAX_VALUE, deadline())
+        .each(namespace, object -> objects.put(LeaseObject.path(object), object))
+        .thenApply(version -> new InspectedLeases(marker, lease, objects, version));
+  }
+
+  /*
+   * Rounds up, because the Date header has only whole seconds and the recovery's time must not be
+   * too early.
+   */
+  private Instant time(Answer answer) {
+    return answer
+        .date()
+        .orElseThrow(
+            () ->
+                BackendException.refused(
+                    "Kubernetes at "
+                        + api.access().server()
+                        + " sent no valid Date header, which new fencing tokens are derived from."
+                        + " Let the proxy in front of the API server pass it on."))
+        .plusMillis(999);
+  }
+
+  private Findings findings(InspectedLeases leases, Instant now) {
+    records.inspected(leases);
+    // A process never changes its API server address, so only the UID can reveal a different
+    // cluster.
+    String cluster = leases.offsetLease().map(LeaseObject::uid).orElse(UNKNOWN_CLUSTER);
+    boolean isSame = offsetLease.firstUid().map(cluster::equals).orElse(true);
+    return new Findings(
+        "Kubernetes",
+        records.suspicion(),
+        leases.marker().progress(),
+        new Servers(
+            cluster,
+            cluster,
+            isSame ? Set.of() : Set.of(UNKNOWN_CLUSTER),
+            Set.of(),
+            List.of(),
+            false),
+        leases.records(),
+        records.highest(),
+        new VersionClock(now, Instant.EPOCH, VersionHistory.PER_MILLI),
+        Optional.empty(),
+        false);
+  }
+
+  private long deadline() {
+    return context.environment().time().nanoTime() + context.callTimeout().toNanos();
+  }
+
+  /*
+   * Losing a race is not a failure: the next inspection shows what the winner wrote.
+   */
+  private CompletableFuture<Void> write(String url, long resourceVersion, byte[] body) {
+    boolean creates = resourceVersion == 0;
+    return api.send(
+            creates ? "POST" : "PATCH", creates ? records.collection() : url, body, deadline())
+        .thenAccept(
+            answer -> {
+              switch (answer.kind(creates)) {
+                case DONE, MISSING, CONFLICT -> {}
+                default -> throw answer.failure(api.access());
+              }
+            });
+  }
+
+  private final class Steps implements Inspection {
+
+    private final InspectedLeases leases;
+    private final Findings findings;
+
+    Steps(InspectedLeases leases, Findings findings) {
+      this.leases = leases;
+      this.findings = findings;
+    }
+
+    @Override
+    public Findings findings() {
+      return findings;
+    }
+
+    @Override
+    public CompletionStage<Void> save(byte[] progress) {
+      return mark(progress, RecoveryMarker.BEGAN, leases.began());
+    }
+
+    /*
+     * Only rewrites the session, because there is no previous server to stop using.
+     */
+    @Override
+    public CompletionStage<Void> checkIn(Rewrite session) {
+      return rewrite(session, 0);
+    }
+
+    /*
+     * Writes the first record before all others, because it sets the time of the recovery.
+     */
+    @Override
+    public CompletionStage<Void> raise(long floor, List<Rewrite> all) {
+      long offset = leases.offsetFor(floor);
+      return all.isEmpty()
+          ? completedFuture(null)
+          : rewrite(all.get(0), offset)
+              .thenCompose(
+                  first ->
+                      CompletableFuture.allOf(
+                          all.stream()
+                              .skip(1)
+                              .limit(RECORDS_PER_STEP)
+                              .map(record -> rewrite(record, offset))
+                              .toArray(CompletableFuture<?>[]::new)));
+    }
+
+    /*
+     * The offset is raised only now, because nodes of earlier releases resume as soon as it rises.
+     */
+    @Override
+    public CompletionStage<Void> finish(long floor) {
+      return offsetLease
+          .publish(leases.offsetFor(floor), deadline())
+          .thenCompose(offset -> mark(new byte[0], RecoveryMarker.FLOOR, floor));
+    }
+
+    private CompletableFuture<Void> mark(byte[] progress, String annotation, long number) {
+      long version = leases.marker().resourceVersion();
+      return write(
+          records.markerUrl(),
+          version,
+          LeaseObject.marker(namespace, progress, annotation, number, version));
+    }
+
+    /** An offset of 0 leaves the object's own offset unchanged. */
+    private CompletableFuture<Void> rewrite(Rewrite record, long offset) {
+      String path = record.path();
+      JsonNode object = leases.objects().get(path);
+      long nonce = context.environment().nonce();
+      long version = object == null ? 0 : LeaseObject.resourceVersion(object);
+      byte[] body =
+          record
+              .value()
+              .map(
+                  value ->
+                      version == 0
+                          ? LeaseObject.created(namespace, path, value, offset, nonce)
+                          : LeaseObject.replaced(namespace, path, value, offset, version, nonce))
+              .orElseGet(() -> LeaseObject.raised(offset, version, nonce));
+      return write(records.object(path), version, body);
+    }
+  }
+}

@@ -1,0 +1,79 @@
+package io.primacy.election.kubernetes.internal.leases;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.primacy.election.kubernetes.internal.client.Answer;
+import io.primacy.election.kubernetes.internal.client.ApiServer;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/** Lists Primacy's records in one Kubernetes namespace. */
+public final class LeaseListing {
+
+  private static final int PAGE = 500;
+
+  /** This many maximum-size records fit into one response; see {@code LimitedBody.MAX_BYTES}. */
+  private static final int SMALL_PAGE = 40;
+
+  private final ApiServer api;
+  private final String collection;
+  private final int limit;
+  private final long deadline;
+  private final Set<String> found = new HashSet<>(); // Confined to the event loop.
+
+  /**
+   * @param collection the URL path of all Lease objects
+   */
+  public LeaseListing(ApiServer api, String collection, int limit, long deadline) {
+    this.api = api;
+    this.collection = collection;
+    this.limit = limit;
+    this.deadline = deadline;
+  }
+
+  /** The paths of the records in all Primacy namespaces. */
+  public CompletableFuture<Set<String>> paths() {
+    return from(LeaseObject.NAMESPACE, "", object -> {}).thenApply(version -> Set.copyOf(found));
+  }
+
+  /**
+   * Passes each record of one namespace to the receiver, and returns the cluster's resourceVersion.
+   */
+  CompletableFuture<Long> each(String namespace, Consumer<JsonNode> receiver) {
+    return from(LeaseObject.NAMESPACE + "%3D" + LeaseObject.label(namespace), "", receiver);
+  }
+
+  private CompletableFuture<Long> from(
+      String selector, String position, Consumer<JsonNode> receiver) {
+    return page(selector, position, PAGE)
+        .exceptionallyCompose(failure -> page(selector, position, SMALL_PAGE))
+        .thenCompose(
+            answer -> {
+              if (answer.kind(false) != Answer.Kind.DONE) {
+                throw answer.failure(api.access());
+              }
+              for (JsonNode object : answer.body().path("items")) {
+                if (LeaseObject.isRecord(object)) {
+                  found.add(LeaseObject.path(object));
+                  receiver.accept(object);
+                }
+              }
+              String next = answer.body().path("metadata").path("continue").asText();
+              return next.isEmpty() || found.size() >= limit
+                  ? CompletableFuture.completedFuture(LeaseObject.resourceVersion(answer.body()))
+                  : from(selector, next, receiver);
+            });
+  }
+
+  private CompletableFuture<Answer> page(String selector, String position, int size) {
+    String query = "?labelSelector=" + selector + "&limit=" + size;
+    String rest =
+        position.isEmpty()
+            ? ""
+            : "&continue=" + URLEncoder.encode(position, StandardCharsets.UTF_8);
+    return api.send("GET", collection + query + rest, null, deadline);
+  }
+}

@@ -1,0 +1,271 @@
+package io.primacy.election.kubernetes.internal.leases;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.primacy.election.kubernetes.internal.Json;
+import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.Excerpt;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.Locale;
+
+/**
+ * The Lease object that contains a record: its name, the JSON to write it, and what can be read
+ * from it. The record is in an annotation; {@link LeaseSpec} only shows it to people.
+ */
+public final class LeaseObject {
+
+  /** The label on all records of a Primacy namespace; see {@link #label}. */
+  public static final String NAMESPACE = "primacy.io/namespace";
+
+  /** The label on a Primacy namespace's {@link OffsetLease}. */
+  static final String VERSIONS = "primacy.io/versions";
+
+  /** The annotation with the offset that is added to an object's resourceVersion. */
+  public static final String ADDED = "primacy.io/added-to-versions";
+
+  private static final String MANAGED_BY = "app.kubernetes.io/managed-by";
+  private static final String PATH = "primacy.io/path";
+  private static final String RECORD = "primacy.io/record";
+  private static final String WRITE = "primacy.io/write";
+
+  private static final int HASH_BYTES = 16;
+  private static final int READABLE_LENGTH = 200; // A name has at most 253 characters.
+
+  private LeaseObject() {}
+
+  /**
+   * The object's name. Kubernetes names allow neither upper case nor underscores, so a hash keeps
+   * different paths distinct.
+   */
+  public static String name(String path) {
+    String readable = path.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "-");
+    return "primacy-"
+        + readable.substring(0, Math.min(readable.length(), READABLE_LENGTH))
+        + "-"
+        + hash(path);
+  }
+
+  /**
+   * The label value for a namespace: the namespace itself, or its hash if Kubernetes would reject
+   * it.
+   */
+  public static String label(String namespace) {
+    return namespace.matches("[A-Za-z0-9]([A-Za-z0-9._-]{0,61}[A-Za-z0-9])?")
+        ? namespace
+        : hash(namespace);
+  }
+
+  /** A hash that is valid in both a name and a label. */
+  static String hash(String text) {
+    try {
+      byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8));
+      return HexFormat.of().formatHex(Arrays.copyOf(digest, HASH_BYTES));
+    } catch (NoSuchAlgorithmException e) {
+      throw new AssertionError(e); // Every JDK has it.
+    }
+  }
+
+  /**
+   * The body of a request that creates the object.
+   *
+   * @param added the object's version offset; see {@link VersionHistory}
+   * @param write a random number: without it, Kubernetes would not give equal content a new version
+   */
+  public static byte[] created(
+      String namespace, String path, byte[] value, long added, long write) {
+    ObjectNode object = Json.MAPPER.createObjectNode();
+    object.put("apiVersion", "coordination.k8s.io/v1").put("kind", "Lease");
+    withAdded(content(object, namespace, path, value, write), added).put("name", name(path));
+    return bytes(object);
+  }
+
+  /**
+   * The body of a request that creates the {@link OffsetLease}. Its label differs from the
+   * records', so that an administrator can delete the records without deleting it.
+   */
+  static byte[] offsetCreated(String namespace, long added) {
+    ObjectNode object = Json.MAPPER.createObjectNode();
+    object.put("apiVersion", "coordination.k8s.io/v1").put("kind", "Lease");
+    ObjectNode metadata = object.putObject("metadata").put("name", name(namespace));
+    metadata.putObject("labels").put(MANAGED_BY, "primacy").put(VERSIONS, label(namespace));
+    metadata.putObject("annotations").put(PATH, namespace);
+    withAdded(metadata, added);
+    return bytes(object);
+  }
+
+  /** The body of a PATCH that sets the offset if the object has this resourceVersion. */
+  static byte[] offsetRaised(long added, long resourceVersion) {
+    ObjectNode object = Json.MAPPER.createObjectNode();
+    withAdded(object.putObject("metadata"), added)
+        .put("resourceVersion", Long.toString(resourceVersion));
+    return bytes(object);
+  }
+
+  /** The body of a PATCH that gives a record a new version and offset, and keeps its content. */
+  static byte[] raised(long added, long resourceVersion, long write) {
+    ObjectNode object = Json.MAPPER.createObjectNode();
+    ObjectNode metadata = object.putObject("metadata");
+    metadata.putObject("annotations").put(WRITE, Long.toHexString(write));
+    withAdded(metadata, added).put("resourceVersion", Long.toString(resourceVersion));
+    return bytes(object);
+  }
+
+  /**
+   * The body of a request that writes the {@link RecoveryMarker}, and one of its numbers.
+   *
+   * @param resourceVersion the expected version; 0 to create the marker
+   */
+  static byte[] marker(
+      String namespace, byte[] progress, String annotation, long number, long resourceVersion) {
+    ObjectNode object = Json.MAPPER.createObjectNode();
+    object.put("apiVersion", "coordination.k8s.io/v1").put("kind", "Lease");
+    ObjectNode metadata = object.putObject("metadata").put("name", markerName(namespace));
+    metadata.putObject("labels").put(MANAGED_BY, "primacy").put(NAMESPACE, label(namespace));
+    metadata
+        .putObject("annotations")
+        .put(RECORD, Base64.getEncoder().encodeToString(progress))
+        .put(annotation, Long.toString(number));
+    if (resourceVersion > 0) {
+      metadata.put("resourceVersion", Long.toString(resourceVersion));
+    }
+    return bytes(object);
+  }
+
+  /**
+   * The name of the {@link RecoveryMarker}. {@code kubectl delete} works in name order, so the
+   * marker is deleted after the records, whose names start with "primacy-".
+   */
+  public static String markerName(String namespace) {
+    return "recovery-of-" + name(namespace);
+  }
+
+  private static ObjectNode withAdded(ObjectNode metadata, long added) {
+    if (added > 0) {
+      metadata.withObjectProperty("annotations").put(ADDED, Long.toString(added));
+    }
+    return metadata;
+  }
+
+  /** The body of a PATCH that replaces the record if the object has this resourceVersion. */
+  static byte[] replaced(
+      String namespace, String path, byte[] value, long added, long resourceVersion, long write) {
+    ObjectNode object = Json.MAPPER.createObjectNode();
+    withAdded(content(object, namespace, path, value, write), added)
+        .put("resourceVersion", Long.toString(resourceVersion));
+    return bytes(object);
+  }
+
+  private static ObjectNode content(
+      ObjectNode object, String namespace, String path, byte[] value, long write) {
+    ObjectNode metadata = object.putObject("metadata");
+    metadata.putObject("labels").put(MANAGED_BY, "primacy").put(NAMESPACE, label(namespace));
+    metadata
+        .putObject("annotations")
+        .put(PATH, path)
+        .put(RECORD, Base64.getEncoder().encodeToString(value))
+        .put(WRITE, Long.toHexString(write));
+    object.set("spec", LeaseSpec.of(path, value));
+    return metadata;
+  }
+
+  private static byte[] bytes(JsonNode object) {
+    try {
+      return Json.MAPPER.writeValueAsBytes(object);
+    } catch (JsonProcessingException e) {
+      throw new AssertionError(e); // Cannot happen: the tree contains only strings.
+    }
+  }
+
+  /**
+   * The record's bytes. If another program has damaged the encoding, returns the raw text, which no
+   * node can parse.
+   */
+  static byte[] value(JsonNode object) {
+    String text = annotation(object, RECORD);
+    try {
+      return Base64.getDecoder().decode(text);
+    } catch (IllegalArgumentException e) {
+      return text.getBytes(UTF_8);
+    }
+  }
+
+  /** The object's version offset. */
+  public static long added(JsonNode object) {
+    return count(object, ADDED);
+  }
+
+  /** The positive number in an annotation; 0 without it. */
+  static long count(JsonNode object, String annotation) {
+    String text = annotation(object, annotation);
+    return text.isEmpty() ? 0 : number(annotation, text);
+  }
+
+  /** Differs for each creation of an object, but survives a restore of etcd. */
+  static String uid(JsonNode object) {
+    return object.path("metadata").path("uid").asText();
+  }
+
+  /** False for Primacy's other Leases, and for a copy of a record under another name. */
+  static boolean isRecord(JsonNode object) {
+    return path(object).contains("/") && name(object).equals(name(path(object)));
+  }
+
+  /** The resourceVersion of an object or of a list. */
+  public static long resourceVersion(JsonNode object) {
+    return number("resourceVersion", object.path("metadata").path("resourceVersion").asText());
+  }
+
+  /** When the API server created the object, on its own clock. */
+  static Instant createdAt(JsonNode object) {
+    String text = object.path("metadata").path("creationTimestamp").asText();
+    try {
+      return Instant.parse(text);
+    } catch (DateTimeParseException e) {
+      throw BackendException.refused(
+          "the creationTimestamp of the Lease "
+              + name(object)
+              + " is '"
+              + Excerpt.of(text)
+              + "', which is not a time. Check that the server is a Kubernetes API server.");
+    }
+  }
+
+  public static String name(JsonNode object) {
+    return object.path("metadata").path("name").asText();
+  }
+
+  /** The record that an object contains, as {@code NAMESPACE/KIND/NAME}. */
+  static String path(JsonNode object) {
+    return annotation(object, PATH);
+  }
+
+  private static String annotation(JsonNode object, String name) {
+    return object.path("metadata").path("annotations").path(name).asText();
+  }
+
+  private static long number(String what, String text) {
+    try {
+      long number = Long.parseLong(text);
+      if (number > 0) {
+        return number;
+      }
+    } catch (NumberFormatException e) {
+      // Explained below.
+    }
+    throw BackendException.refused(
+        "the "
+            + what
+            + " of an object in Kubernetes is '"
+            + text
+            + "', and Primacy needs a positive number of at most 63 bits. Use another store.");
+  }
+}

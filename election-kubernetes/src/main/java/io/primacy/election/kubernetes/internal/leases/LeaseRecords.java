@@ -1,0 +1,332 @@
+package io.primacy.election.kubernetes.internal.leases;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.primacy.election.kubernetes.internal.client.Answer;
+import io.primacy.election.kubernetes.internal.client.ApiServer;
+import io.primacy.election.kubernetes.internal.leases.VersionHistory.Seen;
+import io.primacy.election.spi.BackendContext;
+import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import io.primacy.election.spi.EventLoop;
+import io.primacy.election.spi.TimeSource;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and writes records. A write is one request with the expected version, which Kubernetes
+ * checks. It uses PATCH, because PUT would recreate a deleted object.
+ *
+ * <p>The state is confined to the event loop.
+ */
+public final class LeaseRecords {
+
+  private final ApiServer api;
+  private final EventLoop loop;
+  private final String namespace;
+  private final TimeSource time;
+  private final LongSupplier nonce;
+  private final VersionHistory history = new VersionHistory();
+  private final MarkerFreshness freshness;
+  private final OffsetLease offsetLease;
+  private volatile boolean isMarked; // Until an inspection finds no recovery under way.
+  private @Nullable CompletableFuture<Void> markerRead;
+  private @Nullable CompletableFuture<Answer> namespaceCheck;
+  private @Nullable CompletableFuture<Void> offsetRead;
+  private @Nullable CompletableFuture<Void> offsetPublished;
+
+  public LeaseRecords(ApiServer api, EventLoop loop, BackendContext context) {
+    this.api = api;
+    this.loop = loop;
+    this.namespace = context.namespace();
+    this.time = context.environment().time();
+    this.nonce = context.environment()::nonce;
+    this.freshness = new MarkerFreshness(context.lease().dividedBy(2));
+    this.offsetLease = new OffsetLease(api, this::collection, namespace);
+  }
+
+  /** The URL path of all Lease objects. */
+  public String collection() {
+    return "/apis/coordination.k8s.io/v1/namespaces/" + api.access().namespace() + "/leases";
+  }
+
+  /** The URL path of a record. */
+  String object(String path) {
+    return collection() + "/" + LeaseObject.name(path);
+  }
+
+  public CompletableFuture<Optional<StoredRecord>> read(String path, long deadline) {
+    return whenTrusted(
+        deadline,
+        () ->
+            readNow(path, deadline)
+                .thenCompose(
+                    found ->
+                        found.isPresent() || history.knowsAny()
+                            ? completedFuture(found)
+                            : requireNamespace(deadline).thenApply(exists -> found)));
+  }
+
+  /*
+   * Checks that the namespace exists, because Kubernetes reports an object in a missing namespace
+   * like any other missing object. A node may not read its namespace, but that is harmless: its
+   * Role could not exist without the namespace.
+   */
+  private CompletableFuture<?> requireNamespace(long deadline) {
+    CompletableFuture<Answer> check = namespaceCheck;
+    if (check == null
+        || check.isCompletedExceptionally()
+        || (check.isDone() && check.join().isMissingNamespace())) {
+      check = api.send("GET", "/api/v1/namespaces/" + api.access().namespace(), null, deadline);
+      namespaceCheck = check;
+    }
+    return check.thenAccept(
+        answer -> {
+          if (answer.isMissingNamespace()) {
+            throw answer.failure(api.access());
+          }
+        });
+  }
+
+  /* Without a resourceVersion, the answer contains everything that was committed before. */
+  private CompletableFuture<Optional<StoredRecord>> readNow(String path, long deadline) {
+    long least = history.least(path);
+    int era = history.era();
+    return api.send("GET", object(path), null, deadline)
+        .thenCompose(
+            answer ->
+                switch (answer.kind(false)) {
+                  case DONE ->
+                      whenOffsetIsKnown(deadline)
+                          .thenApply(known -> Optional.of(record(path, answer.body(), least, era)));
+                  case MISSING -> completedFuture(Optional.<StoredRecord>empty());
+                  default -> throw answer.failure(api.access());
+                });
+  }
+
+  private StoredRecord record(String path, JsonNode object, long least, int era) {
+    requireEra(era);
+    long version = history.read(path, seen(object), least);
+    requireTrusted();
+    return new StoredRecord(version, LeaseObject.value(object));
+  }
+
+  private static Seen seen(JsonNode object) {
+    return new Seen(LeaseObject.resourceVersion(object), LeaseObject.added(object));
+  }
+
+  public CompletableFuture<WriteOutcome> write(
+      String path, long expectedVersion, byte[] value, long deadline) {
+    return whenTrusted(
+        deadline,
+        () -> {
+          if (expectedVersion == 0) {
+            return create(path, value, deadline);
+          }
+          CompletableFuture<?> known =
+              history.knows(path) ? completedFuture(path) : readNow(path, deadline);
+          return known
+              .thenCompose(current -> whenOffsetIsPublished(deadline))
+              .thenCompose(published -> replace(path, expectedVersion, value, deadline));
+        });
+  }
+
+  private CompletableFuture<WriteOutcome> create(String path, byte[] value, long deadline) {
+    // Publish the offset every time, because a missing record can mean that all Leases were
+    // deleted.
+    return publishOffset(deadline)
+        .thenCompose(
+            published -> {
+              byte[] body =
+                  LeaseObject.created(namespace, path, value, history.offset(), nonce.getAsLong());
+              return write("POST", collection(), body, path, deadline);
+            });
+  }
+
+  private CompletableFuture<WriteOutcome> replace(
+      String path, long expectedVersion, byte[] value, long deadline) {
+    long added = history.offset();
+    long resourceVersion = expectedVersion - added;
+    if (resourceVersion <= 0) { // The expected version predates the current offset.
+      return readNow(path, deadline).thenApply(WriteOutcome.Conflict::new);
+    }
+    byte[] body =
+        LeaseObject.replaced(namespace, path, value, added, resourceVersion, nonce.getAsLong());
+    return write("PATCH", object(path), body, path, deadline);
+  }
+
+  private CompletableFuture<WriteOutcome> write(
+      String method, String url, byte[] body, String path, long deadline) {
+    long before = history.latest();
+    int era = history.era();
+    long sentAt = time.nanoTime();
+    return api.send(method, url, body, deadline)
+        .thenCompose(
+            answer ->
+                switch (answer.kind(method.equals("POST"))) {
+                  case DONE -> {
+                    requireEra(era);
+                    Seen seen = seen(answer.body());
+                    long version = history.committed(path, seen, before);
+                    freshness.written(seen.resourceVersion(), sentAt);
+                    requireTrusted();
+                    yield completedFuture(new WriteOutcome.Committed(version));
+                  }
+                  case MISSING -> completedFuture(new WriteOutcome.Conflict(Optional.empty()));
+                  case CONFLICT -> readNow(path, deadline).thenApply(WriteOutcome.Conflict::new);
+                  default -> throw answer.failure(api.access());
+                });
+  }
+
+  /* ---- The offset ---- */
+
+  /** See {@link VersionHistory#offset}. Can be called on any thread. */
+  long offset() {
+    return history.offset();
+  }
+
+  private CompletableFuture<Void> whenOffsetIsKnown(long deadline) {
+    if (offsetRead == null || offsetRead.isCompletedExceptionally()) {
+      offsetRead = offsetLease.read(deadline).thenAccept(history::raiseOffset);
+    }
+    return offsetRead;
+  }
+
+  /*
+   * Publishes the offset before the first write. Otherwise a node of an earlier release could
+   * recreate a record with a lower offset.
+   */
+  private CompletableFuture<Void> whenOffsetIsPublished(long deadline) {
+    if (offsetPublished == null || offsetPublished.isCompletedExceptionally()) {
+      offsetPublished = publishOffset(deadline);
+    }
+    return offsetPublished;
+  }
+
+  private CompletableFuture<Void> publishOffset(long deadline) {
+    return offsetLease
+        .publish(history.offset(), deadline)
+        .thenAccept(
+            offset -> {
+              history.raiseOffset(offset);
+              offsetRead = completedFuture(null);
+              offsetPublished = offsetRead;
+            });
+  }
+
+  /* ---- Restored clusters ---- */
+
+  /** See {@link VersionHistory#listed}. */
+  void listed(long resourceVersion) {
+    history.listed(resourceVersion);
+  }
+
+  /** See {@link VersionHistory#era}. */
+  int era() {
+    return history.era();
+  }
+
+  /** See {@link VersionHistory#latest}. */
+  public long latest() {
+    return history.latest();
+  }
+
+  /** See {@link VersionHistory#highest}. */
+  long highest() {
+    return history.highest();
+  }
+
+  OffsetLease offsetLease() {
+    return offsetLease;
+  }
+
+  MarkerFreshness markerFreshness() {
+    return freshness;
+  }
+
+  String markerUrl() {
+    return collection() + "/" + LeaseObject.markerName(namespace);
+  }
+
+  /** Why calls are refused until a recovery has ended. Can be called on any thread. */
+  Optional<String> suspicion() {
+    return history
+        .restore()
+        .or(() -> isMarked ? Optional.of("a recovery has begun") : Optional.empty());
+  }
+
+  /**
+   * Only an inspection clears a suspected restore, because the verdict can depend on all records.
+   */
+  void inspected(InspectedLeases leases) {
+    isMarked = leases.marker().progress().isPresent();
+    freshness.invalidate();
+    if (!isMarked) {
+      raisedAbove(leases.raisedAbove());
+    }
+  }
+
+  private void raisedAbove(long floor) {
+    if (history.raisedAbove(floor)) {
+      offsetRead = null;
+      offsetPublished = null;
+      offsetLease.forgetUid();
+    }
+  }
+
+  private <T> CompletableFuture<T> whenTrusted(
+      long deadline, Supplier<CompletableFuture<T>> request) {
+    return completedFuture(history)
+        .thenComposeAsync(
+            sameHistory -> {
+              requireTrusted();
+              return freshness.isFresh(time.nanoTime())
+                  ? request.get()
+                  : readMarker(deadline).thenCompose(unmarked -> request.get());
+            },
+            loop);
+  }
+
+  private CompletableFuture<Void> readMarker(long deadline) {
+    if (markerRead == null || markerRead.isDone()) {
+      Runnable unmarked = freshness.reading(time.nanoTime());
+      markerRead =
+          api.send("GET", markerUrl(), null, deadline)
+              .thenAccept(
+                  answer -> {
+                    RecoveryMarker marker = RecoveryMarker.of(answer, api.access());
+                    if (marker.progress().isPresent()) {
+                      isMarked = true;
+                    }
+                    requireTrusted();
+                    raisedAbove(marker.floor()); // This process may have missed an entire recovery.
+                    unmarked.run();
+                  });
+    }
+    return markerRead;
+  }
+
+  private void requireTrusted() {
+    Optional<String> cause = suspicion();
+    if (cause.isPresent()) {
+      throw BackendException.refused(
+          "Kubernetes must be recovered, because "
+              + cause.get()
+              + ". 'primacy status' shows what the recovery waits for.");
+    }
+  }
+
+  /*
+   * A resourceVersion from before a recovery must not be combined with the offset from after it.
+   */
+  private void requireEra(int era) {
+    if (era != history.era()) {
+      throw new BackendException("Kubernetes was recovered during the request. Try again.");
+    }
+  }
+}

@@ -1,0 +1,91 @@
+package io.primacy.election.kubernetes.internal.leases;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.primacy.election.kubernetes.internal.leases.RecordText.Term;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * The standard fields of a Lease, which {@code kubectl} shows. They are derived from the record,
+ * and Primacy never reads them.
+ *
+ * <p>A field is only set where it means what Kubernetes documents. An election is not renewed, so
+ * it has no duration, which would make it look expired. Tokens have gaps, so they cannot serve as
+ * leaseTransitions.
+ */
+final class LeaseSpec {
+
+  private static final String HOLDER = "holderIdentity";
+  private static final String ACQUIRED = "acquireTime";
+  private static final String RENEWED = "renewTime";
+  private static final String DURATION = "leaseDurationSeconds";
+
+  /* Kubernetes would refuse the whole write for a value that is outside these limits. */
+  private static final DateTimeFormatter MICROSECONDS =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSS'Z'", Locale.ROOT)
+          .withZone(ZoneOffset.UTC);
+  private static final long LATEST_MILLIS = Instant.parse("9999-01-01T00:00:00Z").toEpochMilli();
+  private static final String PRINTABLE = "[!-~]{1,512}";
+
+  private LeaseSpec() {}
+
+  /**
+   * The fields for a record. The others are null, so that a PATCH removes their old values.
+   *
+   * @param path namespace, kind and name of the record
+   */
+  static ObjectNode of(String path, byte[] value) {
+    ObjectNode spec = JsonNodeFactory.instance.objectNode();
+    spec.putNull(HOLDER).putNull(ACQUIRED).putNull(RENEWED).putNull(DURATION);
+    String[] parts = path.split("/", -1);
+    if (parts.length == 3 && parts[1].equals(RecordText.ELECTIONS)) {
+      election(spec, new RecordText(value));
+    } else if (parts.length == 3 && parts[1].equals(RecordText.SESSIONS)) {
+      session(spec, parts[2], new RecordText(value));
+    }
+    return spec;
+  }
+
+  private static void election(ObjectNode spec, RecordText record) {
+    Optional<Term> term = record.term();
+    if (term.isPresent()) {
+      putHolder(spec, term.get().leader().node());
+      if (record.number("transition", "token").equals(OptionalLong.of(term.get().token()))) {
+        putTime(spec, ACQUIRED, record.number("transition", "at"));
+      }
+    }
+  }
+
+  private static void session(ObjectNode spec, String node, RecordText record) {
+    if (record.openSession(node).isEmpty()) {
+      return;
+    }
+    // Earlier releases carry over the process name from the previous session, so use it only if it
+    // belongs to this run.
+    boolean isOwn = record.text("session", "process-run").equals(record.text("session", "run"));
+    putHolder(spec, node);
+    record.text("session", "process").filter(any -> isOwn).ifPresent(name -> putHolder(spec, name));
+    putTime(spec, RENEWED, record.number("session", "at"));
+    long seconds = (record.number("session", "lease").orElse(0) + 999) / 1000;
+    if (seconds > 0 && seconds <= Integer.MAX_VALUE) {
+      spec.put(DURATION, seconds);
+    }
+  }
+
+  private static void putHolder(ObjectNode spec, String name) {
+    if (name.matches(PRINTABLE)) {
+      spec.put(HOLDER, name);
+    }
+  }
+
+  private static void putTime(ObjectNode spec, String field, OptionalLong millis) {
+    if (millis.isPresent() && millis.getAsLong() > 0 && millis.getAsLong() < LATEST_MILLIS) {
+      spec.put(field, MICROSECONDS.format(Instant.ofEpochMilli(millis.getAsLong())));
+    }
+  }
+}

@@ -1,0 +1,146 @@
+package io.primacy.election.kubernetes.internal.leases;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.primacy.election.kubernetes.internal.client.ApiServer;
+import io.primacy.election.spi.BackendException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * The Lease with the offset that is added to the versions in a Primacy namespace.
+ *
+ * <p>The offset is at least the time at which the API server created this Lease. No client can set
+ * that time, so deleting the Lease, or recreating it from a backup, cannot lower the offset. Nodes
+ * write it into the annotation, because earlier releases read nothing else.
+ */
+final class OffsetLease {
+
+  /* Enough to create the Lease, to raise it, and to lose both races against other nodes. */
+  private static final int MAX_ATTEMPTS = 4;
+
+  private final ApiServer api;
+  private final Supplier<String> collection;
+  private final String namespace;
+  private Optional<String> firstUid = Optional.empty(); // Confined to the event loop.
+
+  OffsetLease(ApiServer api, Supplier<String> collection, String namespace) {
+    this.api = api;
+    this.collection = collection;
+    this.namespace = namespace;
+  }
+
+  /** The offset, or 0 without a Lease. Needs no permission to write. */
+  CompletableFuture<Long> read(long deadline) {
+    return get(deadline).thenApply(found -> used(found).map(OffsetLease::offset).orElse(0L));
+  }
+
+  /**
+   * The Lease, whose UID identifies the cluster in a recovery. A missing one is created without an
+   * offset, if this process may do that.
+   */
+  CompletableFuture<Optional<JsonNode>> findOrCreate(long deadline) {
+    return get(deadline)
+        .thenCompose(
+            found ->
+                found.isPresent()
+                    ? completedFuture(found)
+                    : create(0, deadline).exceptionallyCompose(failure -> get(deadline)));
+  }
+
+  /** The UID of the Lease from which this process first took the offset. */
+  Optional<String> firstUid() {
+    return firstUid;
+  }
+
+  void forgetUid() {
+    firstUid = Optional.empty();
+  }
+
+  private Optional<JsonNode> used(Optional<JsonNode> found) {
+    firstUid = firstUid.or(() -> found.map(LeaseObject::uid));
+    return found;
+  }
+
+  /**
+   * Returns the offset, after making sure that the annotation contains it.
+   *
+   * @param known the highest offset that this process has seen
+   */
+  CompletableFuture<Long> publish(long known, long deadline) {
+    return get(deadline).thenCompose(found -> publish(found, known, MAX_ATTEMPTS, deadline));
+  }
+
+  private CompletableFuture<Long> publish(
+      Optional<JsonNode> found, long known, int attempts, long deadline) {
+    long wanted = Math.max(known, used(found).map(OffsetLease::offset).orElse(0L));
+    if (found.isPresent() && LeaseObject.added(found.get()) == wanted) {
+      return completedFuture(wanted);
+    }
+    if (attempts == 0) {
+      throw new BackendException(
+          "Something keeps deleting the Lease "
+              + LeaseObject.name(namespace)
+              + " or resetting its annotation "
+              + LeaseObject.ADDED
+              + ". Exclude Primacy's Lease objects from tools that synchronize the namespace.");
+    }
+    return (found.isEmpty() ? create(wanted, deadline) : raise(found.get(), wanted, deadline))
+        .thenCompose(next -> publish(next, wanted, attempts - 1, deadline));
+  }
+
+  /** Whether the annotation is above the offset that the Lease has had since its creation. */
+  static boolean wasRaised(JsonNode lease) {
+    return LeaseObject.added(lease) > VersionHistory.offsetAt(LeaseObject.createdAt(lease));
+  }
+
+  static long offset(JsonNode lease) {
+    return Math.max(
+        LeaseObject.added(lease), VersionHistory.offsetAt(LeaseObject.createdAt(lease)));
+  }
+
+  private CompletableFuture<Optional<JsonNode>> get(long deadline) {
+    return api.send("GET", url(), null, deadline)
+        .thenApply(
+            answer ->
+                switch (answer.kind(false)) {
+                  case DONE -> Optional.of(answer.body());
+                  case MISSING -> Optional.empty();
+                  default -> throw answer.failure(api.access());
+                });
+  }
+
+  private CompletableFuture<Optional<JsonNode>> create(long offset, long deadline) {
+    return write("POST", collection.get(), LeaseObject.offsetCreated(namespace, offset), deadline);
+  }
+
+  /*
+   * Conditional on the Lease's version, so that a higher offset set by an administrator is not
+   * overwritten.
+   */
+  private CompletableFuture<Optional<JsonNode>> raise(JsonNode lease, long offset, long deadline) {
+    byte[] body = LeaseObject.offsetRaised(offset, LeaseObject.resourceVersion(lease));
+    return write("PATCH", url(), body, deadline);
+  }
+
+  /*
+   * Returns the Lease as it is afterwards, even if another writer won the race.
+   */
+  private CompletableFuture<Optional<JsonNode>> write(
+      String method, String url, byte[] body, long deadline) {
+    return api.send(method, url, body, deadline)
+        .thenCompose(
+            answer ->
+                switch (answer.kind(method.equals("POST"))) {
+                  case DONE -> completedFuture(Optional.of(answer.body()));
+                  case MISSING, CONFLICT -> get(deadline);
+                  default -> throw answer.failure(api.access());
+                });
+  }
+
+  private String url() {
+    return collection.get() + "/" + LeaseObject.name(namespace);
+  }
+}

@@ -1,0 +1,152 @@
+package io.primacy.election.kubernetes.internal.leases;
+
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Converts Kubernetes resourceVersions into record versions by adding an offset that never
+ * decreases. An object that was recreated from a backup carries an old offset, so the current one
+ * is used instead.
+ *
+ * <p>Also detects that etcd was restored from a backup, which makes resourceVersions go backwards.
+ * Nothing is then read or written until {@link KubernetesRecovery} has raised all versions.
+ *
+ * <p>Confined to one thread, except for {@link #offset} and {@link #restore}.
+ */
+final class VersionHistory {
+
+  /** More versions per millisecond than a cluster uses, yet below 2^53 for 28,000 years. */
+  static final long PER_MILLI = 10;
+
+  /** An object's resourceVersion and the offset in its annotation. */
+  record Seen(long resourceVersion, long added) {}
+
+  private final Map<String, Long> seen = new HashMap<>(); // resourceVersions, by path.
+  private long latest; // The highest resourceVersion.
+  private long highest; // The highest version, including the offset.
+  private volatile long offset;
+  private volatile Optional<String> restore = Optional.empty();
+  private long lastFloor;
+  private int era;
+
+  /** The offset that belongs to a time. */
+  static long offsetAt(Instant time) {
+    return time.getEpochSecond() * 1000 * PER_MILLI;
+  }
+
+  /** Increases with each recovery. resourceVersions from different eras cannot be compared. */
+  int era() {
+    return era;
+  }
+
+  /** The highest resourceVersion that this process has seen in this era. */
+  long latest() {
+    return latest;
+  }
+
+  /** The highest version of a record that this process has ever seen. */
+  long highest() {
+    return highest;
+  }
+
+  /** The highest offset that this process has seen. */
+  long offset() {
+    return offset;
+  }
+
+  void raiseOffset(long found) {
+    offset = Math.max(offset, found);
+  }
+
+  boolean knowsAny() {
+    return !seen.isEmpty();
+  }
+
+  boolean knows(String path) {
+    return seen.containsKey(path);
+  }
+
+  /** The lowest resourceVersion that a read of this record may return if it starts now. */
+  long least(String path) {
+    return seen.getOrDefault(path, 0L);
+  }
+
+  /**
+   * An object was read.
+   *
+   * @param least what {@link #least} returned when the request began: a write can overtake a read
+   * @return the version of the record
+   */
+  long read(String path, Seen now, long least) {
+    if (now.resourceVersion() < least) {
+      restored(path + " has version " + now.resourceVersion() + ", and had " + least);
+    }
+    return remember(path, now);
+  }
+
+  /**
+   * An object was written.
+   *
+   * @param before what {@link #latest} returned when the request began
+   * @return the version of the record
+   */
+  long committed(String path, Seen now, long before) {
+    if (now.resourceVersion() < before) {
+      restored(
+          "the cluster has reached version " + now.resourceVersion() + " after version " + before);
+    }
+    return remember(path, now);
+  }
+
+  /** A list had this version. A low one proves nothing: the list can come from a lagging cache. */
+  void listed(long resourceVersion) {
+    latest = Math.max(latest, resourceVersion);
+  }
+
+  private long remember(String path, Seen now) {
+    if (isRestored()) {
+      return 0; // The caller rejects the result.
+    }
+    raiseOffset(now.added());
+    seen.merge(path, now.resourceVersion(), Math::max);
+    latest = Math.max(latest, now.resourceVersion());
+    long version = now.resourceVersion() + offset;
+    highest = Math.max(highest, version);
+    return version;
+  }
+
+  private void restored(String found) {
+    if (!isRestored()) {
+      restore = Optional.of("etcd was restored from a backup (" + found + ")");
+    }
+  }
+
+  boolean isRestored() {
+    return restore.isPresent();
+  }
+
+  /** The evidence that etcd was restored, as a clause for an error message. */
+  Optional<String> restore() {
+    return restore;
+  }
+
+  /**
+   * All versions of records have been raised above a floor.
+   *
+   * @return whether a new era begins, because this process has seen nothing above the floor
+   */
+  boolean raisedAbove(long floor) {
+    boolean isNews = floor > lastFloor && latest > 0;
+    lastFloor = Math.max(lastFloor, floor);
+    if (floor == 0 || floor < highest || !(isNews || isRestored())) {
+      return false;
+    }
+    restore = Optional.empty();
+    seen.clear();
+    latest = 0;
+    era++;
+    return true;
+  }
+}

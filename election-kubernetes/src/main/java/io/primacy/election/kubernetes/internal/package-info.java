@@ -1,0 +1,12 @@
+/**
+ * The implementation of the store. Nothing in or below this package is API. Its loggers are named
+ * {@code io.primacy.election.kubernetes.CLASS}, so that logging settings do not depend on the
+ * layout.
+ *
+ * <p>This package holds the helpers that its subpackages share, and uses none of them. Start at
+ * {@code leases}.
+ */
+@NullMarked
+package io.primacy.election.kubernetes.internal;
+
+import org.jspecify.annotations.NullMarked;

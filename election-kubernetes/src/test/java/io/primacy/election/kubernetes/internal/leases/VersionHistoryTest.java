@@ -1,0 +1,73 @@
+package io.primacy.election.kubernetes.internal.leases;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.primacy.election.kubernetes.internal.leases.VersionHistory.Seen;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+
+final class VersionHistoryTest {
+
+  private final VersionHistory history = new VersionHistory();
+
+  @Test
+  void aReadThatAWriteOvertakesIsNoRestoredBackup() {
+    history.committed("ledger", new Seen(7, 0), 0);
+    long least = history.least("ledger");
+    history.committed("ledger", new Seen(8, 0), 7);
+
+    history.read("ledger", new Seen(7, 0), least);
+
+    assertFalse(history.isRestored());
+    assertEquals(8, history.least("ledger"));
+  }
+
+  @Test
+  void aListThatLagsIsNoRestoredBackup() {
+    history.committed("ledger", new Seen(8, 0), 0);
+
+    history.listed(7);
+
+    assertFalse(history.isRestored());
+    assertEquals(8, history.latest());
+  }
+
+  @Test
+  void aWriteWithALowerVersionThanAnEarlierOneIsARestoredBackup() {
+    history.committed("ledger", new Seen(8, 0), 0);
+
+    history.committed("orders", new Seen(7, 0), history.latest());
+
+    assertTrue(history.isRestored());
+  }
+
+  @Test
+  void onlyAFloorAboveEverythingSeenEndsARestore() {
+    history.committed("ledger", new Seen(8, 100), 0);
+    history.read("ledger", new Seen(7, 100), 8);
+
+    assertFalse(history.raisedAbove(107));
+    assertTrue(history.isRestored());
+    assertTrue(history.raisedAbove(1_000));
+
+    assertEquals(1_007, history.read("ledger", new Seen(7, 1_000), history.least("ledger")));
+  }
+
+  @Test
+  void offsetsLeaveRoomForVersionsBelowTheLimitOfJsonReaders() {
+    assertThat(VersionHistory.offsetAt(Instant.parse("9999-01-01T00:00:00Z")))
+        .isLessThan((1L << 53) / 2);
+  }
+
+  @Test
+  void aLowerVersionThanBeforeTheReadIsARestoredBackup() {
+    history.committed("ledger", new Seen(8, 0), 0);
+
+    history.read("ledger", new Seen(7, 0), history.least("ledger"));
+
+    assertTrue(history.isRestored());
+  }
+}
