@@ -53,6 +53,7 @@
     <module>integrations/guice</module>
     <module>integrations/spring-boot-starter</module>
     <module>tests/spring-application</module>
+    <module>tools</module>
     <module>tools/lab</module>
     <module>tests/system</module>
     <module>tools/bench</module>
@@ -64,6 +65,11 @@
     <public.url />
     <!-- Modules that are only used in this repository set it to true. -->
     <not.published>false</not.published>
+    <maven.deploy.skip>${not.published}</maven.deploy.skip>
+    <!-- The modules that a module may compile against, besides election-api. -->
+    <allowed.modules>io.primacy:primacy-election-api</allowed.modules>
+    <!-- The name on the module path, for a published module without a descriptor. -->
+    <automatic.module.name />
     <!-- Modules whose public classes are called by applications set it to false: releases then check that applications
          compiled with the previous release still run. -->
     <japicmp.skip>true</japicmp.skip>
@@ -78,6 +84,8 @@
     <tests.directory>${java.io.tmpdir}</tests.directory>
     <!-- Additional JVM options that a module's tests need. -->
     <tests.opens />
+    <opens.for.atomix>--add-opens java.base/java.util=ALL-UNNAMED --add-opens java.base/java.util.concurrent.atomic=ALL-UNNAMED</opens.for.atomix>
+    <tests.logging>${java.home}/conf/logging.properties</tests.logging>
     <!-- How many test classes of a module run at once. Modules whose tests mostly wait raise it. -->
     <tests.processes>1</tests.processes>
     <!-- Which tests run in which phase, see CONTRIBUTING.md. The profiles 'service', 'soak' and 'one-test' change it. -->
@@ -649,7 +657,11 @@
                 <!-- A backend reads its version from these manifest entries. -->
                 <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
               </manifest>
+              <manifestEntries>
+                <Automatic-Module-Name>${automatic.module.name}</Automatic-Module-Name>
+              </manifestEntries>
             </archive>
+            <skipIfEmpty>true</skipIfEmpty>
           </configuration>
         </plugin>
         <plugin>
@@ -681,8 +693,6 @@
               </rules>
             </configuration>
           </execution>
-          <!-- Any module may compile against election-api, and against no other module. Modules that need
-               more declare their own exceptions. -->
           <execution>
             <id>arrows</id>
             <goals>
@@ -691,14 +701,12 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <message>A module may compile against election-api only.</message>
+                  <message>A module may compile against election-api and its allowed.modules only.</message>
                   <excludes>
                     <exclude>io.primacy:*:*:*:compile</exclude>
                     <exclude>io.primacy:*:*:*:provided</exclude>
                   </excludes>
-                  <includes>
-                    <include>io.primacy:primacy-election-api</include>
-                  </includes>
+                  <includes>io.primacy:primacy-election-api,${allowed.modules}</includes>
                 </bannedDependencies>
               </rules>
             </configuration>
@@ -748,6 +756,7 @@
           <systemPropertyVariables>
             <!-- For the reports of the compatibility kit. -->
             <tck.store.version>${project.version}</tck.store.version>
+            <java.util.logging.config.file>${tests.logging}</java.util.logging.config.file>
           </systemPropertyVariables>
           <includes>
             <include>**/*Test.java</include>
@@ -828,6 +837,7 @@
         <module>examples/hot-cold</module>
         <module>tests/hot-cold</module>
         <module>tests/ledger</module>
+        <module>tests/repository</module>
       </modules>
       <dependencies>
         <dependency>
@@ -967,6 +977,18 @@
           <exists>${basedir}/src/main/resources/META-INF/services/io.primacy.election.spi.ElectionProvider</exists>
         </file>
       </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.primacy</groupId>
+          <artifactId>primacy-tck</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.primacy</groupId>
+          <artifactId>primacy-test-support</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
       <build>
         <plugins>
           <plugin>
@@ -1115,6 +1137,7 @@
                   <skip>${not.published}</skip>
                   <doclint>all,-missing</doclint>
                   <legacyMode>${javadoc.on.class.path}</legacyMode>
+                  <excludePackageNames>*.internal,*.internal.*,*.internal.*.*</excludePackageNames>
                   <bottom />
                   <quiet>true</quiet>
                 </configuration>
@@ -1155,7 +1178,7 @@
                     <breakBuildBasedOnSemanticVersioningForMajorVersionZero>true</breakBuildBasedOnSemanticVersioningForMajorVersionZero>
                     <excludes>
                       <exclude>io.primacy.election.core</exclude>
-                      <exclude>io.primacy.election.internal</exclude>
+                      <exclude>io.primacy.*.internal</exclude>
                       <exclude>io.primacy.election.threads</exclude>
                     </excludes>
                     <onlyModified>true</onlyModified>
@@ -1185,7 +1208,6 @@
           <plugin>
             <artifactId>maven-deploy-plugin</artifactId>
             <configuration>
-              <skip>${not.published}</skip>
               <!-- Publishes all modules or none. -->
               <deployAtEnd>true</deployAtEnd>
             </configuration>

@@ -15,19 +15,12 @@
   <properties>
     <japicmp.skip>false</japicmp.skip>
     <javadoc.on.class.path>false</javadoc.on.class.path>
+    <!-- Many tests cause warnings on purpose, which would bury the results. -->
+    <tests.logging>src/test/resources/logging.properties</tests.logging>
   </properties>
 
   <build>
     <plugins>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <!-- Many tests cause warnings on purpose, which would bury the results. -->
-            <java.util.logging.config.file>src/test/resources/logging.properties</java.util.logging.config.file>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>

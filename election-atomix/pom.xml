@@ -13,8 +13,10 @@
   <description>Election records kept by the nodes themselves, with Atomix</description>
 
   <properties>
-    <tests.opens>--add-opens java.base/java.util=ALL-UNNAMED --add-opens java.base/java.util.concurrent.atomic=ALL-UNNAMED</tests.opens>
+    <tests.opens>${opens.for.atomix}</tests.opens>
     <tests.processes>2</tests.processes>
+    <automatic.module.name>io.primacy.election.atomix</automatic.module.name>
+    <tests.logging>${project.basedir}/src/test/logging.properties</tests.logging>
   </properties>
 
   <dependencies>
@@ -66,18 +68,8 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>io.primacy</groupId>
-      <artifactId>primacy-tck</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-jdk14</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.primacy</groupId>
-      <artifactId>primacy-test-support</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -89,18 +81,9 @@
         <configuration>
           <archive>
             <manifestEntries>
-              <Automatic-Module-Name>io.primacy.election.atomix</Automatic-Module-Name>
               <Add-Opens>java.base/java.util java.base/java.util.concurrent.atomic</Add-Opens>
             </manifestEntries>
           </archive>
-        </configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <java.util.logging.config.file>${project.basedir}/src/test/logging.properties</java.util.logging.config.file>
-          </systemPropertyVariables>
         </configuration>
       </plugin>
       <!-- This store is in maintenance mode, so it is a separate download. -->

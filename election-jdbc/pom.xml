@@ -14,6 +14,7 @@
 
   <properties>
     <japicmp.skip>false</japicmp.skip>
+    <automatic.module.name>io.primacy.election.jdbc</automatic.module.name>
   </properties>
 
   <dependencies>
@@ -32,13 +33,6 @@
     <plugins>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <archive>
-            <manifestEntries>
-              <Automatic-Module-Name>io.primacy.election.jdbc</Automatic-Module-Name>
-            </manifestEntries>
-          </archive>
-        </configuration>
         <executions>
           <!-- The SQL stores copy this jar into their folders before the tests. -->
           <execution>

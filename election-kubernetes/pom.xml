@@ -12,6 +12,10 @@
   <name>Primacy on Kubernetes</name>
   <description>Election records kept in Lease objects of Kubernetes</description>
 
+  <properties>
+    <automatic.module.name>io.primacy.election.kubernetes</automatic.module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.primacy</groupId>
@@ -39,34 +43,9 @@
     </dependency>
 
     <dependency>
-      <groupId>io.primacy</groupId>
-      <artifactId>primacy-tck</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.primacy</groupId>
-      <artifactId>primacy-test-support</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-jdk14</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <archive>
-            <manifestEntries>
-              <Automatic-Module-Name>io.primacy.election.kubernetes</Automatic-Module-Name>
-            </manifestEntries>
-          </archive>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

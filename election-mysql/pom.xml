@@ -14,6 +14,8 @@
 
   <properties>
     <tests.processes>2</tests.processes>
+    <automatic.module.name>io.primacy.election.mysql</automatic.module.name>
+    <allowed.modules>io.primacy:primacy-election-jdbc</allowed.modules>
   </properties>
 
   <dependencies>
@@ -34,16 +36,6 @@
     </dependency>
 
     <dependency>
-      <groupId>io.primacy</groupId>
-      <artifactId>primacy-tck</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.primacy</groupId>
-      <artifactId>primacy-test-support</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>com.mysql</groupId>
       <artifactId>mysql-connector-j</artifactId>
       <scope>test</scope>
@@ -59,36 +51,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>arrows</id>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <includes combine.children="append">
-                    <include>io.primacy:primacy-election-jdbc</include>
-                  </includes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <archive>
-            <manifestEntries>
-              <Automatic-Module-Name>io.primacy.election.mysql</Automatic-Module-Name>
-            </manifestEntries>
-          </archive>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

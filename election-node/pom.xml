@@ -13,12 +13,13 @@
   <description>Configuration, lifecycle, health and commands around elections</description>
 
   <properties>
-    <tests.opens>--add-opens java.base/java.util=ALL-UNNAMED --add-opens java.base/java.util.concurrent.atomic=ALL-UNNAMED</tests.opens>
+    <tests.opens>${opens.for.atomix}</tests.opens>
     <backends>${project.build.directory}/dist/backends</backends>
     <!-- Atomix is in maintenance mode, so it is not part of the distribution. -->
     <backends.atomix>${project.build.directory}/dist-atomix</backends.atomix>
     <backends.of.only.store>${backends}</backends.of.only.store>
-    <tests.processes>2</tests.processes>
+    <allowed.modules>io.primacy:primacy-election-service</allowed.modules>
+    <tests.processes>3</tests.processes>
   </properties>
 
   <dependencies>
@@ -97,32 +98,10 @@
       <artifactId>snakeyaml</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
     <plugins>
-      <plugin>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>arrows</id>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <includes combine.children="append">
-                    <include>io.primacy:primacy-election-service</include>
-                  </includes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <!-- What ./primacy runs: target/dist/lib, and a folder for each backend. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
@@ -178,8 +157,6 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Tests that start processes spend most of their time waiting, so several can run at once. -->
-          <forkCount>3</forkCount>
           <systemPropertyVariables>
             <primacy.backends>${backends}${path.separator}${backends.atomix}</primacy.backends>
           </systemPropertyVariables>
@@ -191,7 +168,6 @@
   <!-- The node loads each backend at run time, from a folder with the libraries that it needs. They are
        dependencies only so that Maven builds them first; none of them is on this module's class path. -->
   <profiles>
-    <!-- The fence is here because a test reads the classes of all modules. -->
     <profile>
       <id>all-stores</id>
       <activation>
@@ -268,19 +244,6 @@
         <dependency>
           <groupId>io.primacy</groupId>
           <artifactId>primacy-election-raft</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-        <dependency>
-          <groupId>io.primacy</groupId>
-          <artifactId>primacy-fence-jdbc</artifactId>
           <version>${project.version}</version>
           <type>pom</type>
           <scope>test</scope>

@@ -12,6 +12,12 @@
   <name>Primacy on JGroups-raft</name>
   <description>Election records kept by the nodes themselves, with JGroups-raft</description>
 
+  <properties>
+    <automatic.module.name>io.primacy.election.raft</automatic.module.name>
+    <tests.processes>2</tests.processes>
+    <tests.logging>${project.basedir}/src/test/logging.properties</tests.logging>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.primacy</groupId>
@@ -31,40 +37,5 @@
       <artifactId>primacy-test-voters</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>io.primacy</groupId>
-      <artifactId>primacy-tck</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.primacy</groupId>
-      <artifactId>primacy-test-support</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <archive>
-            <manifestEntries>
-              <Automatic-Module-Name>io.primacy.election.raft</Automatic-Module-Name>
-            </manifestEntries>
-          </archive>
-        </configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- The tests mostly wait in real time, so running two classes at once halves the duration. -->
-          <forkCount>2</forkCount>
-          <systemPropertyVariables>
-            <java.util.logging.config.file>${project.basedir}/src/test/logging.properties</java.util.logging.config.file>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -14,6 +14,9 @@
 
   <properties>
     <tests.processes>2</tests.processes>
+    <!-- No module descriptor: ZooKeeper's two jars share packages. -->
+    <automatic.module.name>io.primacy.election.zookeeper</automatic.module.name>
+    <tests.logging>${project.basedir}/src/test/logging.properties</tests.logging>
   </properties>
 
   <dependencies>
@@ -49,11 +52,6 @@
       </exclusions>
     </dependency>
 
-    <dependency>
-      <groupId>io.primacy</groupId>
-      <artifactId>primacy-tck</artifactId>
-      <scope>test</scope>
-    </dependency>
     <!-- The ZooKeeper server needs these in addition to the client's dependencies. The tests and the demo run
          one. -->
     <dependency>
@@ -75,39 +73,10 @@
     </dependency>
     <dependency>
       <groupId>io.primacy</groupId>
-      <artifactId>primacy-test-support</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.primacy</groupId>
       <artifactId>primacy-test-voters</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <archive>
-            <manifestEntries>
-              <!-- No module descriptor: ZooKeeper's two jars share packages. -->
-              <Automatic-Module-Name>io.primacy.election.zookeeper</Automatic-Module-Name>
-            </manifestEntries>
-          </archive>
-        </configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <java.util.logging.config.file>${project.basedir}/src/test/logging.properties</java.util.logging.config.file>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 
   <profiles>
     <!-- With -Dzookeeper.server=VERSION, the tests run servers of that version. The client stays the same. -->

@@ -16,6 +16,8 @@
   <properties>
     <japicmp.skip>false</japicmp.skip>
     <guice.version>7.0.0</guice.version>
+    <automatic.module.name>io.primacy.guice</automatic.module.name>
+    <allowed.modules>io.primacy:primacy-election-service</allowed.modules>
   </properties>
 
   <dependencies>
@@ -48,23 +50,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>arrows</id>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <includes combine.children="append">
-                    <include>io.primacy:primacy-election-service</include>
-                  </includes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <!-- The inventory in tests/system loads this module's classes with these libraries. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -81,16 +66,6 @@
             </configuration>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <archive>
-            <manifestEntries>
-              <Automatic-Module-Name>io.primacy.guice</Automatic-Module-Name>
-            </manifestEntries>
-          </archive>
-        </configuration>
       </plugin>
     </plugins>
   </build>

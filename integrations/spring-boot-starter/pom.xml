@@ -24,6 +24,15 @@
     <mysql-driver.version>9.7.0</mysql-driver.version>
     <slf4j.version>2.0.18</slf4j.version>
     <tests.processes>2</tests.processes>
+    <automatic.module.name>io.primacy.spring</automatic.module.name>
+    <allowed.modules>
+      io.primacy:primacy-election-service,
+      io.primacy:primacy-election-jdbc,
+      io.primacy:primacy-election-postgres,
+      io.primacy:primacy-election-mysql,
+      io.primacy:primacy-fence-jdbc,
+      io.primacy:primacy-tck
+    </allowed.modules>
   </properties>
 
   <dependencyManagement>
@@ -216,28 +225,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>arrows</id>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <includes combine.children="append">
-                    <include>io.primacy:primacy-election-service</include>
-                    <include>io.primacy:primacy-election-jdbc</include>
-                    <include>io.primacy:primacy-election-postgres</include>
-                    <include>io.primacy:primacy-election-mysql</include>
-                    <include>io.primacy:primacy-fence-jdbc</include>
-                    <include>io.primacy:primacy-tck</include>
-                  </includes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <!-- The inventory in tests/system loads the starter's classes with these libraries. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -254,16 +241,6 @@
             </configuration>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <archive>
-            <manifestEntries>
-              <Automatic-Module-Name>io.primacy.spring</Automatic-Module-Name>
-            </manifestEntries>
-          </archive>
-        </configuration>
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>

@@ -16,7 +16,8 @@
   <properties>
     <not.published>true</not.published>
     <maven.install.skip>true</maven.install.skip>
-    <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- The rules for Primacy's own modules do not apply to an application. -->
+    <enforcer.skip>true</enforcer.skip>
   </properties>
 
   <dependencies>
@@ -42,14 +43,5 @@
   <build>
     <!-- The example has no parent POM, so Error Prone sees its sources here. -->
     <sourceDirectory>../../examples/hot-cold/src/main/java</sourceDirectory>
-    <plugins>
-      <!-- The rules for Primacy's own modules do not apply to an application. -->
-      <plugin>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <configuration>
-          <skip>true</skip>
-        </configuration>
-      </plugin>
-    </plugins>
   </build>
 </project>

@@ -24,6 +24,8 @@
     <logback.version>1.5.34</logback.version>
     <micrometer.version>1.15.12</micrometer.version>
     <slf4j.version>2.0.18</slf4j.version>
+    <!-- An application uses the whole starter, and the brokers' libraries do not agree on versions. -->
+    <enforcer.skip>true</enforcer.skip>
   </properties>
 
   <dependencyManagement>
@@ -96,13 +98,6 @@
       </resource>
     </resources>
     <plugins>
-      <!-- An application uses the whole starter, and the brokers' libraries do not agree on versions. -->
-      <plugin>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <configuration>
-          <skip>true</skip>
-        </configuration>
-      </plugin>
       <!-- The example's processes run without the libraries of the tests. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>

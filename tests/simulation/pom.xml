@@ -19,6 +19,8 @@
     <!-- It has only tests, so there is no jar to install. -->
     <maven.install.skip>true</maven.install.skip>
     <tests.processes>2</tests.processes>
+    <!-- The injected faults cause thousands of warnings, which would bury the results. -->
+    <tests.logging>src/test/resources/logging.properties</tests.logging>
   </properties>
 
   <dependencies>
@@ -42,19 +44,7 @@
   <build>
     <plugins>
       <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <skipIfEmpty>true</skipIfEmpty>
-        </configuration>
-      </plugin>
-      <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <!-- The injected faults cause thousands of warnings, which would bury the results. -->
-            <java.util.logging.config.file>src/test/resources/logging.properties</java.util.logging.config.file>
-          </systemPropertyVariables>
-        </configuration>
         <executions>
           <execution>
             <id>service-tests</id>

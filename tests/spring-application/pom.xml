@@ -14,13 +14,20 @@
   <description>Small Spring Boot applications that the benchmarks run</description>
 
   <properties>
-    <maven.deploy.skip>true</maven.deploy.skip>
     <not.published>true</not.published>
     <spring-boot.version>3.5.16</spring-boot.version>
     <!-- The versions that Spring Boot 3.5 uses. -->
     <logback.version>1.5.34</logback.version>
     <micrometer.version>1.15.12</micrometer.version>
     <slf4j.version>2.0.18</slf4j.version>
+    <allowed.modules>
+      io.primacy:primacy-spring-boot-starter,
+      io.primacy:primacy-election-service,
+      io.primacy:primacy-election-jdbc,
+      io.primacy:primacy-election-postgres,
+      io.primacy:primacy-election-mysql,
+      io.primacy:primacy-fence-jdbc
+    </allowed.modules>
   </properties>
 
   <dependencyManagement>
@@ -58,28 +65,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>arrows</id>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <includes combine.children="append">
-                    <include>io.primacy:primacy-spring-boot-starter</include>
-                    <include>io.primacy:primacy-election-service</include>
-                    <include>io.primacy:primacy-election-jdbc</include>
-                    <include>io.primacy:primacy-election-postgres</include>
-                    <include>io.primacy:primacy-election-mysql</include>
-                    <include>io.primacy:primacy-fence-jdbc</include>
-                  </includes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

@@ -14,7 +14,6 @@
   <description>Runs the tests of the starter, which is compiled for Spring Boot 3.5, with Spring Boot 4</description>
 
   <properties>
-    <maven.deploy.skip>true</maven.deploy.skip>
     <not.published>true</not.published>
     <spring-boot.version>4.2.0</spring-boot.version>
     <!-- The versions that Spring Boot 4 uses. -->
@@ -29,6 +28,8 @@
     <tests.processes>2</tests.processes>
     <!-- These tests are slow, and every build already runs them with Spring Boot 3.5. -->
     <tests.excluded>%regex[.*(DocumentationTest|FencedTransactionsTest|RolloutTest).*]</tests.excluded>
+    <!-- It has only tests, so there is no jar to install. -->
+    <maven.install.skip>true</maven.install.skip>
   </properties>
 
   <dependencyManagement>

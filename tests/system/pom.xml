@@ -17,8 +17,7 @@
     <not.published>true</not.published>
     <!-- It has only tests, so there is no jar to install or deploy. -->
     <maven.install.skip>true</maven.install.skip>
-    <maven.deploy.skip>true</maven.deploy.skip>
-    <tests.opens>--add-opens java.base/java.util=ALL-UNNAMED --add-opens java.base/java.util.concurrent.atomic=ALL-UNNAMED</tests.opens>
+    <tests.opens>${opens.for.atomix}</tests.opens>
     <!-- Most tests wait for the processes that they start. -->
     <tests.processes>3</tests.processes>
   </properties>
@@ -132,12 +131,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <skipIfEmpty>true</skipIfEmpty>
-        </configuration>
-      </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>

@@ -15,6 +15,10 @@
 
   <properties>
     <not.published>true</not.published>
+    <allowed.modules>
+      io.primacy:primacy-tck,
+      io.primacy:primacy-test-support
+    </allowed.modules>
   </properties>
 
   <dependencies>
@@ -35,27 +39,4 @@
       <artifactId>primacy-test-support</artifactId>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>arrows</id>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <includes combine.children="append">
-                    <include>io.primacy:primacy-tck</include>
-                    <include>io.primacy:primacy-test-support</include>
-                  </includes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -4,9 +4,8 @@
 
   <parent>
     <groupId>io.primacy</groupId>
-    <artifactId>primacy</artifactId>
+    <artifactId>primacy-tools</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>primacy-lab</artifactId>
@@ -14,24 +13,14 @@
   <description>Demo, example with shards, and fault tests; never published</description>
 
   <properties>
-    <not.published>true</not.published>
-    <tests.opens>--add-opens java.base/java.util=ALL-UNNAMED --add-opens java.base/java.util.concurrent.atomic=ALL-UNNAMED</tests.opens>
-    <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- The slower tests wait for the processes that they start. -->
-    <tests.processes>2</tests.processes>
+    <allowed.modules>
+      io.primacy:primacy-fence-jdbc,
+      io.primacy:primacy-test-support,
+      io.primacy:primacy-election-service,
+      io.primacy:primacy-election-node,
+      io.primacy:primacy-tck
+    </allowed.modules>
   </properties>
-
-  <dependencyManagement>
-    <dependencies>
-      <dependency>
-        <groupId>io.micrometer</groupId>
-        <artifactId>micrometer-bom</artifactId>
-        <version>${micrometer.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
 
   <dependencies>
     <dependency>
@@ -84,62 +73,6 @@
       </exclusions>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <primacy.backends>${project.basedir}/../../election-node/target/dist/backends${path.separator}${project.basedir}/../../election-node/target/dist-atomix</primacy.backends>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>arrows</id>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <includes combine.children="append">
-                    <include>io.primacy:primacy-fence-jdbc</include>
-                    <include>io.primacy:primacy-test-support</include>
-                    <include>io.primacy:primacy-election-service</include>
-                    <include>io.primacy:primacy-election-node</include>
-                    <include>io.primacy:primacy-tck</include>
-                  </includes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>libraries</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 
   <profiles>
     <!-- This test jar does not exist when the launcher builds, because the launcher skips the tests. -->

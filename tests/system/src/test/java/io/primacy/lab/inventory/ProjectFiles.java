@@ -51,6 +51,7 @@ final class ProjectFiles {
         .matcher(pom.substring(0, pom.indexOf("<profiles>")))
         .results()
         .map(module -> root.resolve(module.group(1)))
+        .filter(module -> !module.startsWith(root.resolve("tools")))
         .filter(module -> !text(module.resolve("pom.xml")).contains("<not.published>true"))
         .toList();
   }

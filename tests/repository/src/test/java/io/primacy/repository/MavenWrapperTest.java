@@ -1,4 +1,4 @@
-package io.primacy.election.node;
+package io.primacy.repository;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -27,7 +27,7 @@ class MavenWrapperTest {
             .resolve("maven-wrapper.properties"),
         "mavenVersion=3.9.9\ndistributionSha512Sum=0123456789abcdef\n");
     for (String file : List.of("mvnw", ".mvn/wrapper/with-summary")) {
-      Files.copy(Path.of("..", file), directory.resolve(file));
+      Files.copy(Path.of("../..", file), directory.resolve(file));
     }
   }
 

@@ -1,4 +1,4 @@
-package io.primacy.election.node;
+package io.primacy.repository;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LauncherTest {
 
   private static final String STATES = "-Dprimacy.log.transitions=";
-  private static final Path SHARED = Path.of("../packaging/launcher.sh");
+  private static final Path SHARED = Path.of("../../packaging/launcher.sh");
 
   @TempDir Path directory;
   private Path launcher;
@@ -30,7 +30,7 @@ class LauncherTest {
   @BeforeEach
   void install() throws Exception {
     launcher = directory.resolve("primacy");
-    Files.copy(Path.of("../packaging/primacy"), launcher);
+    Files.copy(Path.of("../../packaging/primacy"), launcher);
     Files.copy(SHARED, directory.resolve("launcher.sh"));
     options = directory.resolve("options");
     Path java = Files.createDirectories(directory.resolve("java/bin")).resolve("java");
@@ -193,6 +193,6 @@ class LauncherTest {
     Files.writeString(maven, "#!/bin/sh\necho \"$*\" >\"${0%/*}/arguments\"\n");
     assertTrue(maven.toFile().setExecutable(true));
     Files.copy(SHARED, Files.createDirectory(tree().resolve("packaging")).resolve("launcher.sh"));
-    return Files.copy(Path.of("../primacy"), tree().resolve("primacy")).toString();
+    return Files.copy(Path.of("../../primacy"), tree().resolve("primacy")).toString();
   }
 }

@@ -1,4 +1,4 @@
-package io.primacy.election.node;
+package io.primacy.repository;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -40,7 +40,7 @@ class PortableScriptsTest {
     Path script = Files.write(directory.resolve("script"), NOT_PORTABLE);
 
     Process check =
-        new ProcessBuilder("bash", "../.ci/scripts", script.toString())
+        new ProcessBuilder("bash", "../../.ci/scripts", script.toString())
             .redirectErrorStream(true)
             .start();
 

@@ -1,4 +1,4 @@
-package io.primacy.lab.bench;
+package io.primacy.repository;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Covers the two modules that are built after {@code ModuleBoundariesTest} has run. */
+/** The files of the tools can be read in one direction. */
 class FileCyclesTest implements SliceAssignment {
 
   @ParameterizedTest
@@ -19,7 +19,9 @@ class FileCyclesTest implements SliceAssignment {
         .assignedFrom(this)
         .should()
         .beFreeOfCycles()
-        .check(new ClassFileImporter().importPath(Path.of("..", module, "target", "classes")));
+        .check(
+            new ClassFileImporter()
+                .importPath(Path.of("../../tools", module, "target", "classes")));
   }
 
   @Override

@@ -1,4 +1,4 @@
-package io.primacy.election.node;
+package io.primacy.repository;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
@@ -63,7 +63,7 @@ class ModuleBoundariesTest {
                       "integrations/fence-jdbc",
                       "election-service",
                       "election-node")
-                  .map(module -> Path.of("..", module, "target", "classes"))
+                  .map(module -> Path.of("../..", module, "target", "classes"))
                   .toList());
 
   static Stream<String> backends() {

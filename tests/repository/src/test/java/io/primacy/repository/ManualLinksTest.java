@@ -1,4 +1,4 @@
-package io.primacy.election.node;
+package io.primacy.repository;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks the links between pages, and the paths that messages, alerts and scripts name. */
 class ManualLinksTest {
 
-  private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+  private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
 
   /** A Markdown link within the repository. Those to other sites contain a colon. */
   private static final Pattern LINK = Pattern.compile("]\\(([^)\\s:]+)\\)");

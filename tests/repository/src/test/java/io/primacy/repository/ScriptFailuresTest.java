@@ -1,4 +1,4 @@
-package io.primacy.election.node;
+package io.primacy.repository;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -31,7 +31,7 @@ class ScriptFailuresTest {
       throws Exception {
     Path script = Files.createDirectory(directory.resolve("scripts")).resolve("build");
     Files.writeString(
-        script, "set -euo pipefail\nsource ../packaging/failures\n" + commands + "\n");
+        script, "set -euo pipefail\nsource ../../packaging/failures\n" + commands + "\n");
 
     Process bash = new ProcessBuilder("bash", script.toString()).redirectErrorStream(true).start();
 
