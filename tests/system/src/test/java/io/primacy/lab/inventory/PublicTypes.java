@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * The public types of a module with their public and protected members, found by reflection. If the
- * module has a descriptor, only those of its exported packages.
+ * module has a descriptor, only those of its exported packages. Internal packages are not promised.
  */
 final class PublicTypes {
 
@@ -88,6 +88,7 @@ final class PublicTypes {
               .map(file -> classes.relativize(file).toString())
               .filter(file -> file.endsWith(".class") && !file.endsWith("-info.class"))
               .map(file -> file.replaceFirst("\\.class$", "").replace(File.separatorChar, '.'))
+              .filter(name -> !name.contains(".internal."))
               .toList();
       if (names.isEmpty()) {
         throw new IllegalStateException(classes + " has no classes: build this module first");
