@@ -946,7 +946,8 @@
         <tests.in.service.phase>slow | service | soak</tests.in.service.phase>
       </properties>
     </profile>
-    <!-- -Dtest=... runs the named tests whatever their tags are, once, in the test phase, and shows their output. -->
+    <!-- -Dtest=... runs the named tests whatever their tags are, once, in the test phase, and shows their output.
+         Most modules have no matching test, which .mvn/maven.config allows. ./mvnw fails if no module has one. -->
     <profile>
       <id>one-test</id>
       <activation>
@@ -963,8 +964,6 @@
         <tests.smoke.phase>none</tests.smoke.phase>
         <tests.service.phase>none</tests.service.phase>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
-        <!-- With -am, most modules have no matching test. ./mvnw fails if no module has one. -->
-        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
     </profile>
     <!-- Applies to every module that offers a provider. Such a module ships with election-api only, and is
