@@ -80,6 +80,16 @@ public final class BlockingBackend implements ElectionBackend {
      */
     Map<String, Long> write(Collection<Write> writes) throws Exception;
 
+    /**
+     * Like {@link #write(Collection)}. Override this if the store treats renewals specially.
+     *
+     * @param purposes the reason for each write, by path
+     */
+    default Map<String, Long> write(Collection<Write> writes, Map<String, WritePurpose> purposes)
+        throws Exception {
+      return write(writes);
+    }
+
     /** Problems with the configuration of the store, see {@link ElectionBackend#warnings}. */
     default List<String> warnings() throws Exception {
       return List.of();
@@ -137,7 +147,7 @@ public final class BlockingBackend implements ElectionBackend {
   /* The pending calls, in the order of arrival. All are guarded by this. */
   private final Map<CompletableFuture<Optional<StoredRecord>>, String> reads =
       new LinkedHashMap<>();
-  private final Map<CompletableFuture<WriteOutcome>, Write> writes = new LinkedHashMap<>();
+  private final Map<CompletableFuture<WriteOutcome>, QueuedWrite> writes = new LinkedHashMap<>();
   private final Map<CompletableFuture<List<String>>, String> warningCalls = new LinkedHashMap<>();
   private final Map<CompletableFuture<Optional<Set<String>>>, Integer> listings =
       new LinkedHashMap<>();
@@ -292,9 +302,15 @@ public final class BlockingBackend implements ElectionBackend {
 
   @Override
   public CompletionStage<WriteOutcome> write(RecordKey key, long expectedVersion, byte[] value) {
+    return write(key, expectedVersion, value, PurposeRelay.of(key));
+  }
+
+  @Override
+  public CompletionStage<WriteOutcome> write(
+      RecordKey key, long expectedVersion, byte[] value, WritePurpose purpose) {
     return calls.follow(
         "write " + key,
-        submit(writes, new Write(path(key), expectedVersion, value)),
+        submit(writes, new QueuedWrite(path(key), expectedVersion, value, purpose)),
         Function.identity(),
         WriteOutcome.Unknown::new);
   }
@@ -423,8 +439,7 @@ public final class BlockingBackend implements ElectionBackend {
     private long nextComparison = System.nanoTime();
 
     private final ReconnectPause pause = new ReconnectPause(FIRST_PAUSE);
-    private final SlowWrites slow =
-        new SlowWrites(context.namespace(), context.node(), context.lease());
+    private final SlowWrites slow = new SlowWrites(context.lease());
 
     Worker(String reason) {
       this.reason = reason;
@@ -522,16 +537,16 @@ public final class BlockingBackend implements ElectionBackend {
     }
 
     private void executeWrites(RecordConnection connection) throws Exception {
-      Map<String, Write> batch = new TreeMap<>();
+      Map<String, QueuedWrite> batch = new TreeMap<>();
       Map<String, CompletableFuture<WriteOutcome>> results = new HashMap<>();
       awaitRenewal();
       synchronized (BlockingBackend.this) {
-        slow.nextBatch(writes.values(), MAX_BATCH).forEach(write -> batch.put(write.path, write));
+        slow.nextBatch(writes.values(), MAX_BATCH).forEach(write -> batch.put(write.path(), write));
         // A second write of the same record waits for the next batch.
         writes.forEach(
             (result, write) -> {
-              if (batch.containsKey(write.path)) {
-                results.putIfAbsent(write.path, result);
+              if (batch.containsKey(write.path())) {
+                results.putIfAbsent(write.path(), result);
               }
             });
         if (batch.isEmpty()) {
@@ -543,7 +558,7 @@ public final class BlockingBackend implements ElectionBackend {
       Map<String, Long> versions;
       long began = System.nanoTime();
       try {
-        versions = connection.write(batch.values());
+        versions = QueuedWrite.execute(batch.values(), connection);
         slow.batchEnded(batch.values(), versions, began, System.nanoTime());
       } catch (Exception e) {
         slow.batchFailed(batch.values(), began, System.nanoTime());
@@ -582,12 +597,13 @@ public final class BlockingBackend implements ElectionBackend {
       }
     }
 
-    private static Set<String> skipped(Collection<Write> batch, Map<String, StoredRecord> current) {
+    private static Set<String> skipped(
+        Collection<QueuedWrite> batch, Map<String, StoredRecord> current) {
       Set<String> paths = new HashSet<>();
-      for (Write write : batch) {
-        StoredRecord record = current.get(write.path);
-        if (write.expectedVersion == (record == null ? 0 : record.version())) {
-          paths.add(write.path);
+      for (QueuedWrite write : batch) {
+        StoredRecord record = current.get(write.path());
+        if (write.expectedVersion() == (record == null ? 0 : record.version())) {
+          paths.add(write.path());
         }
       }
       return paths;

@@ -61,6 +61,15 @@ public interface ElectionBackend extends AutoCloseable {
   CompletionStage<WriteOutcome> write(RecordKey key, long expectedVersion, byte[] value);
 
   /**
+   * Like {@link #write(RecordKey, long, byte[])}, with the reason for the write. Nodes always call
+   * this method. Override it to treat renewals specially, or to forward it to a wrapped backend.
+   */
+  default CompletionStage<WriteOutcome> write(
+      RecordKey key, long expectedVersion, byte[] value, WritePurpose purpose) {
+    return PurposeRelay.during(key, purpose, () -> write(key, expectedVersion, value));
+  }
+
+  /**
    * Watches a record. After every change by any process there is at least one hint, even if the
    * connection to the store was interrupted in between. The hint contains the new version, or a
    * later one, or none. A read that starts after the last hint for a change returns this change or

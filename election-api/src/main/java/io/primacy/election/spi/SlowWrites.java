@@ -1,14 +1,13 @@
 package io.primacy.election.spi;
 
-import io.primacy.election.spi.BlockingBackend.Write;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Chooses the batches of a connection so that other writes do not delay the renewals of the
@@ -33,35 +32,30 @@ final class SlowWrites {
 
   private static final int RENEWALS_BETWEEN_SLOW_ROWS = 2;
 
-  private final String sessions;
-  private final String ownSession;
   private final long leaseNanos;
-  // From the last batch that changed sessions.
-  private Map<String, Long> sessionVersions = Map.of();
+  private long sessionVersion; // Of this node's session; 0 until this connection has written it.
   private long tookNanos; // The duration of the last batch that changed a record.
   private long endedAt;
   private Cost cost = Cost.UNKNOWN;
   private int renewalsOwed;
   private boolean hasSharedBatchFailed;
 
-  SlowWrites(String namespace, String node, Duration lease) {
-    this.sessions = namespace + "/sessions/";
-    this.ownSession = sessions + node;
+  SlowWrites(Duration lease) {
     this.leaseNanos = lease.toNanos();
   }
 
   /** The writes to execute now, at most one of each record. Those of sessions come first. */
-  List<Write> nextBatch(Collection<Write> waiting, int limit) {
+  List<QueuedWrite> nextBatch(Collection<QueuedWrite> waiting, int limit) {
     Set<String> paths = new HashSet<>();
-    List<Write> all =
+    List<QueuedWrite> all =
         waiting.stream()
             .filter(write -> paths.add(write.path()))
-            .sorted(Comparator.comparing(write -> !isSession(write.path())))
+            .sorted(Comparator.comparing(write -> !write.isUrgent()))
             .toList();
     if (cost == Cost.PER_ROW) {
       boolean isTurnOfRenewal = renewalsOwed > 0;
       return all.stream()
-          .min(Comparator.comparing(write -> isOwnSession(write) != isTurnOfRenewal))
+          .min(Comparator.comparing(write -> write.grantsLease() != isTurnOfRenewal))
           .stream()
           .toList();
     }
@@ -69,28 +63,29 @@ final class SlowWrites {
     // And the write that made a batch fail, for example of a locked row, must not do so again.
     boolean onlySessions =
         (tookNanos > leaseNanos / 2 || hasSharedBatchFailed)
-            && paths.stream().anyMatch(this::isSession);
+            && all.stream().anyMatch(QueuedWrite::isUrgent);
     return all.stream()
-        .filter(write -> !onlySessions || isSession(write.path()))
+        .filter(write -> !onlySessions || write.isUrgent())
         .limit(isSlow() && cost == Cost.UNKNOWN ? 2 : limit)
         .toList();
   }
 
   /** How much longer these writes wait for the next renewal; not positive if they can start now. */
-  long delayNanos(Collection<Write> waiting, long now) {
+  long delayNanos(Collection<QueuedWrite> waiting, long now) {
     boolean awaitsRenewal =
         cost == Cost.PER_ROW
-            ? renewalsOwed > 0 && waiting.stream().noneMatch(this::isOwnSession)
-            : isSlow() && waiting.stream().noneMatch(this::isRenewal);
+            ? renewalsOwed > 0 && waiting.stream().noneMatch(QueuedWrite::grantsLease)
+            : isSlow() && waiting.stream().noneMatch(this::isNextRenewal);
     return awaitsRenewal && !waiting.isEmpty() ? endedAt + leaseNanos / 32 - now : 0;
   }
 
   /**
    * @param committed the new versions by path; a batch of conflicts says nothing about the speed
    */
-  void batchEnded(Collection<Write> batch, Map<String, Long> committed, long began, long now) {
+  void batchEnded(
+      Collection<QueuedWrite> batch, Map<String, Long> committed, long began, long now) {
     endedAt = now;
-    hasSharedBatchFailed &= batch.stream().noneMatch(this::isOwnSession);
+    hasSharedBatchFailed &= batch.stream().noneMatch(QueuedWrite::grantsLease);
     if (committed.isEmpty()) {
       return;
     }
@@ -98,20 +93,20 @@ final class SlowWrites {
       cost = now - began > tookNanos / 2 * 3 ? Cost.PER_ROW : Cost.PER_BATCH;
     }
     tookNanos = now - began;
-    if (committed.keySet().stream().anyMatch(this::isSession)) {
-      sessionVersions =
-          committed.entrySet().stream()
-              .filter(each -> isSession(each.getKey()))
-              .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
-    }
-    boolean isOnlyRenewal = committed.keySet().equals(Set.of(ownSession));
+    Optional<Long> renewed =
+        batch.stream()
+            .filter(QueuedWrite::grantsLease)
+            .findAny()
+            .map(write -> committed.get(write.path()));
+    sessionVersion = renewed.orElse(sessionVersion);
+    boolean isOnlyRenewal = renewed.isPresent() && committed.size() == 1;
     renewalsOwed = isOnlyRenewal ? Math.max(0, renewalsOwed - 1) : RENEWALS_BETWEEN_SLOW_ROWS;
     if (!isSlow()) {
       cost = Cost.UNKNOWN;
     }
   }
 
-  void batchFailed(Collection<Write> batch, long began, long now) {
+  void batchFailed(Collection<QueuedWrite> batch, long began, long now) {
     hasSharedBatchFailed |= batch.size() > 1;
     // A client library gives up a batch of slow rows before its duration is known.
     boolean tookLonger = now - began > tookNanos;
@@ -126,23 +121,16 @@ final class SlowWrites {
   }
 
   boolean isSlow() {
-    return tookNanos > leaseNanos / 8 && !sessionVersions.isEmpty();
+    return tookNanos > leaseNanos / 8 && sessionVersion > 0;
   }
 
   /* Creating some records and replacing others takes two statements. */
-  private static boolean isOneStatement(Collection<Write> batch) {
+  private static boolean isOneStatement(Collection<QueuedWrite> batch) {
     return batch.stream().map(write -> write.expectedVersion() == 0).distinct().count() == 1;
   }
 
-  private boolean isSession(String path) {
-    return path.startsWith(sessions);
-  }
-
-  private boolean isOwnSession(Write write) {
-    return write.path().equals(ownSession);
-  }
-
-  private boolean isRenewal(Write write) {
-    return Long.valueOf(write.expectedVersion()).equals(sessionVersions.get(write.path()));
+  /* A repeated attempt that expects an older version will only conflict. */
+  private boolean isNextRenewal(QueuedWrite write) {
+    return write.grantsLease() && write.expectedVersion() == sessionVersion;
   }
 }

@@ -81,6 +81,14 @@ class BlockingBackendTest {
     }
 
     @Override
+    public Map<String, Long> write(
+        Collection<BlockingBackend.Write> writes, Map<String, WritePurpose> reasons)
+        throws InterruptedException {
+      purposes.addAll(reasons.values());
+      return write(writes);
+    }
+
+    @Override
     public List<String> warnings() {
       return List.of("Its records are not encrypted.");
     }
@@ -93,6 +101,7 @@ class BlockingBackendTest {
 
   private final Map<String, StoredRecord> records = new ConcurrentHashMap<>();
   private final BlockingQueue<List<String>> batches = new LinkedBlockingQueue<>();
+  private final BlockingQueue<WritePurpose> purposes = new LinkedBlockingQueue<>();
   private final Semaphore entered = new Semaphore(0);
   private final Semaphore permits = new Semaphore(0);
   private final Semaphore closed = new Semaphore(0);
@@ -126,6 +135,36 @@ class BlockingBackendTest {
     silence.release(1_000);
     permits.release(1_000);
     backend.close();
+  }
+
+  @Test
+  void thePurposeSurvivesAWrapperThatDoesNotKnowIt() {
+    ElectionBackend wrapper =
+        new ElectionBackend() {
+          @Override
+          public CompletionStage<Optional<StoredRecord>> read(RecordKey key) {
+            return backend.read(key);
+          }
+
+          @Override
+          public CompletionStage<WriteOutcome> write(RecordKey key, long expected, byte[] value) {
+            return backend.write(key, expected, value);
+          }
+
+          @Override
+          public Registration watch(RecordKey key, Hint hint) {
+            return backend.watch(key, hint);
+          }
+
+          @Override
+          public void close() {}
+        };
+    permits.release(2);
+
+    wrapper.write(KEY, 0, new byte[0], WritePurpose.RENEW_SESSION).toCompletableFuture().join();
+    wrapper.write(KEY, 1, new byte[0]).toCompletableFuture().join();
+
+    assertEquals(List.of(WritePurpose.RENEW_SESSION, WritePurpose.OTHER), List.copyOf(purposes));
   }
 
   private CompletionStage<WriteOutcome> write(RecordKey key, long expectedVersion, String value) {

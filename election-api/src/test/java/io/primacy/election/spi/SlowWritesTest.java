@@ -2,7 +2,6 @@ package io.primacy.election.spi;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.primacy.election.spi.BlockingBackend.Write;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -12,13 +11,18 @@ import org.junit.jupiter.api.Test;
 
 class SlowWritesTest {
 
-  private static final Write RENEWAL = new Write("space/sessions/n1", 7, new byte[0]);
-  private static final Write CLOSING = new Write("space/sessions/n2", 3, new byte[0]);
-  private static final Write CLAIM = new Write("space/elections/ledger", 4, new byte[0]);
-  private static final Write JOB = new Write("space/jobs/pay", 5, new byte[0]);
-  private static final Write NEW_JOB = new Write("space/jobs/report", 0, new byte[0]);
+  private static final QueuedWrite RENEWAL =
+      new QueuedWrite("space/sessions/n1", 7, new byte[0], WritePurpose.RENEW_SESSION);
+  private static final QueuedWrite CLOSING =
+      new QueuedWrite("space/sessions/n2", 3, new byte[0], WritePurpose.CLOSE_SESSION);
+  private static final QueuedWrite CLAIM =
+      new QueuedWrite("space/elections/ledger", 4, new byte[0], WritePurpose.OTHER);
+  private static final QueuedWrite JOB =
+      new QueuedWrite("space/jobs/pay", 5, new byte[0], WritePurpose.OTHER);
+  private static final QueuedWrite NEW_JOB =
+      new QueuedWrite("space/jobs/report", 0, new byte[0], WritePurpose.OTHER);
 
-  private final SlowWrites slow = new SlowWrites("space", "n1", Duration.ofNanos(9_600));
+  private final SlowWrites slow = new SlowWrites(Duration.ofNanos(9_600));
   private long now;
 
   @Test
@@ -30,7 +34,7 @@ class SlowWritesTest {
 
   @Test
   void aBatchHasOneWriteOfEachRecordAndAlwaysRoomForTheRenewal() {
-    Write again = new Write(CLAIM.path(), 9, new byte[0]);
+    QueuedWrite again = new QueuedWrite(CLAIM.path(), 9, new byte[0], WritePurpose.OTHER);
     assertEquals(List.of(RENEWAL, CLAIM), slow.nextBatch(List.of(CLAIM, again, JOB, RENEWAL), 2));
     assertEquals(List.of(CLAIM, JOB), next(CLAIM, again, JOB));
   }
@@ -69,7 +73,7 @@ class SlowWritesTest {
     commit(3_000, RENEWAL);
     commit(6_000, RENEWAL, CLAIM);
 
-    for (Write expected : List.of(RENEWAL, RENEWAL, JOB, RENEWAL, RENEWAL, JOB)) {
+    for (QueuedWrite expected : List.of(RENEWAL, RENEWAL, JOB, RENEWAL, RENEWAL, JOB)) {
       assertEquals(List.of(expected), next(JOB, RENEWAL));
       commit(3_000, expected);
     }
@@ -113,14 +117,14 @@ class SlowWritesTest {
     assertEquals(List.of(RENEWAL, CLAIM, JOB), next(CLAIM, JOB, RENEWAL));
   }
 
-  private List<Write> next(Write... waiting) {
+  private List<QueuedWrite> next(QueuedWrite... waiting) {
     return slow.nextBatch(List.of(waiting), 100);
   }
 
   /* The versions stay, so that the same write is again the next renewal. */
-  private void commit(long nanos, Write... batch) {
+  private void commit(long nanos, QueuedWrite... batch) {
     Map<String, Long> versions =
-        Stream.of(batch).collect(Collectors.toMap(Write::path, Write::expectedVersion));
+        Stream.of(batch).collect(Collectors.toMap(QueuedWrite::path, QueuedWrite::expectedVersion));
     slow.batchEnded(List.of(batch), versions, now, now + nanos);
     now += nanos;
   }

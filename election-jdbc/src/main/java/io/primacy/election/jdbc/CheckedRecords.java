@@ -5,6 +5,7 @@ import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.BlockingBackend.RecordConnection;
 import io.primacy.election.spi.BlockingBackend.Write;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.WritePurpose;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Reads and writes records on one connection, and returns only results that {@link ServerHistory}
@@ -114,13 +116,19 @@ final class CheckedRecords implements RecordConnection {
 
   @Override
   public Map<String, Long> write(Collection<Write> writes) {
+    return write(
+        writes, writes.stream().collect(Collectors.toMap(Write::path, any -> WritePurpose.OTHER)));
+  }
+
+  @Override
+  public Map<String, Long> write(Collection<Write> writes, Map<String, WritePurpose> purposes) {
     if (!history.mayWrite()) {
       history.beginWriting();
       isUsable = false; // The read-only check neither created nor claimed the tables.
     }
     Map<String, Long> committed = new HashMap<>();
     try {
-      return explained(() -> hasTables() ? writeChecked(writes, committed) : Map.of());
+      return explained(() -> hasTables() ? writeChecked(writes, purposes, committed) : Map.of());
     } catch (BackendException e) {
       // A refusal promises that nothing was written, so a partial write must not be reported as
       // one.
@@ -128,7 +136,8 @@ final class CheckedRecords implements RecordConnection {
     }
   }
 
-  private Map<String, Long> writeChecked(Collection<Write> writes, Map<String, Long> committed)
+  private Map<String, Long> writeChecked(
+      Collection<Write> writes, Map<String, WritePurpose> purposes, Map<String, Long> committed)
       throws SQLException {
     for (List<Write> part : parts(writes)) {
       Map<String, Long> versions =
@@ -136,7 +145,7 @@ final class CheckedRecords implements RecordConnection {
       committed.putAll(versions);
       history.committed(versions, server);
       // Notify before returning, because the process may exit as soon as it has the result.
-      records.announce(part, versions);
+      records.announce(part, versions, purposes);
     }
     return committed;
   }

@@ -3,6 +3,7 @@ package io.primacy.election.jdbc;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.BlockingBackend.Write;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.WritePurpose;
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.List;
@@ -46,6 +47,16 @@ public interface RecordSql extends AutoCloseable {
    * @param versions what {@link #replace} or {@link #create} returned for these writes
    */
   default void announce(List<Write> writes, Map<String, Long> versions) {}
+
+  /**
+   * Like {@link #announce(List, Map)}, for a database that does not announce renewals.
+   *
+   * @param purposes the reason for each write, by path
+   */
+  default void announce(
+      List<Write> writes, Map<String, Long> versions, Map<String, WritePurpose> purposes) {
+    announce(writes, versions);
+  }
 
   /** The paths of the records in all namespaces, up to the limit. */
   Set<String> paths(int limit) throws SQLException;

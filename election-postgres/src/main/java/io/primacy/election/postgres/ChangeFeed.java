@@ -45,7 +45,9 @@ final class ChangeFeed {
   private final RequestMonitor requests;
   private final Watchers watchers;
   private final Duration callTimeout;
-  private final SessionRenewals renewals;
+  private final String sessions;
+  private final Duration lease;
+  private volatile long leaseEnd = System.nanoTime(); // The node has no valid lease after that.
   private final Duration compareEvery;
   private final Duration compareSessionsEvery;
   private final boolean isClientOnly;
@@ -62,15 +64,14 @@ final class ChangeFeed {
       BackendContext context,
       ConnectionSource source,
       RequestMonitor requests,
-      SessionRenewals renewals,
       Watchers watchers,
       ThreadFactory threads) {
     this.source = source;
     this.requests = requests;
-    this.renewals = renewals;
+    this.sessions = context.namespace() + "/sessions/";
     this.watchers = watchers;
     this.callTimeout = context.callTimeout();
-    Duration lease = context.lease();
+    this.lease = context.lease();
     this.compareEvery = lease.dividedBy(2);
     // Seeing the last renewal of a dead leader late delays the failover by the same time, and
     // Timing.worstCaseFailover allows one call for it.
@@ -79,6 +80,11 @@ final class ChangeFeed {
     this.isClientOnly = context.clientOnly();
     this.thread = threads.newThread(this::work);
     thread.start();
+  }
+
+  /** A node that has just written may hold a lease, so it must reconnect without long pauses. */
+  void writeCommitted() {
+    leaseEnd = System.nanoTime() + lease.toNanos();
   }
 
   /** Connects at once if there is something to watch now. */
@@ -127,7 +133,7 @@ final class ChangeFeed {
       } catch (SQLException | RuntimeException e) {
         if (!closed) {
           LOG.log(Level.DEBUG, "The PostgreSQL connection for notifications failed", e);
-          pause.await(e, renewals.mayHaveLease(), () -> closed);
+          pause.await(e, leaseEnd - System.nanoTime() > 0, () -> closed);
         }
       }
     }
@@ -180,7 +186,7 @@ final class ChangeFeed {
     if (all) {
       known.keySet().retainAll(new HashSet<>(watched));
     } else if (watched.size() > FEW) {
-      watched = watched.stream().filter(renewals::isSession).toList();
+      watched = watched.stream().filter(path -> path.startsWith(sessions)).toList();
     }
     if (watched.isEmpty()) {
       return;

@@ -15,6 +15,7 @@ import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.Registration;
 import io.primacy.election.spi.StoreRecovery;
 import io.primacy.election.spi.Watchers;
+import io.primacy.election.spi.WritePurpose;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -62,8 +64,7 @@ final class PostgresBackend implements ElectionBackend {
 
     this.calls = new Calls(context.callTimeout(), loop, status::text);
     this.requests = new RequestMonitor(status, context.callTimeout());
-    SessionRenewals renewals = new SessionRenewals(context);
-    PostgresDialect dialect = new PostgresDialect(source, requests, renewals);
+    PostgresDialect dialect = new PostgresDialect(source, requests);
     // The BlockingBackend watches nothing here, so this interval only controls how often it clears
     // its cache of seen versions.
     Duration poll = context.lease();
@@ -73,8 +74,7 @@ final class PostgresBackend implements ElectionBackend {
         BlockingBackend.patient(context, PostgresProblems.TITLE, poll, connector, status::text)
             .recoveredBy(connector.recovery(source.primary("recovery")));
     this.changes =
-        new ChangeFeed(
-            context, source, requests, renewals, watchers, threads.forPurpose("changes"));
+        new ChangeFeed(context, source, requests, watchers, threads.forPurpose("changes"));
   }
 
   /*
@@ -90,14 +90,32 @@ final class PostgresBackend implements ElectionBackend {
 
   @Override
   public CompletionStage<WriteOutcome> write(RecordKey key, long expectedVersion, byte[] value) {
+    return unlessRefused(key, () -> records.write(key, expectedVersion, value));
+  }
+
+  @Override
+  public CompletionStage<WriteOutcome> write(
+      RecordKey key, long expectedVersion, byte[] value, WritePurpose purpose) {
+    return unlessRefused(key, () -> records.write(key, expectedVersion, value, purpose));
+  }
+
+  private CompletionStage<WriteOutcome> unlessRefused(
+      RecordKey key, Supplier<CompletionStage<WriteOutcome>> write) {
     Optional<BackendException> refusal = status.refusal();
     return refusal.isEmpty()
-        ? records.write(key, expectedVersion, value)
+        ? write.get().thenApply(this::noted)
         : calls.follow(
             "write " + key,
             CompletableFuture.<WriteOutcome>failedFuture(refusal.get()),
             Function.identity(),
             WriteOutcome.Unknown::new);
+  }
+
+  private WriteOutcome noted(WriteOutcome outcome) {
+    if (outcome instanceof WriteOutcome.Committed) {
+      changes.writeCommitted();
+    }
+    return outcome;
   }
 
   @Override

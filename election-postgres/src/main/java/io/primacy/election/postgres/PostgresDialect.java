@@ -7,15 +7,14 @@ import io.primacy.election.spi.BackendException;
 import java.sql.SQLException;
 
 /** The SQL and the error codes of PostgreSQL. */
-record PostgresDialect(
-    ConnectionSource connections, RequestMonitor requests, SessionRenewals renewals)
+record PostgresDialect(ConnectionSource connections, RequestMonitor requests)
     implements Dialect<PostgresConnection> {
 
   @Override
   public RecordSql records(PostgresConnection database) throws SQLException {
     connections.opened(database);
     requests.adopt(database);
-    return new PostgresRecordSql(database, renewals);
+    return new PostgresRecordSql(database);
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.primacy.election.jdbc.RecordSql;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.BlockingBackend.Write;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.WritePurpose;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
@@ -76,12 +77,10 @@ final class PostgresRecordSql implements RecordSql {
       """;
 
   private final PostgresConnection database;
-  private final SessionRenewals renewals;
   private boolean arePrepared;
 
-  PostgresRecordSql(PostgresConnection database, SessionRenewals renewals) {
+  PostgresRecordSql(PostgresConnection database) {
     this.database = database;
-    this.renewals = renewals;
   }
 
   /*
@@ -171,13 +170,17 @@ final class PostgresRecordSql implements RecordSql {
   /*
    * This transaction waits for neither the disk nor a standby, because PostgreSQL serializes the
    * commits of all transactions that send notifications, server-wide.
+   *
+   * Renewals are left to polling: each notification wakes every listener in the database, so the
+   * load would grow with the square of the nodes.
    */
   @Override
-  public void announce(List<Write> writes, Map<String, Long> versions) {
+  public void announce(
+      List<Write> writes, Map<String, Long> versions, Map<String, WritePurpose> purposes) {
     List<String> changes = new ArrayList<>();
     for (Write write : writes) {
       Long version = versions.get(write.path());
-      if (version != null && !renewals.noteCommitted(write, version)) {
+      if (version != null && purposes.get(write.path()) != WritePurpose.RENEW_SESSION) {
         changes.add(write.path() + " " + version);
       }
     }

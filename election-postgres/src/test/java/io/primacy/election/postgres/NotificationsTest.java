@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.Registration;
+import io.primacy.election.spi.WritePurpose;
 import io.primacy.postgres.PostgresServer;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -50,8 +51,8 @@ final class NotificationsTest {
       long opened = write(n1, 0);
       long renewed = write(n1, write(n1, opened));
       await("the renewal is seen").until(() -> seen.get() == renewed);
-      long closedByAnother = write(n2, renewed);
-      long openedAgain = write(n1, closedByAnother);
+      long closedByAnother = write(n2, renewed, WritePurpose.CLOSE_SESSION);
+      long openedAgain = write(n1, closedByAnother, WritePurpose.OPEN_SESSION);
 
       assertEquals(List.of(opened, closedByAnother, openedAgain), notified(listener));
       watch.close();
@@ -129,7 +130,13 @@ final class NotificationsTest {
   }
 
   private static long write(ElectionBackend backend, long expected) throws Exception {
-    return committed(get(backend.write(SESSION, expected, new byte[] {1})));
+    return write(
+        backend, expected, expected == 0 ? WritePurpose.OPEN_SESSION : WritePurpose.RENEW_SESSION);
+  }
+
+  private static long write(ElectionBackend backend, long expected, WritePurpose purpose)
+      throws Exception {
+    return committed(get(backend.write(SESSION, expected, new byte[] {1}, purpose)));
   }
 
   private static List<Long> notified(Connection listener) throws SQLException {

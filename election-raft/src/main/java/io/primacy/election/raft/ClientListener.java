@@ -254,11 +254,14 @@ final class ClientListener implements AutoCloseable {
       this.since = nanoTime.getAsLong();
     }
 
-    void changed(String path, long version, byte[] value) {
-      boolean isRenewal =
-          path.contains("/sessions/")
-              && !new String(value, StandardCharsets.UTF_8).contains(" state=closed");
-      if (isRenewal) {
+    /* A client must not be able to hide other changes from the log by calling them renewals. */
+    private static boolean leavesSessionOpen(String path, byte[] value) {
+      return path.contains("/sessions/")
+          && !new String(value, StandardCharsets.UTF_8).contains(" state=closed");
+    }
+
+    void changed(String path, long version, byte[] value, boolean mayBeRenewal) {
+      if (mayBeRenewal && leavesSessionOpen(path, value)) {
         return;
       }
       String message = client + " changed " + path + " to version " + version;
@@ -395,7 +398,8 @@ final class ClientListener implements AutoCloseable {
           if (value.length > StoredRecord.MAX_BYTES) {
             throw new ProtocolException("it sent a record of " + value.length + " bytes");
           }
-          write(id, path, expected, value);
+          boolean mayBeRenewal = in.available() == 0 || in.readBoolean(); // Older clients omit it.
+          write(id, path, expected, value, mayBeRenewal);
         }
         case WATCH -> watch(path(in));
         case UNWATCH -> {
@@ -436,7 +440,8 @@ final class ClientListener implements AutoCloseable {
                       })));
     }
 
-    private void write(RequestId id, String path, long expected, byte[] value) throws IOException {
+    private void write(RequestId id, String path, long expected, byte[] value, boolean mayBeRenewal)
+        throws IOException {
       if (!mayWrite) {
         String reason =
             "the certificate of this client permits reading only (OU=primacy-reader). Use one with"
@@ -452,7 +457,7 @@ final class ClientListener implements AutoCloseable {
       write.whenComplete(
           (applied, error) -> {
             if (applied != null && applied.changed()) {
-              audit.changed(path, applied.version(), value);
+              audit.changed(path, applied.version(), value, mayBeRenewal);
             }
             tellOutcome(id, applied, error);
           });

@@ -17,6 +17,7 @@ import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.EmbeddedBackend;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.Registration;
+import io.primacy.election.spi.WritePurpose;
 import io.primacy.election.spi.embedded.VoterAddress;
 import io.primacy.election.spi.embedded.VoterSettings;
 import java.util.ArrayList;
@@ -85,10 +86,24 @@ final class RaftBackend implements EmbeddedBackend {
 
   @Override
   public CompletionStage<WriteOutcome> write(RecordKey key, long expectedVersion, byte[] value) {
+    return submit(key, expectedVersion, value, true);
+  }
+
+  @Override
+  public CompletionStage<WriteOutcome> write(
+      RecordKey key, long expectedVersion, byte[] value, WritePurpose purpose) {
+    return submit(key, expectedVersion, value, purpose == WritePurpose.RENEW_SESSION);
+  }
+
+  private CompletionStage<WriteOutcome> submit(
+      RecordKey key, long expectedVersion, byte[] value, boolean mayBeRenewal) {
+    requireNonNull(value, "value");
     String path = path(key);
     RequestId id = new RequestId(run, sequence.incrementAndGet());
     CompletableFuture<WriteResult> write =
-        store.write(id, path, expectedVersion, requireNonNull(value, "value"));
+        mayBeRenewal
+            ? store.write(id, path, expectedVersion, value)
+            : store.writeAudited(id, path, expectedVersion, value);
     return calls.follow("write " + path, write, RaftBackend::outcome, WriteOutcome.Unknown::new);
   }
 

@@ -20,6 +20,12 @@ interface RecordStore {
   /** Writes a record. Fails if the outcome will never be known. */
   CompletableFuture<WriteResult> write(RequestId id, String path, long expected, byte[] value);
 
+  /** A write that is known not to be a renewal, so that a remote voter always logs it. */
+  default CompletableFuture<WriteResult> writeAudited(
+      RequestId id, String path, long expected, byte[] value) {
+    return write(id, path, expected, value);
+  }
+
   /** Registers a hint, which must not block. */
   Registration watch(String path, Hint hint);
 

@@ -120,6 +120,17 @@ final class RemoteStore implements RecordStore {
   @Override
   public CompletableFuture<WriteResult> write(
       RequestId id, String path, long expected, byte[] value) {
+    return submit(id, path, expected, value, true);
+  }
+
+  @Override
+  public CompletableFuture<WriteResult> writeAudited(
+      RequestId id, String path, long expected, byte[] value) {
+    return submit(id, path, expected, value, false);
+  }
+
+  private CompletableFuture<WriteResult> submit(
+      RequestId id, String path, long expected, byte[] value, boolean mayBeRenewal) {
     byte[] frame =
         Frame.encode(
             Frame.Kind.WRITE,
@@ -129,6 +140,7 @@ final class RemoteStore implements RecordStore {
               out.writeUTF(path);
               out.writeLong(expected);
               Frame.writeBytes(out, value);
+              out.writeBoolean(mayBeRenewal); // Last, because older voters do not read it.
             });
     Write write = new Write(path, frame);
     synchronized (lock) {

@@ -6,7 +6,10 @@ import io.primacy.election.core.record.StoreState;
 import io.primacy.election.core.rules.MoveSafety;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.ElectionBackend;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.EventLoop;
+import io.primacy.election.spi.WritePurpose;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,6 +54,15 @@ public sealed interface MoveAwareBackend extends ElectionBackend
         new RawStore(opener.apply(config), config.namespace(), () -> StoreDescription.of(config)),
         context);
   }
+
+  @Override
+  default CompletionStage<WriteOutcome> write(RecordKey key, long expectedVersion, byte[] value) {
+    return write(key, expectedVersion, value, WritePurpose.OTHER);
+  }
+
+  @Override
+  CompletionStage<WriteOutcome> write(
+      RecordKey key, long expectedVersion, byte[] value, WritePurpose purpose);
 
   /** See {@link io.primacy.election.Elections#originalNamespace}. */
   String originalNamespace();

@@ -20,6 +20,7 @@ import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.Registration;
 import io.primacy.election.spi.StoreRecovery;
 import io.primacy.election.spi.Watchers;
+import io.primacy.election.spi.WritePurpose;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
@@ -111,7 +112,8 @@ final class MovingBackend implements MoveAwareBackend {
   }
 
   @Override
-  public CompletionStage<WriteOutcome> write(RecordKey key, long expectedVersion, byte[] value) {
+  public CompletionStage<WriteOutcome> write(
+      RecordKey key, long expectedVersion, byte[] value, WritePurpose purpose) {
     return context
         .limit()
         .write(
@@ -121,20 +123,20 @@ final class MovingBackend implements MoveAwareBackend {
                     .thenCompose(
                         admitted ->
                             isInNext(key)
-                                ? writeInNext(call, key, expectedVersion, value)
-                                : writeInOld(call, key, expectedVersion, value)));
+                                ? writeInNext(call, key, expectedVersion, value, purpose)
+                                : writeInOld(call, key, expectedVersion, value, purpose)));
   }
 
   private CompletableFuture<WriteOutcome> writeInNext(
-      Call call, RecordKey key, long expected, byte[] value) {
+      Call call, RecordKey key, long expected, byte[] value, WritePurpose purpose) {
     requireNextInUse();
-    return next.write(call, key, expected, value).thenApply(next::translate);
+    return next.write(call, key, expected, value, purpose).thenApply(next::translate);
   }
 
   /* The write is sent a second time only after a conflict, which proves that it had no effect. */
   private CompletableFuture<WriteOutcome> writeInOld(
-      Call call, RecordKey key, long expected, byte[] value) {
-    return old.write(call, key, expected, value)
+      Call call, RecordKey key, long expected, byte[] value, WritePurpose purpose) {
+    return old.write(call, key, expected, value, purpose)
         .thenCompose(
             outcome -> {
               if (outcome instanceof WriteOutcome.Committed committed) {
@@ -144,7 +146,7 @@ final class MovingBackend implements MoveAwareBackend {
                   .thenCompose(
                       examined ->
                           isInNext(key)
-                              ? writeInNext(call, key, expected, value)
+                              ? writeInNext(call, key, expected, value, purpose)
                               : completedFuture(old.translate(outcome)));
             });
   }

@@ -10,6 +10,7 @@ import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.EmbeddedBackend;
+import io.primacy.election.spi.WritePurpose;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -60,8 +61,9 @@ record RawStore(ElectionBackend backend, String namespace, Supplier<String> desc
   }
 
   /** Completes with a commit or a conflict. */
-  CompletableFuture<WriteOutcome> write(Call call, RecordKey key, long expected, byte[] value) {
-    return call.send(() -> backend.write(key, expected, value))
+  CompletableFuture<WriteOutcome> write(
+      Call call, RecordKey key, long expected, byte[] value, WritePurpose purpose) {
+    return call.send(() -> backend.write(key, expected, value, purpose))
         .thenCompose(
             outcome ->
                 outcome instanceof WriteOutcome.Unknown unknown
@@ -72,7 +74,7 @@ record RawStore(ElectionBackend backend, String namespace, Supplier<String> desc
   /** Writes, and completes with the resulting record, even if another process wrote it. */
   CompletableFuture<Optional<StoredRecord>> put(
       Call call, RecordKey key, long expected, byte[] value) {
-    return write(call, key, expected, value)
+    return write(call, key, expected, value, WritePurpose.OTHER)
         .thenApply(
             outcome ->
                 outcome instanceof WriteOutcome.Committed committed

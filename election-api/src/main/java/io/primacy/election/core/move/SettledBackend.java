@@ -14,6 +14,7 @@ import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.Registration;
 import io.primacy.election.spi.StoreRecovery;
+import io.primacy.election.spi.WritePurpose;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,12 +51,13 @@ final class SettledBackend implements MoveAwareBackend {
   }
 
   @Override
-  public CompletionStage<WriteOutcome> write(RecordKey key, long expectedVersion, byte[] value) {
+  public CompletionStage<WriteOutcome> write(
+      RecordKey key, long expectedVersion, byte[] value, WritePurpose purpose) {
     return context
         .limit()
         .write(
             call ->
-                atHome(call, true, () -> store.write(call, key, expectedVersion, value))
+                atHome(call, true, () -> store.write(call, key, expectedVersion, value, purpose))
                     .thenApply(store::translate));
   }
 

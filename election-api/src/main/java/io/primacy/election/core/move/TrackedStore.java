@@ -14,6 +14,7 @@ import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.Registration;
+import io.primacy.election.spi.WritePurpose;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
@@ -203,18 +204,20 @@ final class TrackedStore {
   }
 
   /** Writes at a version that the core has seen. The outcome has the versions of the store. */
-  CompletableFuture<WriteOutcome> write(Call call, RecordKey key, long expected, byte[] value) {
+  CompletableFuture<WriteOutcome> write(
+      Call call, RecordKey key, long expected, byte[] value, WritePurpose purpose) {
     if (expected == 0) {
-      return create(call, key, 0, value);
+      return create(call, key, 0, value, purpose);
     }
     long own = expected - base();
     // A version from an earlier store must not match.
-    return raw.write(call, key, own > 0 ? own : RawStore.NO_VERSION, value);
+    return raw.write(call, key, own > 0 ? own : RawStore.NO_VERSION, value, purpose);
   }
 
   /* A placeholder that nothing has replaced by now counts as no record. */
-  private CompletableFuture<WriteOutcome> create(Call call, RecordKey key, long at, byte[] value) {
-    return raw.write(call, key, at, value)
+  private CompletableFuture<WriteOutcome> create(
+      Call call, RecordKey key, long at, byte[] value, WritePurpose purpose) {
+    return raw.write(call, key, at, value, purpose)
         .thenCompose(
             outcome -> {
               if (outcome instanceof WriteOutcome.Conflict conflict) {
@@ -222,7 +225,7 @@ final class TrackedStore {
                 boolean isFree =
                     present == 0 || MoveMark.placeholderIn(conflict.current()).isPresent();
                 if (isFree && present != at) {
-                  return create(call, key, present, value);
+                  return create(call, key, present, value, purpose);
                 }
               }
               return completedFuture(outcome);

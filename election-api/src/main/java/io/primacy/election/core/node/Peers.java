@@ -9,6 +9,7 @@ import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.RecordClient;
 import io.primacy.election.core.store.RecordUpdate;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.WritePurpose;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -159,7 +160,7 @@ final class Peers {
         return;
       }
       closing = true;
-      record.write(expired.version(), expired.closed());
+      record.write(expired.version(), expired.closed(), WritePurpose.CLOSE_SESSION);
       long silent = TimeUnit.NANOSECONDS.toMillis(now - peer.versionSince());
       LOG.log(
           Level.INFO,

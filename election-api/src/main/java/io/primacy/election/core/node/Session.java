@@ -22,6 +22,7 @@ import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.RecordClient;
 import io.primacy.election.core.store.StoreClient;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.WritePurpose;
 import java.lang.System.Logger;
 import java.util.List;
 import java.util.Map;
@@ -255,7 +256,7 @@ final class Session implements RecordClient.Listener<SessionRecord> {
     } else if (decision instanceof Decision.FindName) {
       names.orElseThrow().search();
     } else if (decision instanceof Decision.Create) {
-      record.write(0, SessionRecord.fresh(context.leaseMillis()));
+      record.write(0, SessionRecord.fresh(context.leaseMillis()), WritePurpose.OPEN_SESSION);
     } else if (decision instanceof Decision.Open opening) {
       current.opening(seen.session());
       seen.session().ifPresent(pace::remember);
@@ -358,7 +359,8 @@ final class Session implements RecordClient.Listener<SessionRecord> {
     if (staysOpen && isOpen()) {
       record.renew(attempt(sentAt, leaseMillis), seen.version(), next);
     } else {
-      record.write(seen.version(), next);
+      record.write(
+          seen.version(), next, staysOpen ? WritePurpose.OPEN_SESSION : WritePurpose.CLOSE_SESSION);
     }
   }
 

@@ -12,6 +12,7 @@ import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.Registration;
+import io.primacy.election.spi.WritePurpose;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
@@ -127,6 +128,11 @@ public final class RecordClient<T> extends RecordReader {
    * pending.
    */
   public void write(long expectedVersion, T wanted) {
+    write(expectedVersion, wanted, WritePurpose.OTHER);
+  }
+
+  /** As {@link #write(long, Object)}, for a write that opens or closes a session. */
+  public void write(long expectedVersion, T wanted, WritePurpose purpose) {
     // Encode first, so that a failure leaves no write pending.
     byte[] encoded = format.encoder().apply(wanted);
     long hints = beginWrite();
@@ -136,6 +142,7 @@ public final class RecordClient<T> extends RecordReader {
             key,
             expectedVersion,
             encoded,
+            purpose,
             urgent,
             outcome -> endWrite(outcome, expectedVersion, wanted, hints, context.retryNanos()));
   }
@@ -148,7 +155,10 @@ public final class RecordClient<T> extends RecordReader {
   public void renew(Attempt attempt, long expectedVersion, T wanted) {
     byte[] encoded = format.encoder().apply(wanted);
     Renewal renewal = new Renewal(attempt, expectedVersion, wanted, beginWrite());
-    context.store().write(key, expectedVersion, encoded, urgent, renewal::answered);
+    context
+        .store()
+        .write(
+            key, expectedVersion, encoded, WritePurpose.RENEW_SESSION, urgent, renewal::answered);
   }
 
   /** One attempt to renew the session, until the store has answered it. */

@@ -10,6 +10,7 @@ import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.Registration;
 import io.primacy.election.spi.TimeSource;
+import io.primacy.election.spi.WritePurpose;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -134,9 +135,19 @@ public final class StoreClient {
       byte[] value,
       boolean urgent,
       Consumer<WriteOutcome> then) {
+    write(key, expectedVersion, value, WritePurpose.OTHER, urgent, then);
+  }
+
+  void write(
+      RecordKey key,
+      long expectedVersion,
+      byte[] value,
+      WritePurpose purpose,
+      boolean urgent,
+      Consumer<WriteOutcome> then) {
     calls.submit(
         urgent,
-        () -> backend.write(key, expectedVersion, value),
+        () -> backend.write(key, expectedVersion, value, purpose),
         (answer, failure) -> written(key, expectedVersion, urgent, answer, failure, then));
   }
 

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SlowServersTest {
 
   private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final List<String> EMBEDDED_VOTERS = List.of("n1", "n2");
   private static final Timing TIMING = Timing.ofLease(Duration.ofSeconds(10));
   private static final Duration A_THIRD = TIMING.lease().dividedBy(3);
 
@@ -47,6 +48,10 @@ class SlowServersTest {
   /** Makes the writes of the running nodes slow. */
   private interface Slowdown {
     void begin() throws SQLException;
+  }
+
+  boolean namesAutomatically() {
+    return false;
   }
 
   @AfterEach
@@ -190,6 +195,9 @@ class SlowServersTest {
       throws IOException {
     Path file = directory.resolve(node + ".conf");
     String config = ClusterStore.config(node, provider, settings, TIMING);
+    if (!EMBEDDED_VOTERS.contains(node) && namesAutomatically()) {
+      config = config.replace("node = " + node, "application = payments");
+    }
     Files.writeString(file, config + "primacy.elections = [ { name = ledger } ]");
     Elections elections = Elections.open(NodeConfig.read(file).elections());
     nodes.add(elections);

@@ -12,6 +12,7 @@ import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.Registration;
 import io.primacy.election.spi.Setting;
+import io.primacy.election.spi.WritePurpose;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -91,8 +92,14 @@ final class DisconnectableProvider implements ElectionProvider {
 
     @Override
     public CompletionStage<WriteOutcome> write(RecordKey key, long expectedVersion, byte[] value) {
+      return write(key, expectedVersion, value, WritePurpose.OTHER);
+    }
+
+    @Override
+    public CompletionStage<WriteOutcome> write(
+        RecordKey key, long expectedVersion, byte[] value, WritePurpose purpose) {
       return pass(
-          () -> backend.write(key, expectedVersion, value),
+          () -> backend.write(key, expectedVersion, value, purpose),
           answer -> answer.complete(new WriteOutcome.Unknown(disconnected())));
     }
 

@@ -1,0 +1,29 @@
+package io.primacy.election.spi;
+
+import io.primacy.election.spi.BlockingBackend.RecordConnection;
+import java.util.Collection;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** A write that waits in a {@link BlockingBackend}, with its purpose. */
+@SuppressWarnings("ArrayRecordComponent") // Opaque bytes; writes are not compared.
+record QueuedWrite(String path, long expectedVersion, byte[] value, WritePurpose purpose) {
+
+  static Map<String, Long> execute(Collection<QueuedWrite> batch, RecordConnection connection)
+      throws Exception {
+    return connection.write(
+        batch.stream()
+            .map(each -> new BlockingBackend.Write(each.path, each.expectedVersion, each.value))
+            .toList(),
+        batch.stream().collect(Collectors.toMap(QueuedWrite::path, QueuedWrite::purpose)));
+  }
+
+  /** Whether this write starts or extends this node's lease. */
+  boolean grantsLease() {
+    return purpose == WritePurpose.OPEN_SESSION || purpose == WritePurpose.RENEW_SESSION;
+  }
+
+  boolean isUrgent() {
+    return grantsLease() || purpose == WritePurpose.CLOSE_SESSION;
+  }
+}
