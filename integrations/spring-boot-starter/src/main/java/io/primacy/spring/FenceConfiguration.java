@@ -1,6 +1,7 @@
 package io.primacy.spring;
 
 import io.primacy.fence.jdbc.FencedDataSource;
+import io.primacy.spring.internal.tx.DataSourceFences;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;

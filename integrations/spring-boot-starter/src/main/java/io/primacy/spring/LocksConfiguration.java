@@ -1,6 +1,10 @@
 package io.primacy.spring;
 
 import io.primacy.election.Elections;
+import io.primacy.spring.internal.StartupException;
+import io.primacy.spring.internal.config.PrimacyProperties;
+import io.primacy.spring.internal.locks.PrimacyLockRegistry;
+import io.primacy.spring.internal.tx.FencedDatabase;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;

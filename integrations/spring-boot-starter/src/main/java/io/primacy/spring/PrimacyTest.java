@@ -1,5 +1,6 @@
 package io.primacy.spring;
 
+import io.primacy.spring.internal.testing.TestTimings;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;

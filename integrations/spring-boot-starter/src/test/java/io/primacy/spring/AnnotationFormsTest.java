@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.primacy.election.NotLeadingException;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
+import io.primacy.spring.internal.jobs.LeaderJobsTest;
+import io.primacy.spring.internal.lifecycle.PrimacyLifecycle;
 import jakarta.annotation.PostConstruct;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;

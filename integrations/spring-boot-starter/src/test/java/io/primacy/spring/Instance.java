@@ -8,6 +8,7 @@ import io.primacy.election.Leadership;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
+import io.primacy.spring.internal.StartupException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,10 +18,12 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 
 /** A running instance of an application, with a store in memory. */
-record Instance(ConfigurableApplicationContext context, String name) implements AutoCloseable {
+public record Instance(ConfigurableApplicationContext context, String name)
+    implements AutoCloseable {
 
   /** Starts the application with its own name in the elections; empty if it takes a free one. */
-  static Instance start(SimulatedStore store, String name, Class<?> application, String... more) {
+  public static Instance start(
+      SimulatedStore store, String name, Class<?> application, String... more) {
     List<String> settings = new ArrayList<>(List.of("spring.application.name=payments"));
     settings.addAll(List.of(more));
     if (!name.isEmpty()) {
@@ -45,7 +48,7 @@ record Instance(ConfigurableApplicationContext context, String name) implements 
   }
 
   /** The message with which Primacy refuses a start, as Spring Boot prints it. */
-  static String refusal(Runnable start) {
+  public static String refusal(Runnable start) {
     Throwable failure = assertThrows(RuntimeException.class, start::run);
     while (!(failure instanceof StartupException) && failure.getCause() != null) {
       failure = failure.getCause();
@@ -53,20 +56,20 @@ record Instance(ConfigurableApplicationContext context, String name) implements 
     return assertInstanceOf(StartupException.class, failure).getMessage();
   }
 
-  <T> T bean(Class<T> type) {
+  public <T> T bean(Class<T> type) {
     return context.getBean(type);
   }
 
-  boolean leads() {
+  public boolean leads() {
     return bean(Leadership.class).isHeld();
   }
 
-  Leadership awaitLeadership() throws Exception {
+  public Leadership awaitLeadership() throws Exception {
     return bean(LeaderElection.class).awaitLeadership(Duration.ofMinutes(2));
   }
 
   /** Stops the application before the end of a test. */
-  void stop() {
+  public void stop() {
     context.close();
   }
 

@@ -300,7 +300,7 @@ final class LeaderOnlyTest {
 
   @Test
   void aWarningSaysThatScheduledMethodsDoNotRun() {
-    LogCapture log = LogCapture.of(Level.INFO, LeaderOnlyProcessor.class);
+    LogCapture log = LogCapture.of(Level.INFO, "io.primacy.spring.LeaderOnlyProcessor");
     try (log) {
       Instance.start(store, "n1", Application.class).close();
       Instance.start(store, "n2", WithoutScheduling.class).close();

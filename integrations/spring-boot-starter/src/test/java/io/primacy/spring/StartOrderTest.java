@@ -12,6 +12,8 @@ import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.spring.internal.config.MemoryStore;
+import io.primacy.spring.internal.lifecycle.PrimacyLifecycle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

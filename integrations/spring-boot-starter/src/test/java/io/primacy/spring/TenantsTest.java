@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.primacy.postgres.PostgresServer;
+import io.primacy.spring.internal.lifecycle.PrimacyLifecycle;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

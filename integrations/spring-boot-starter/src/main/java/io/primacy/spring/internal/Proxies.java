@@ -1,0 +1,56 @@
+package io.primacy.spring.internal;
+
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
+
+/** Reads and orders the advice in the proxies around a bean. */
+public final class Proxies {
+
+  private Proxies() {}
+
+  /** The class inside all proxies of Spring, or that of the bean if it is not a proxy. */
+  public static Class<?> classBehind(Object bean) {
+    return bean instanceof Advised ? AopProxyUtils.ultimateTargetClass(bean) : bean.getClass();
+  }
+
+  /** The object inside all proxies of Spring. */
+  public static Object beanBehind(Object bean) {
+    Object target = AopProxyUtils.getSingletonTarget(bean);
+    return target == null ? bean : beanBehind(target);
+  }
+
+  /** Whether a proxy inside this one moves calls to another thread. */
+  public static boolean hasInnerAsync(Object proxy) {
+    return hasAdvice(AopProxyUtils.getSingletonTarget(proxy), AsyncExecutionInterceptor.class);
+  }
+
+  /**
+   * Restores Spring's default order, in which {@code @Async} comes first, so that the check happens
+   * on the thread that runs the method. {@code @EnableAsync(order = ...)} changes that order.
+   */
+  public static void moveAsyncFirst(Advised proxy) {
+    if (!proxy.isFrozen()) {
+      for (Advisor async : advisors(proxy, AsyncExecutionInterceptor.class)) {
+        proxy.removeAdvisor(async);
+        proxy.addAdvisor(0, async);
+      }
+    }
+  }
+
+  public static boolean hasAdvice(@Nullable Object bean, Class<?> type) {
+    return bean instanceof Advised proxy
+        && (!advisors(proxy, type).isEmpty()
+            || hasAdvice(AopProxyUtils.getSingletonTarget(proxy), type));
+  }
+
+  public static List<Advisor> advisors(Advised proxy, Class<?> type) {
+    return Arrays.stream(proxy.getAdvisors())
+        .filter(advisor -> type.isInstance(advisor.getAdvice()))
+        .toList();
+  }
+}

@@ -1,0 +1,60 @@
+package io.primacy.spring.internal;
+
+import java.lang.System.Logger.Level;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+
+/** Creates and names the starter's threads, and logs their uncaught exceptions. */
+public final class StarterThreads {
+
+  private static final String PREFIX = "primacy-";
+
+  private StarterThreads() {}
+
+  /** Creates a daemon thread without starting it. */
+  public static Thread daemon(String name, Runnable task) {
+    Thread thread = new Thread(task, PREFIX + name);
+    thread.setDaemon(true);
+    thread.setUncaughtExceptionHandler(StarterThreads::report);
+    return thread;
+  }
+
+  /** Creates a scheduler with one daemon thread. */
+  public static ScheduledExecutorService scheduler(String name) {
+    return Executors.newSingleThreadScheduledExecutor(task -> daemon(name, task));
+  }
+
+  /** Creates a scheduler that needs no shutdown, because its thread ends when it has no tasks. */
+  public static ScheduledExecutorService onDemand(String name) {
+    var scheduler = new ScheduledThreadPoolExecutor(1, task -> daemon(name, task));
+    scheduler.setKeepAliveTime(1, TimeUnit.SECONDS);
+    scheduler.allowCoreThreadTimeOut(true);
+    scheduler.setRemoveOnCancelPolicy(true);
+    return scheduler;
+  }
+
+  /**
+   * Creates Spring's default scheduler, which keeps the application alive and logs failed tasks.
+   */
+  public static ThreadPoolTaskScheduler applicationScheduler() {
+    ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
+    scheduler.initialize();
+    return scheduler;
+  }
+
+  /* The application's own handler still gets the failure, because it may want to exit. */
+  private static void report(Thread thread, Throwable failure) {
+    try {
+      System.getLogger("io.primacy.spring.StarterThreads")
+          .log(Level.ERROR, "Thread " + thread.getName() + " failed", failure);
+    } finally {
+      Thread.UncaughtExceptionHandler ofApplication = Thread.getDefaultUncaughtExceptionHandler();
+      if (ofApplication != null) {
+        ofApplication.uncaughtException(thread, failure);
+      }
+    }
+  }
+}

@@ -1,0 +1,9 @@
+/**
+ * Finds the {@code @LeaderOnly} methods of an application, and warns of doubtful uses.
+ *
+ * <p>Start at {@code LeaderOnlyScanner}. May use {@code testing}.
+ */
+@NullMarked
+package io.primacy.spring.internal.annotations;
+
+import org.jspecify.annotations.NullMarked;

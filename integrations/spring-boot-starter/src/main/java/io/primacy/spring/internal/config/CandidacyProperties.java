@@ -1,0 +1,207 @@
+package io.primacy.spring.internal.config;
+
+import static io.primacy.spring.internal.config.ElectionProperties.lettersAndDigits;
+
+import io.primacy.election.Candidacy;
+import io.primacy.election.ConfigurationException;
+import io.primacy.election.Names;
+import io.primacy.election.service.ServiceConfig;
+import io.primacy.election.spi.Excerpt;
+import io.primacy.spring.internal.StartupException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.core.env.Environment;
+
+/**
+ * Reads {@code primacy.elections}, whose entries are names or objects.
+ *
+ * <p>Spring takes a whole list from one property source. A machine with {@code
+ * PRIMACY_ELECTIONS_0_PRIORITY=10} would thus lose the name in {@code application.yaml}, and lead
+ * an election of its own. So only the names come from one source, and the other settings are
+ * merged.
+ */
+final class CandidacyProperties {
+
+  private static final ConfigurationPropertyName LIST =
+      ConfigurationPropertyName.of("primacy.elections");
+  private static final int INDEX = LIST.getNumberOfElements();
+  private static final String NAME = "name";
+  private static final String ATTRIBUTES = "attributes";
+  private static final List<String> SETTINGS =
+      List.of(NAME, "priority", "eligible", "failback.hold-off", "failback.moves-per-hour");
+
+  private final Environment environment;
+  private final List<String> warnings = new ArrayList<>();
+
+  /** The settings of each election, by its index. */
+  private final Map<Integer, Map<String, String>> entries = new TreeMap<>();
+
+  CandidacyProperties(Environment environment) {
+    this.environment = environment;
+    Deque<ConfigurationPropertySource> weakestFirst = new ArrayDeque<>();
+    ConfigurationPropertySources.get(environment).forEach(weakestFirst::addFirst);
+    try {
+      weakestFirst.forEach(this::overrideWith);
+    } catch (BindException e) {
+      throw new StartupException(
+          e.getName()
+              + " cannot be read. Write primacy.elections like this: [ledger, reports], or [{name: ledger, priority: 10}]",
+          e);
+    }
+  }
+
+  /** Warnings about names that YAML has changed. */
+  List<String> warnings() {
+    return warnings;
+  }
+
+  /**
+   * The candidacies by election, in the order of the list.
+   *
+   * @param defaultName names the only election, if the properties do not
+   */
+  Map<String, Candidacy> candidacies(Supplier<String> defaultName) {
+    Map<String, String> flat = new HashMap<>();
+    Set<Map<String, String>> seen = new HashSet<>();
+    for (int i = 0; i < entries.size(); i++) {
+      String prefix = element(i) + ".";
+      Map<String, String> entry = entries.get(i);
+      if (entry == null) {
+        throw new StartupException(
+            element(i)
+                + " is missing. Number the elections from 0 without gaps, and name them all in the same place.");
+      }
+      if (seen.add(entry)) { // A list of names may repeat one.
+        entry.forEach((setting, value) -> flat.put(prefix + setting, value));
+      }
+      if (entry.containsKey(NAME)) {
+        requireValid(entry.get(NAME));
+      }
+    }
+    if (entries.size() <= 1) {
+      flat.computeIfAbsent(element(0) + "." + NAME, absent -> defaultName.get());
+    }
+    try {
+      return ServiceConfig.parseCandidacies(flat);
+    } catch (ConfigurationException e) {
+      throw new StartupException(String.join("\n", e.problems()), e);
+    }
+  }
+
+  private static void requireValid(String name) {
+    if (!Names.isValid(name)) {
+      throw new StartupException(
+          "primacy.elections: '%s' cannot name an election: write %s. Write a comma between two names."
+              .formatted(Excerpt.of(name), Names.FORM));
+    }
+  }
+
+  private void overrideWith(ConfigurationPropertySource source) {
+    Map<Integer, Map<String, String>> overrides = read(source);
+    if (source.getConfigurationProperty(LIST) != null
+        || overrides.values().stream().anyMatch(entry -> entry.containsKey(NAME))) {
+      overrides.values().forEach(entry -> inherited(entry).forEach(entry::putIfAbsent));
+      entries.values().removeIf(entry -> entry.containsKey(NAME));
+    }
+    overrides.forEach((index, entry) -> entry(entries, index).putAll(entry));
+  }
+
+  /* A new list can have another order, and no election may get the priority of another one. */
+  private Map<String, String> inherited(Map<String, String> override) {
+    return entries.values().stream()
+        .filter(entry -> entry.containsKey(NAME) && entry.get(NAME).equals(override.get(NAME)))
+        .findFirst()
+        .orElse(Map.of());
+  }
+
+  private Map<Integer, Map<String, String>> read(ConfigurationPropertySource source) {
+    Binder binder =
+        new Binder(List.of(source), new PropertySourcesPlaceholdersResolver(environment));
+    Map<Integer, Map<String, String>> found = new TreeMap<>();
+    for (ConfigurationPropertyName key : indexedKeys(source)) {
+      YamlNumbers numbers = new YamlNumbers();
+      String setting = setting(key);
+      String value = binder.bind(key, Bindable.of(String.class), numbers).orElse("");
+      String yamlText = numbers.written().get(key.toString());
+      if (setting.equals(NAME)) {
+        PropertyWarnings.misreadNumber(key.toString(), value, yamlText).ifPresent(warnings::add);
+      } else if (yamlText != null && !setting.equals("eligible")) {
+        value = yamlText; // As on a standalone node, 010 is not octal.
+      }
+      if (!(setting.equals(ATTRIBUTES) && value.isEmpty())) {
+        entry(found, Integer.parseInt(key.getElement(INDEX, Form.ORIGINAL))).put(setting, value);
+      }
+    }
+    if (source.getConfigurationProperty(LIST) != null) {
+      found.values().forEach(entry -> entry.remove(NAME)); // Spring prefers the whole list.
+      found.values().removeIf(Map::isEmpty);
+      List<String> names = binder.bind(LIST, Bindable.listOf(String.class)).orElse(List.of());
+      for (int i = 0; i < names.size(); i++) {
+        entry(found, i).put(NAME, names.get(i));
+      }
+    }
+    return found;
+  }
+
+  private List<ConfigurationPropertyName> indexedKeys(ConfigurationPropertySource source) {
+    if (source instanceof IterableConfigurationPropertySource iterable) {
+      return iterable.stream()
+          .filter(LIST::isAncestorOf)
+          .filter(key -> key.getElement(INDEX, Form.ORIGINAL).matches("\\d{1,9}"))
+          .toList();
+    }
+    // A source such as JNDI cannot list its keys, so ask it for each one.
+    List<ConfigurationPropertyName> keys = new ArrayList<>();
+    for (int i = 0; ; i++) {
+      ConfigurationPropertyName element = element(i);
+      List<ConfigurationPropertyName> present =
+          Stream.concat(Stream.of(element), SETTINGS.stream().map(element::append))
+              .filter(key -> source.getConfigurationProperty(key) != null)
+              .toList();
+      if (present.isEmpty() && i >= entries.size()) {
+        return keys;
+      }
+      keys.addAll(present);
+    }
+  }
+
+  /** The declared spelling of what follows the index. An entry that is only a value is a name. */
+  private static String setting(ConfigurationPropertyName key) {
+    String written =
+        IntStream.range(INDEX + 1, key.getNumberOfElements())
+            .mapToObj(i -> key.getElement(i, Form.ORIGINAL))
+            .collect(Collectors.joining("."));
+    return SETTINGS.stream()
+        .filter(declared -> lettersAndDigits(declared).equals(lettersAndDigits(written)))
+        .findFirst()
+        .orElse(written.isEmpty() ? NAME : written);
+  }
+
+  private static ConfigurationPropertyName element(int index) {
+    return LIST.append("[" + index + "]");
+  }
+
+  private static Map<String, String> entry(Map<Integer, Map<String, String>> list, int index) {
+    return list.computeIfAbsent(index, absent -> new HashMap<>());
+  }
+}

@@ -1,0 +1,166 @@
+package io.primacy.spring.internal.config;
+
+import io.primacy.election.ConfigurationException.Problem;
+import io.primacy.election.Elections;
+import io.primacy.election.ElectionsConfig;
+import io.primacy.election.internal.GeneralSettings;
+import io.primacy.election.spi.ElectionProvider;
+import io.primacy.election.spi.Setting;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
+
+/**
+ * Translates the properties under {@code primacy.election} to the keys of {@link ElectionsConfig}.
+ *
+ * <p>Spring's relaxed binding accepts several spellings, such as {@code timing.drainLimit} and
+ * {@code PRIMACY_ELECTION_TIMING_DRAINLIMIT}. A bound map keeps the spelling that was used, so this
+ * class finds the declared setting by comparing only letters and digits.
+ */
+final class ElectionProperties {
+
+  private static final String PREFIX = "primacy.election.";
+  private static final String CORE_PREFIX = "election.";
+  private static final String MOVE_FROM = "move-from.";
+
+  /**
+   * Spring writes a list element as {@code zookeeper.connect.0} or {@code zookeeper.connect[0]}.
+   */
+  private static final Pattern ELEMENT = Pattern.compile("(.+?)[.\\[](\\d+)]?");
+
+  private final YamlNumbers numbers = new YamlNumbers();
+  private final Map<String, String> asWritten;
+  private final Map<String, String> declaredNames = new HashMap<>();
+
+  /** The settings in which every character counts, such as passwords, each followed by a dot. */
+  private final Set<String> verbatimPrefixes = new HashSet<>();
+
+  /**
+   * @param given the store that the application declares as a bean, if any
+   */
+  ElectionProperties(Environment environment, @Nullable ElectionProvider given) {
+    asWritten =
+        Binder.get(environment)
+            .bind("primacy.election", Bindable.mapOf(String.class, String.class), numbers)
+            .orElse(Map.of());
+    GeneralSettings.ALL.forEach(setting -> declare(setting.name(), setting));
+    // Searching the class path slows down startup, and most applications set nothing.
+    List<ElectionProvider> stores =
+        given != null ? List.of(given) : asWritten.isEmpty() ? List.of() : Elections.providers();
+    for (ElectionProvider store : stores) {
+      store.settings().forEach(setting -> declare(store.name() + "." + setting.name(), setting));
+    }
+    if (asWritten.keySet().stream().anyMatch(ElectionProperties::isOfOldStore)) {
+      declare(MOVE_FROM + "provider", GeneralSettings.PROVIDER);
+      declare(MOVE_FROM + "namespace", GeneralSettings.NAMESPACE);
+      for (ElectionProvider store : Elections.providers()) {
+        String prefix = MOVE_FROM + store.name() + ".";
+        store.settings().forEach(setting -> declare(prefix + setting.name(), setting));
+      }
+    }
+  }
+
+  private static boolean isOfOldStore(String key) {
+    return lettersAndDigits(key).startsWith(lettersAndDigits(MOVE_FROM));
+  }
+
+  private void declare(String name, Setting<?> setting) {
+    declaredNames.put(lettersAndDigits(name), name);
+    if (setting.isVerbatim()) {
+      verbatimPrefixes.add(name + ".");
+    }
+  }
+
+  /** The values by their key without the prefix, in the application's spelling. */
+  Map<String, String> asWritten() {
+    return asWritten;
+  }
+
+  /** The values below {@code move-from}, by their declared names without that prefix. */
+  Map<String, String> ofOldStore() {
+    Map<String, String> values = new HashMap<>();
+    asWritten.forEach(
+        (key, value) -> {
+          if (declaredName(key).startsWith(MOVE_FROM)) {
+            values.put(declaredName(key).substring(MOVE_FROM.length()), value.strip());
+          }
+        });
+    return values;
+  }
+
+  /** Sets the properties in the builder, and warns about values that are probably mistakes. */
+  void copyTo(ElectionsConfig.Builder config, boolean withOldStore) {
+    asWritten.forEach(
+        (key, value) -> {
+          if (withOldStore || !isOfOldStore(key)) {
+            copy(key, value, config);
+          }
+        });
+  }
+
+  private void copy(String key, String value, ElectionsConfig.Builder config) {
+    String name = declaredName(key);
+    String yamlText = numbers.written().get(PREFIX + key);
+    boolean verbatim = isVerbatim(name);
+    PropertyWarnings.about(PREFIX + name, value, verbatim).ifPresent(PropertyWarnings::log);
+    if (yamlText != null && verbatim) {
+      config.set(CORE_PREFIX + name, yamlText);
+      return;
+    }
+    config.set(CORE_PREFIX + name, verbatim ? value : value.strip());
+    if (!name.startsWith("timing.") && !name.equals(GeneralSettings.SHARED.name())) {
+      PropertyWarnings.misreadNumber(PREFIX + name, value, yamlText)
+          .ifPresent(PropertyWarnings::log);
+    }
+  }
+
+  /** Whether the application sets the property for a key of the core. */
+  boolean isSet(String coreKey) {
+    return valueOf(coreKey).isPresent();
+  }
+
+  /** Rewrites a problem that the core found, so that it names the application's properties. */
+  String describe(Problem problem) {
+    String text = problem.sentence().replaceAll("(?<![\\w.])election\\.", PREFIX);
+    boolean isDeclared =
+        declaredNames.values().stream().anyMatch(name -> problem.key().equals(CORE_PREFIX + name));
+    return isDeclared && valueOf(problem.key()).filter(String::isBlank).isPresent()
+        ? text + " In YAML, a text that begins with # needs quotes."
+        : text;
+  }
+
+  private Optional<String> valueOf(String coreKey) {
+    return asWritten.keySet().stream()
+        .filter(key -> coreKey.equals(CORE_PREFIX + declaredName(key)))
+        .findFirst()
+        .map(asWritten::get);
+  }
+
+  private String declaredName(String key) {
+    Matcher element = ELEMENT.matcher(key);
+    String list = element.matches() ? declaredNames.get(lettersAndDigits(element.group(1))) : null;
+    return list == null
+        ? declaredNames.getOrDefault(lettersAndDigits(key), key)
+        : list + "[" + element.group(2) + "]";
+  }
+
+  private boolean isVerbatim(String name) {
+    String path = name.replaceFirst("\\[\\d+]$", "") + ".";
+    return verbatimPrefixes.stream().anyMatch(path::startsWith);
+  }
+
+  /** What all relaxed spellings of a name have in common. */
+  static String lettersAndDigits(String name) {
+    return name.replaceAll("[^A-Za-z0-9]", "").toLowerCase(Locale.ROOT);
+  }
+}

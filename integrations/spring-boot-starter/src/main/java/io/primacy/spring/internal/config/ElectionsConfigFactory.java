@@ -1,0 +1,133 @@
+package io.primacy.spring.internal.config;
+
+import io.primacy.election.ConfigurationException;
+import io.primacy.election.ConfigurationException.Problem;
+import io.primacy.election.Elections;
+import io.primacy.election.ElectionsConfig;
+import io.primacy.election.Names;
+import io.primacy.election.spi.ElectionProvider;
+import io.primacy.election.spi.Excerpt;
+import io.primacy.spring.internal.StartupException;
+import io.primacy.spring.internal.testing.SpringTest;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import javax.sql.DataSource;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.core.env.Environment;
+import org.springframework.core.io.ResourceLoader;
+
+/** Builds the configuration of the elections from the application's properties and beans. */
+public final class ElectionsConfigFactory {
+
+  private final Environment environment;
+  private final ObjectProvider<ElectionProvider> storeBean;
+  private final ObjectProvider<DataSource> database;
+  private final ResourceLoader files;
+  private final boolean inTest;
+
+  public ElectionsConfigFactory(
+      Environment environment,
+      ObjectProvider<ElectionProvider> storeBean,
+      ObjectProvider<DataSource> database,
+      ResourceLoader files,
+      BeanFactory beans) {
+    this.environment = environment;
+    this.storeBean = storeBean;
+    this.database = database;
+    this.files = files;
+    this.inTest = beans.containsBean(SpringTest.BEAN);
+  }
+
+  public ElectionsConfig create() {
+    PropertyWarnings.withoutEffect(environment).forEach(PropertyWarnings::log);
+    new CandidacyProperties(environment).warnings().forEach(PropertyWarnings::log);
+    String name = PrimacyProperties.applicationName(environment);
+    ElectionsConfig.Builder builder =
+        ElectionsConfig.builder()
+            .application(name)
+            .identity(PrimacyProperties.originalName(environment))
+            .namespace(name);
+    // Create the store bean first, because in a test it adds properties.
+    ElectionProvider given = storeBean.getIfAvailable();
+    ElectionProperties properties = new ElectionProperties(environment, given);
+    // A test or a training run must not take part in the elections of the old store.
+    boolean mayMove = !inTest && !TrainingRun.isActive();
+    properties.copyTo(builder, mayMove);
+    Optional.ofNullable(given)
+        .or(() -> chooseStore(properties.asWritten()))
+        .ifPresent(builder::provider);
+    if (mayMove) {
+      oldDatabase(properties.ofOldStore()).ifPresent(builder::moveFrom);
+    }
+    ElectionsConfig config = build(builder, properties);
+    return inTest && TestNamespace.applies(config, environment)
+        ? builder.namespace(TestNamespace.insteadOf(config.namespace())).build()
+        : config;
+  }
+
+  private Optional<ElectionProvider> chooseStore(Map<String, String> settings) {
+    try {
+      if (settings.getOrDefault("provider", "").strip().equals(MemoryStore.NAME)) {
+        if (!inTest) {
+          StoreChoice.requireNoDatabaseBesideMemory(database);
+        }
+        PropertyWarnings.log(MemoryStore.WARNING);
+        return Optional.of(new MemoryStore());
+      }
+      boolean inPod = StoreChoice.inPod(environment, files);
+      return StoreChoice.choose(settings, database, inPod, Elections::providers);
+    } catch (StartupException e) {
+      if (!TrainingRun.isActive()) {
+        throw StoreChoice.forR2dbc(environment, settings, database).orElse(e);
+      }
+      PropertyWarnings.log(
+          "This training run continues without a store. A normal start fails: " + e.getMessage());
+      return Optional.of(new TrainingRun());
+    }
+  }
+
+  /** The application's own database, if the old store is of that kind and has no URL. */
+  private Optional<ElectionProvider> oldDatabase(Map<String, String> settings) {
+    String provider = settings.getOrDefault("provider", "");
+    if (provider.isEmpty() || settings.containsKey(provider + ".url")) {
+      return Optional.empty();
+    }
+    try {
+      return StoreChoice.choose(settings, database, false, Elections::providers);
+    } catch (StartupException e) {
+      throw new StartupException(
+          ("primacy.election.move-from.provider is %s, but the application has no such data source."
+                  + " Set primacy.election.move-from.%s.url, user and password.")
+              .formatted(provider, provider),
+          e);
+    }
+  }
+
+  private ElectionsConfig build(ElectionsConfig.Builder builder, ElectionProperties properties) {
+    try {
+      return builder.build();
+    } catch (ConfigurationException e) {
+      if (e.details().stream()
+          .anyMatch(problem -> isCausedByApplicationName(problem, properties))) {
+        throw new StartupException(
+            "spring.application.name = '"
+                + Excerpt.of(PrimacyProperties.originalName(environment))
+                + "' cannot name an election: begin it with an ASCII letter or digit, without quotes.",
+            e);
+      }
+      throw new StartupException(
+          e.details().stream().map(properties::describe).collect(Collectors.joining("\n")), e);
+    }
+  }
+
+  /* The application name is the default of two settings, and only its start can be an invalid character. */
+  private boolean isCausedByApplicationName(Problem problem, ElectionProperties properties) {
+    String firstCharacter = PrimacyProperties.applicationName(environment).substring(0, 1);
+    return !Names.isValid(firstCharacter)
+        && Set.of("election.application", "election.namespace").contains(problem.key())
+        && !properties.isSet(problem.key());
+  }
+}

@@ -1,0 +1,138 @@
+package io.primacy.spring.internal.config;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.StandardEnvironment;
+
+/**
+ * Finds properties that are valid but probably mistakes. The application still starts, and logs a
+ * warning. Warnings never contain secret values.
+ */
+final class PropertyWarnings {
+
+  /* Applications configure the startup warnings by this logger name. */
+  private static final Logger LOG = System.getLogger("io.primacy.spring.PrimacyAutoConfiguration");
+
+  private static final Pattern KNOWN =
+      Pattern.compile(
+          "primacy\\.(?:election\\..+|elections(?:(?:\\[\\d+]|\\.\\d+)(?:\\..+)?)?"
+              + "|candidate|lock[-_]?registry|test\\.isolated)");
+  private static final Pattern UNRESOLVED = Pattern.compile("\\$\\{[^}]+}");
+  private static final Pattern QUOTED = Pattern.compile("\"[^\"]*\"|'[^']*'");
+
+  private PropertyWarnings() {}
+
+  static void log(String warning) {
+    LOG.log(Level.WARNING, "{0}", warning);
+  }
+
+  /**
+   * Warns that YAML changed an unquoted value. The changed value stays in effect, because other
+   * instances may already use it as a name.
+   */
+  static Optional<String> misreadNumber(String key, String value, @Nullable String written) {
+    return Optional.ofNullable(written)
+        .map(
+            text ->
+                ("%s: YAML reads %s without quotes as %s. Write \"%s\" to keep this value. To"
+                        + " change it to \"%s\", stop all instances first.")
+                    .formatted(key, text, value, value, text));
+  }
+
+  /** Warns about properties under {@code primacy} that have no effect. */
+  static List<String> withoutEffect(Environment environment) {
+    List<String> warnings = new ArrayList<>();
+    if (environment instanceof ConfigurableEnvironment sources) {
+      for (PropertySource<?> source : sources.getPropertySources()) {
+        if (source instanceof EnumerablePropertySource<?> all && isOfApplication(source)) {
+          for (String name : all.getPropertyNames()) {
+            String plain = name.toLowerCase(Locale.ROOT);
+            if (plain.equals("primacy")) {
+              warnings.add(
+                  "primacy has no properties below it. In YAML, indent election and elections by two"
+                      + " spaces more than primacy.");
+            } else if (plain.startsWith("spring.primacy.")) {
+              warnings.add(name + " has no effect. Remove the prefix 'spring.'.");
+            } else if (plain.startsWith("primacy.") && !KNOWN.matcher(plain).matches()) {
+              warnings.add(
+                  name
+                      + " is not a property of Primacy, and has no effect. All settings begin with"
+                      + " primacy.election, and primacy.elections is a list, as in"
+                      + " primacy.elections[0].priority.");
+            }
+          }
+        }
+      }
+    }
+    return warnings;
+  }
+
+  /* The node and the CLI use environment variables and system properties with the same prefix. */
+  private static boolean isOfApplication(PropertySource<?> source) {
+    return !source.getName().equals(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME)
+        && !source.getName().equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
+  }
+
+  /**
+   * Warns if a setting's value is probably not what was meant.
+   *
+   * @param isVerbatim whether every character counts
+   */
+  static Optional<String> about(String key, String value, boolean isVerbatim) {
+    if (UNRESOLVED.matcher(value).find()) {
+      return Optional.of(
+          key + ": a placeholder ${...} in this value has no value. Set its variable or property.");
+    }
+    if (isMisread(value)) {
+      return Optional.of(
+          key
+              + ": this value comes from a file in UTF-8 that was read as ISO 8859-1, so a"
+              + " letter such as \u00fc has become two characters. Use a YAML file, or write"
+              + " \\u00fc in the properties file.");
+    }
+    if (!value.equals(value.strip())) {
+      return Optional.of(
+          key
+              + (isVerbatim
+                  ? ": the spaces around this value belong to it. Remove them if you did not mean"
+                      + " them."
+                  : ": the spaces around this value are ignored. Remove them."));
+    }
+    return isVerbatim && QUOTED.matcher(value).matches()
+        ? Optional.of(
+            key
+                + ": the quotes around this value belong to it, because a properties file"
+                + " needs none. Remove them if you did not mean them.")
+        : Optional.empty();
+  }
+
+  /*
+   * Detects UTF-8 that was decoded as ISO 8859-1, as some Spring Boot versions do with properties
+   * files.
+   */
+  private static boolean isMisread(String value) {
+    if (value.chars().allMatch(letter -> letter < 0x80)
+        || value.chars().anyMatch(letter -> letter > 0xff)) {
+      return false;
+    }
+    ByteBuffer bytes = ByteBuffer.wrap(value.getBytes(StandardCharsets.ISO_8859_1));
+    // Text that really is ISO 8859-1 is not valid UTF-8.
+    return !StandardCharsets.UTF_8
+        .newDecoder()
+        .decode(bytes, CharBuffer.allocate(value.length()), true)
+        .isError();
+  }
+}

@@ -1,0 +1,283 @@
+package io.primacy.spring.internal.config;
+
+import io.primacy.election.Providers;
+import io.primacy.election.jdbc.SqlProvider;
+import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.ElectionProvider;
+import io.primacy.election.spi.jdbc.ApplicationDataSource;
+import io.primacy.spring.internal.StartupException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.core.env.Environment;
+import org.springframework.core.io.ResourceLoader;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Chooses the election store: the configured one, or else the application's database, which is
+ * recognized by its URL. An application without a data source uses Kubernetes if it runs there.
+ */
+public final class StoreChoice {
+
+  /** The databases that support fencing, as their drivers name them. */
+  public static final Set<String> DATABASES = Set.of("PostgreSQL", "MySQL", "MariaDB");
+
+  private static final String SETTINGS = "primacy.election.";
+  private static final String OTHER_STORES =
+      ". For local development, set primacy.election.provider=memory. For tests, add"
+          + " io.primacy:primacy-tck in test scope. Otherwise, set"
+          + " primacy.election.postgres.url or primacy.election.mysql.url, user and password.";
+
+  /**
+   * The service account token. Kubernetes mounts it in every container that may use the API server.
+   */
+  static final String TOKEN = "file:/var/run/secrets/kubernetes.io/serviceaccount/token";
+
+  /**
+   * A store that can use the application's database.
+   *
+   * @param scheme the prefix of such a database's URL; only needed if the store is missing
+   * @param found empty if the store is not on the class path
+   */
+  private record Store(
+      String provider,
+      String title,
+      String scheme,
+      List<Dependency> needs,
+      Optional<SqlProvider> found) {
+
+    boolean isInstalled() {
+      return found.isPresent() && needs.stream().allMatch(Dependency::isPresent);
+    }
+
+    void requireInstalled() {
+      needs.forEach(each -> each.require("the store for elections in " + title));
+    }
+
+    /* The store would normally recognize its own URLs, but it is missing here. */
+    boolean fits(DataSource database) {
+      return urlOf(database).filter(url -> url.matches(scheme + ".*")).isPresent();
+    }
+  }
+
+  /*
+   * Stores are discovered at run time. This list only serves to name the missing dependency if an
+   * application excluded one.
+   */
+  private static final List<Store> EXCLUDABLE =
+      List.of(
+          new Store(
+              "postgres",
+              "PostgreSQL",
+              "jdbc:postgresql:",
+              List.of(Dependency.POSTGRES, Dependency.POSTGRES_DRIVER),
+              Optional.empty()),
+          new Store(
+              "mysql",
+              "MySQL or MariaDB",
+              "jdbc:(mysql|mariadb):",
+              List.of(Dependency.MYSQL),
+              Optional.empty()));
+
+  private StoreChoice() {}
+
+  /**
+   * The store in a database or in Kubernetes; empty if the settings name another one.
+   *
+   * @param settings those below {@code primacy.election}
+   * @param inPod whether the application can use the Kubernetes in which it runs
+   * @param installed finds the stores on the class path
+   */
+  static Optional<ElectionProvider> choose(
+      Map<String, String> settings,
+      ObjectProvider<DataSource> database,
+      boolean inPod,
+      Supplier<List<ElectionProvider>> installed) {
+    List<Store> possible = possible(settings.get("provider"));
+    if (possible.isEmpty()) {
+      return Optional.empty();
+    }
+    for (Store store : possible) {
+      if (settings.containsKey(store.provider + ".url")) {
+        store.requireInstalled();
+        return store.found.map(
+            sql -> sql.besideDatabaseOf(() -> Optional.ofNullable(database.getIfUnique())));
+      }
+    }
+    DataSource found = database.getIfUnique();
+    if (found == null) {
+      if (database.stream().findAny().isPresent()) {
+        throw new StartupException(
+            "Primacy found several data sources. Mark the one for the elections with"
+                + " @Primary, or set primacy.election.postgres.url or primacy.election.mysql.url,"
+                + " user and password.");
+      }
+      Optional<ElectionProvider> kubernetes =
+          installed.get().stream().filter(store -> store.name().equals("kubernetes")).findAny();
+      if (inPod && kubernetes.isPresent() && !settings.containsKey("provider")) {
+        return kubernetes;
+      }
+      throw none(kubernetes.isPresent());
+    }
+    return Optional.of(in(found, possible).orElseThrow(() -> unknown(found, possible)));
+  }
+
+  /**
+   * The error for an application that uses only R2DBC. The usual advice would not help, because
+   * Spring Boot creates no data source when R2DBC is present.
+   */
+  static Optional<StartupException> forR2dbc(
+      Environment environment, Map<String, String> settings, ObjectProvider<DataSource> database) {
+    boolean hasR2dbc =
+        environment.containsProperty("spring.r2dbc.url")
+            || ClassUtils.isPresent(
+                "io.r2dbc.spi.ConnectionFactory", StoreChoice.class.getClassLoader());
+    if (!hasR2dbc
+        || database.stream().findAny().isPresent()
+        || settings.keySet().stream().anyMatch(key -> key.endsWith(".url"))) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new StartupException(
+            "This application uses R2DBC, and Primacy connects with JDBC. Set"
+                + " primacy.election.postgres.url=jdbc:postgresql://HOST/DATABASE, with"
+                + " primacy.election.postgres.user and password. For MySQL or MariaDB, set"
+                + " primacy.election.mysql.url, user and password, and add a JDBC driver."
+                + " spring.datasource.url has no effect when R2DBC is present."));
+  }
+
+  /**
+   * Rejects the in-memory store if the application has a database that could hold the elections.
+   * Development does not need the setting then, and it has probably leaked into production.
+   */
+  static void requireNoDatabaseBesideMemory(ObjectProvider<DataSource> database) {
+    DataSource found = database.getIfUnique();
+    for (Store store : possible(null)) {
+      if (found != null && store.isInstalled() && in(found, List.of(store)).isPresent()) {
+        throw new StartupException(
+            "primacy.election.provider=memory would let every instance lead, although the"
+                + " application has a "
+                + store.title
+                + " database for its elections. Remove the setting, or override it with"
+                + " primacy.election.provider="
+                + store.provider
+                + ".");
+      }
+    }
+  }
+
+  /** Whether a store keeps the elections in tables. */
+  public static boolean isDatabase(ElectionProvider store) {
+    return store instanceof SqlProvider;
+  }
+
+  /** Whether this process runs in a pod that can use the API server. */
+  static boolean inPod(Environment environment, ResourceLoader files) {
+    return environment.containsProperty("KUBERNETES_SERVICE_HOST")
+        && files.getResource(TOKEN).isReadable();
+  }
+
+  /**
+   * Whether the application names a store, or has a database that can be one. Kubernetes does not
+   * count: tests that run in a pod do not take part in elections there.
+   */
+  public static boolean exists(Environment environment, ObjectProvider<DataSource> database) {
+    List<Store> possible = possible(environment.getProperty(SETTINGS + "provider"));
+    if (possible.isEmpty()
+        || possible.stream()
+            .anyMatch(store -> environment.containsProperty(SETTINGS + store.provider + ".url"))) {
+      return true;
+    }
+    DataSource found = database.getIfUnique();
+    return found != null && in(found, possible).isPresent();
+  }
+
+  private static List<Store> possible(@Nullable String provider) {
+    Map<String, Store> stores = new LinkedHashMap<>();
+    EXCLUDABLE.forEach(store -> stores.put(store.provider, store));
+    ClassLoader loader = StoreChoice.class.getClassLoader();
+    for (ElectionProvider each : Providers.in("the class path", List.of(loader)).available()) {
+      if (each instanceof SqlProvider sql) {
+        Store known = stores.get(sql.name());
+        stores.put(
+            sql.name(),
+            known == null
+                ? new Store(sql.name(), sql.title(), "", List.of(), Optional.of(sql))
+                : new Store(sql.name(), sql.title(), known.scheme, known.needs, Optional.of(sql)));
+      }
+    }
+    return stores.values().stream()
+        .filter(store -> provider == null || provider.equals(store.provider))
+        .toList();
+  }
+
+  private static Optional<ElectionProvider> in(DataSource database, List<Store> possible) {
+    for (Store store : possible) {
+      if (!store.isInstalled()) {
+        if (possible.size() == 1 || store.fits(database)) {
+          store.requireInstalled();
+        }
+        continue;
+      }
+      try {
+        return store.found.map(sql -> sql.inDatabaseOf(database));
+      } catch (IllegalArgumentException e) {
+        // The data source belongs to another kind of database, so try the next store.
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The JDBC URL of a data source; empty if the data source does not reveal it. */
+  private static Optional<String> urlOf(DataSource database) {
+    var anyDatabase =
+        new ApplicationDataSource.Kind(
+            "a database", "", url -> true, List.of(), type -> Optional.empty());
+    try {
+      return Optional.of(new ApplicationDataSource(database, anyDatabase).login().url());
+    } catch (IllegalArgumentException | BackendException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static StartupException unknown(DataSource database, List<Store> possible) {
+    String product = product(database);
+    String titles = possible.stream().map(Store::title).collect(Collectors.joining(", "));
+    return new StartupException(
+        (product.isEmpty() || titles.contains(product)
+                ? "Primacy cannot read the URL of a database with "
+                    + titles
+                    + " from "
+                    + database.getClass().getName()
+                : "Primacy needs " + titles + ", and the database of the application is " + product)
+            + OTHER_STORES);
+  }
+
+  /** The name of the database, for example H2; empty if it does not answer. */
+  public static String product(DataSource database) {
+    try (Connection connection = database.getConnection()) {
+      return connection.getMetaData().getDatabaseProductName();
+    } catch (SQLException | RuntimeException e) {
+      return "";
+    }
+  }
+
+  private static StartupException none(boolean kubernetesInstalled) {
+    return new StartupException(
+        "Primacy found no data source. Add spring-boot-starter-jdbc and spring.datasource.url. "
+            + (kubernetesInstalled
+                ? "To use Kubernetes instead, run the application in a pod with the token of its"
+                    + " service account, or set primacy.election.provider=kubernetes"
+                : "To use Kubernetes instead, add io.primacy:primacy-election-kubernetes")
+            + OTHER_STORES);
+  }
+}

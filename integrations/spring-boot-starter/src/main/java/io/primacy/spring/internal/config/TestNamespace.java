@@ -1,0 +1,40 @@
+package io.primacy.spring.internal.config;
+
+import io.primacy.election.ElectionsConfig;
+import java.util.UUID;
+import org.springframework.core.env.Environment;
+
+/**
+ * Gives each test context its own namespace in the database. Spring keeps earlier contexts running,
+ * and one of them would remain the leader. The same goes for a parallel test process, or the
+ * application itself on the developer's machine.
+ */
+public final class TestNamespace {
+
+  static final String PROPERTY = "primacy.test.isolated";
+
+  private static final int LONGEST_PREFIX = 40;
+
+  private TestNamespace() {}
+
+  /** Whether no other application can take part in the elections of this test. */
+  public static boolean isAlone(ElectionsConfig config, Environment properties) {
+    return config.provider() instanceof MemoryStore || applies(config, properties);
+  }
+
+  /**
+   * Applies only to databases. Other stores restrict access by namespace, or keep it in a data
+   * directory.
+   */
+  static boolean applies(ElectionsConfig config, Environment properties) {
+    return StoreChoice.isDatabase(config.provider())
+        && properties.getProperty(PROPERTY, Boolean.class, true);
+  }
+
+  /** A namespace that nobody else uses. */
+  static String insteadOf(String namespace) {
+    return namespace.substring(0, Math.min(LONGEST_PREFIX, namespace.length()))
+        + "-test-"
+        + UUID.randomUUID().toString().substring(0, 8);
+  }
+}

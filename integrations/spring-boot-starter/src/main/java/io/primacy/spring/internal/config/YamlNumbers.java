@@ -1,0 +1,77 @@
+package io.primacy.spring.internal.config;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.origin.Origin;
+import org.springframework.boot.origin.OriginProvider;
+import org.springframework.boot.origin.TextResourceOrigin;
+
+/**
+ * Recovers the original text of an unquoted YAML value that was not parsed as a string: {@code
+ * 00123456} becomes the number 42798, and {@code yes} becomes {@code true}.
+ */
+final class YamlNumbers implements BindHandler {
+
+  private static final Pattern PLAIN = Pattern.compile("[^\\s,\\[\\]{}]+");
+
+  private final Map<String, String> written = new HashMap<>();
+
+  @Override
+  public Object onSuccess(
+      ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {
+    ConfigurationProperty property = context.getConfigurationProperty();
+    if (property != null
+        && result instanceof String text
+        && !(property.getValue() instanceof CharSequence)
+        && place(property) instanceof TextResourceOrigin origin) {
+      text(origin)
+          .filter(found -> !found.equals(text))
+          .ifPresent(found -> written.put(name.toString(), found));
+    }
+    return result;
+  }
+
+  /** The original text of each property whose parsed value differs from it. */
+  Map<String, String> written() {
+    return written;
+  }
+
+  /* Spring Boot wraps the file origin in an origin for the property source. */
+  private static @Nullable Origin place(ConfigurationProperty property) {
+    Origin origin = property.getOrigin();
+    return origin instanceof OriginProvider wrapper ? wrapper.getOrigin() : origin;
+  }
+
+  private static Optional<String> text(TextResourceOrigin origin) {
+    TextResourceOrigin.Location location = origin.getLocation();
+    if (location == null || origin.getResource() == null) {
+      return Optional.empty();
+    }
+    try (BufferedReader in =
+        new BufferedReader(
+            new InputStreamReader(origin.getResource().getInputStream(), StandardCharsets.UTF_8))) {
+      return in.lines() // Read lazily, because Spring accepts files of any size.
+          .skip(location.getLine())
+          .findFirst()
+          .map(line -> PLAIN.matcher(line))
+          .filter(value -> value.find(location.getColumn()))
+          .map(Matcher::group);
+    } catch (IOException | UncheckedIOException | IndexOutOfBoundsException e) {
+      return Optional.empty(); // The file has changed since Spring read it.
+    }
+  }
+}

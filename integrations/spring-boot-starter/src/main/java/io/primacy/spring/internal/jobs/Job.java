@@ -1,0 +1,307 @@
+package io.primacy.spring.internal.jobs;
+
+import io.primacy.election.ElectionException;
+import io.primacy.election.JobRun;
+import io.primacy.election.Leadership;
+import io.primacy.election.spi.TimeSource;
+import io.primacy.spring.internal.jobs.JobHost.Situation;
+import io.primacy.spring.internal.jobs.JobRules.Decision;
+import io.primacy.spring.internal.jobs.JobRules.Memory;
+import io.primacy.spring.internal.jobs.JobRules.Outcome;
+import io.primacy.spring.internal.methods.Admission;
+import io.primacy.spring.internal.methods.JobCall;
+import io.primacy.spring.internal.methods.LeaderMethods;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A periodic job, which carries out the decisions of {@link JobRules}. The scheduler thread records
+ * the start of a run in the store immediately before it calls the method. As a result, no other
+ * leader repeats the run, and a run that is still queued during a handover is left to the next
+ * leader.
+ */
+final class Job {
+
+  /* Applications configure the logging of all jobs under this name. */
+  private static final Logger LOG = System.getLogger("io.primacy.spring.JobRunner");
+
+  /** The delay before a retry after a store failure, in milliseconds. */
+  static final long RETRY = Duration.ofSeconds(10).toMillis();
+
+  private final String name;
+  private final JobHost host;
+  private final LeaderMethods methods;
+  private final TimeSource time;
+  private volatile Definition definition;
+
+  /*
+   * Held by the thread that decides and calls the method. Only that thread writes the other fields.
+   */
+  private final AtomicBoolean busy = new AtomicBoolean();
+  private volatile Optional<Memory> written = Optional.empty();
+  private volatile @Nullable Run lastRun;
+  private volatile @Nullable Failure failure;
+
+  /** What the application has scheduled. It changes when Spring recreates the bean. */
+  private record Definition(JobRules rules, SpringTask task, TaskHandle handle, long since) {}
+
+  /** The most recent write to the store, if it failed. */
+  private record Failure(Leadership leadership, long nanoTime) {}
+
+  Job(
+      String name,
+      JobRules rules,
+      SpringTask task,
+      JobHost host,
+      LeaderMethods methods,
+      TimeSource time) {
+    this.name = name;
+    this.host = host;
+    this.methods = methods;
+    this.time = time;
+    this.definition = define(rules, task);
+  }
+
+  private Definition define(JobRules rules, SpringTask task) {
+    return new Definition(
+        rules, task, new TaskHandle(task, this::millisUntilNext), time.nanoTime());
+  }
+
+  /** Resumes a cancelled job with the task of a recreated bean. */
+  void replace(JobRules rules, SpringTask task) {
+    definition = define(rules, task);
+  }
+
+  String name() {
+    return name;
+  }
+
+  TaskHandle handle() {
+    return definition.handle();
+  }
+
+  /**
+   * Submits the job to its scheduler if it is due before the next check, or if its record needs an
+   * update.
+   */
+  void check() {
+    Run run = lastRun;
+    if (run != null) {
+      run.call.poll();
+    }
+    Definition job = definition;
+    if (busy.get() || job.handle().isDone() || job.handle().isSubmitted()) {
+      return;
+    }
+    Situation now = host.situation(name, job.since()).orElse(null);
+    if (now == null || isPausedAfterFailure(now.leadership())) {
+      return;
+    }
+    Decision decision = job.rules().decide(now.moment(), now.stored(), memory());
+    long wait = decision.nextAt() - now.moment().now();
+    if (decision.runs() || !decision.last().equals(now.stored())) {
+      job.handle().submit(this::attempt, 0);
+    } else if (wait <= JobHost.CHECK_EVERY) {
+      job.handle().submit(this::attempt, wait + 1); // The two clocks round differently.
+    }
+  }
+
+  private boolean isPausedAfterFailure(Leadership leadership) {
+    Failure last = failure;
+    return last != null
+        && last.leadership().token().equals(leadership.token())
+        && millisSince(last.nanoTime()) < RETRY;
+  }
+
+  /*
+   * Runs the job if it is due. It decides afresh, so a late or duplicate call by the scheduler is
+   * harmless.
+   */
+  private void attempt() {
+    if (busy.compareAndSet(false, true)) {
+      try {
+        methods.runIfAdmitted("job " + name, Admission.Source.SCHEDULE, this::attempt);
+      } finally {
+        busy.set(false);
+      }
+    }
+  }
+
+  private void attempt(Leadership leadership) {
+    Definition job = definition;
+    Situation now = host.situation(name, job.since()).orElse(null);
+    if (now == null
+        || job.handle().isDone()
+        || !now.leadership().token().equals(leadership.token())) {
+      return;
+    }
+    Decision decision = job.rules().decide(now.moment(), now.stored(), memory());
+    JobRun next = decision.last().orElseThrow();
+    if (!decision.last().equals(now.stored())) {
+      try {
+        if (!replace(leadership, now.stored(), next)) {
+          return; // The store had another record, which the next check will see.
+        }
+      } catch (ElectionException e) {
+        reportFailure(leadership, decision.runs(), e);
+        return;
+      }
+    }
+    failure = null;
+    written = Optional.of(new Memory(leadership.token().value(), next));
+    decision.notices().forEach(notice -> log(name, host, notice));
+    if (decision.runs()) {
+      Run run = new Run(leadership, job.rules(), next);
+      lastRun = run;
+      methods.call().include(name, run.call);
+      run.call.run(() -> run.invoke(job.task().method()));
+    }
+  }
+
+  /** This process's own knowledge of the last run, which may be newer than the store's. */
+  private Optional<Memory> memory() {
+    Optional<Memory> last = written;
+    Run run = lastRun;
+    return run == null ? last : last.map(mine -> new Memory(mine.token(), run.withEnd(mine.run())));
+  }
+
+  /** A run that this process has begun. */
+  private final class Run {
+
+    private final Leadership leadership;
+    private final JobRules rules;
+    private final JobRun begun;
+    private final long start = time.nanoTime();
+    private final JobCall call;
+    private volatile long returnedAt; // Spring counts a fixed delay from here.
+    private volatile @Nullable End end;
+
+    private record End(Outcome outcome, long tookMillis) {}
+
+    Run(Leadership leadership, JobRules rules, JobRun begun) {
+      this.leadership = leadership;
+      this.rules = rules;
+      this.begun = begun;
+      this.call = new JobCall(leadership, this::recordEnd);
+    }
+
+    void invoke(Runnable method) {
+      try {
+        method.run();
+      } finally {
+        returnedAt = time.wallMillis();
+      }
+    }
+
+    /** Adds this run's outcome to a record that still shows it as running. */
+    JobRun withEnd(JobRun run) {
+      End known = end;
+      return known != null
+              && JobRules.isRunning(run)
+              && run.token() == begun.token()
+              && run.startedAt() == begun.startedAt()
+          ? rules.ended(run, known.outcome(), known.tookMillis(), returnedAt)
+          : run;
+    }
+
+    /* Writes the outcome to the store. If that fails, the next check retries. */
+    private CompletionStage<Boolean> recordEnd(Outcome outcome) {
+      end = new End(outcome, millisSince(start));
+      if (!leadership.isHeld()) {
+        return CompletableFuture.completedStage(reportUnrecorded("The leadership has ended."));
+      }
+      return host.history()
+          .replace(leadership, name, Optional.of(begun), withEnd(begun))
+          .handle((stored, why) -> why == null || reportUnrecorded(why.getMessage()));
+    }
+
+    private boolean reportUnrecorded(@Nullable String why) {
+      LOG.log(
+          Level.WARNING,
+          "The store does not contain the outcome of job {0} of {1}, so another leader"
+              + " would report this run as unfinished. {2}",
+          name,
+          host.election(),
+          why);
+      return false;
+    }
+  }
+
+  /** Replaces the job's record. Returns false if the store did not contain the expected run. */
+  private boolean replace(Leadership leadership, Optional<JobRun> expected, JobRun run) {
+    Duration limit = host.timing().callTimeout().multipliedBy(20);
+    try {
+      return host.history()
+          .replace(leadership, name, expected, run)
+          .toCompletableFuture()
+          .get(limit.toNanos(), TimeUnit.NANOSECONDS)
+          .equals(run);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof ElectionException why
+          ? why
+          : new ElectionException("The store cannot be changed: " + e.getCause(), e);
+    } catch (TimeoutException e) {
+      throw new ElectionException("There was no answer within " + limit + ".", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ElectionException("The thread was interrupted.", e);
+    }
+  }
+
+  private void reportFailure(Leadership leadership, boolean due, ElectionException why) {
+    if (failure == null && leadership.isHeld()) {
+      LOG.log(
+          Level.WARNING,
+          "Job {0} of {1} {2}, because the store cannot be changed. Primacy keeps retrying."
+              + " {3}",
+          name,
+          host.election(),
+          due ? "is due and does not begin" : "is not recorded",
+          why.getMessage());
+    }
+    failure = new Failure(leadership, time.nanoTime());
+  }
+
+  static void log(String name, JobHost host, JobRules.Notice notice) {
+    LOG.log(
+        notice.warning() ? Level.WARNING : Level.INFO,
+        "Job {0} of {1}: {2}",
+        name,
+        host.election(),
+        notice.text());
+  }
+
+  JobStatus status() {
+    Definition job = definition;
+    Optional<JobRun> last = stored();
+    long next =
+        job.handle().isDone()
+            ? JobSchedule.NEVER
+            : last.map(job.rules()::nextAfter).orElse(JobSchedule.NEVER);
+    return new JobStatus(name, last, next, time.wallMillis());
+  }
+
+  private long millisUntilNext() {
+    Definition job = definition;
+    long now = time.wallMillis();
+    long next = job.rules().expectedAt(stored(), now, millisSince(job.since()));
+    return next == JobSchedule.NEVER ? 0 : next - now;
+  }
+
+  private Optional<JobRun> stored() {
+    return host.history().latest().map(all -> all.get(name));
+  }
+
+  private long millisSince(long nanoTime) {
+    return TimeUnit.NANOSECONDS.toMillis(time.nanoTime() - nanoTime);
+  }
+}

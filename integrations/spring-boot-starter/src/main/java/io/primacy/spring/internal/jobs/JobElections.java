@@ -1,0 +1,19 @@
+package io.primacy.spring.internal.jobs;
+
+import io.primacy.spring.LeaderOnly;
+import io.primacy.spring.internal.annotations.LeaderOnlyMethod;
+import io.primacy.spring.internal.methods.LeaderMethods;
+import java.util.List;
+
+/** What {@link LeaderJobs} needs from the elections of the application. */
+public interface JobElections {
+
+  /** The methods that were found at startup. */
+  List<LeaderOnlyMethod> found();
+
+  /** The job runner of the annotation's election. */
+  JobRunner jobs(LeaderOnly annotation);
+
+  /** The methods of an election. */
+  LeaderMethods methods(String election);
+}

@@ -1,0 +1,32 @@
+package io.primacy.spring.internal.jobs;
+
+import io.primacy.election.JobHistory;
+import io.primacy.election.JobRun;
+import io.primacy.election.Leadership;
+import io.primacy.election.Timing;
+import io.primacy.spring.internal.jobs.JobRules.Moment;
+import java.util.Optional;
+
+/** What a {@link Job} needs from the {@link JobRunner} of its election. */
+interface JobHost {
+
+  /** The time between two checks. It does not delay a job: each check looks this far ahead. */
+  long CHECK_EVERY = 250;
+
+  /** What the rules need to decide about a job, and the leadership under which it would run. */
+  record Situation(Leadership leadership, Moment moment, Optional<JobRun> stored) {}
+
+  String election();
+
+  JobHistory history();
+
+  Timing timing();
+
+  /**
+   * The situation of a job; empty unless this instance leads and has read the store since it was
+   * elected.
+   *
+   * @param scheduledAt when the application scheduled the job, in nanoseconds
+   */
+  Optional<Situation> situation(String job, long scheduledAt);
+}

@@ -1,0 +1,117 @@
+package io.primacy.spring.internal.jobs;
+
+import io.primacy.election.JobHistory;
+import io.primacy.election.Names;
+import io.primacy.spring.internal.StartupException;
+import io.primacy.spring.internal.annotations.LeaderOnlyMethod;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.springframework.aop.scope.ScopedProxyUtils;
+
+/**
+ * Assigns the names under which the store records an election's jobs. A name must stay the same
+ * across Primacy versions and when Spring recreates a bean, because a renamed job runs again.
+ */
+public final class JobNames {
+
+  /** Leaves room for the number that is appended when a method has several schedules. */
+  private static final int LONGEST_NAME = 110;
+
+  /** The kinds of schedule, in the order in which a method's schedules are numbered. */
+  enum Kind {
+    RATE,
+    DELAY,
+    CRON
+  }
+
+  private static final class Entry {
+
+    final String name;
+    final LeaderOnlyMethod method;
+    final Kind kind;
+    boolean taken;
+
+    Entry(String name, LeaderOnlyMethod method, Kind kind) {
+      this.name = name;
+      this.method = method;
+      this.kind = kind;
+    }
+  }
+
+  private final List<Entry> entries = new ArrayList<>();
+
+  /** Reserves the next name for a schedule, unless the jobs record is full. */
+  synchronized void reserve(LeaderOnlyMethod method, Kind kind) {
+    if (entries.size() < JobHistory.MOST_JOBS) {
+      List<String> used = entries.stream().map(entry -> entry.name).toList();
+      String name = name(method);
+      for (int i = 2; used.contains(name); i++) {
+        name = name(method) + "-" + i;
+      }
+      entries.add(new Entry(name, method, kind));
+    }
+  }
+
+  /** The name for a schedule; empty if the record is full. */
+  synchronized Optional<String> take(LeaderOnlyMethod method, Kind kind) {
+    if (free(method, kind).isEmpty()) {
+      reserve(method, kind);
+    }
+    Optional<Entry> free = free(method, kind);
+    free.ifPresent(entry -> entry.taken = true);
+    return free.map(entry -> entry.name);
+  }
+
+  /** Keeps the name of a cancelled job for the next instance of its bean. */
+  synchronized void release(String name) {
+    entries.stream().filter(entry -> entry.name.equals(name)).forEach(entry -> entry.taken = false);
+  }
+
+  /* A refreshed bean can have another kind of schedule, and is still the same job. */
+  private Optional<Entry> free(LeaderOnlyMethod method, Kind kind) {
+    List<Entry> free =
+        entries.stream().filter(entry -> !entry.taken && entry.method.equals(method)).toList();
+    return free.stream()
+        .filter(entry -> entry.kind == kind)
+        .findFirst()
+        .or(() -> free.stream().findFirst());
+  }
+
+  private static String name(LeaderOnlyMethod found) {
+    String given = found.annotation().job();
+    if (!given.isEmpty()) {
+      return given;
+    }
+    String bean =
+        ScopedProxyUtils.isScopedTarget(found.bean())
+            ? ScopedProxyUtils.getOriginalBeanName(found.bean())
+            : found.bean();
+    String name =
+        (bean + "." + found.method().getName())
+            .replaceAll("[^A-Za-z0-9._-]+", "-")
+            .replaceFirst("^[^A-Za-z0-9]+", "");
+    // Truncate at the front, because the method name is at the end.
+    String end = name.substring(Math.max(0, name.length() - LONGEST_NAME));
+    return Names.isValid(end) ? end : "job" + end;
+  }
+
+  /**
+   * Checks the name that an annotation gives to a job.
+   *
+   * @throws StartupException if it is not a valid name
+   */
+  public static void requireValidName(LeaderOnlyMethod found) {
+    String name = found.annotation().job();
+    if (!name.isEmpty() && (!Names.isValid(name) || name.length() > LONGEST_NAME)) {
+      throw new StartupException(
+          "@LeaderOnly(job = \""
+              + name
+              + "\") on "
+              + found.method()
+              + " is not a name. Write 1 to "
+              + LONGEST_NAME
+              + " ASCII letters, digits, '.', '_' or '-', beginning with a letter or digit.");
+    }
+  }
+}

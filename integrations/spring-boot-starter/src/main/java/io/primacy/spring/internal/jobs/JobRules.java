@@ -1,0 +1,462 @@
+package io.primacy.spring.internal.jobs;
+
+import io.primacy.election.JobRun;
+import io.primacy.election.JobRun.Result;
+import io.primacy.spring.internal.jobs.JobSchedule.Every;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides whether the leader runs a periodic job now, and what to record in the store. A pure
+ * function of the last run and the time.
+ *
+ * <p>A job is "settled" up to a time when every run that was due by then has been started or
+ * counted as missed.
+ *
+ * @param makesUpMissed whether one catch-up run replaces the missed runs of a cron job
+ * @param repeatsUnfinished whether an unfinished run is repeated, once
+ */
+public record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfinished) {
+
+  /** Clock skew between two instances that is tolerated without a warning. */
+  static final long CLOCK_TOLERANCE = Duration.ofMinutes(1).toMillis();
+
+  /** The time of a store recovery comes from another clock, which may be this far behind. */
+  static final long RECOVERY_TOLERANCE = Duration.ofSeconds(10).toMillis();
+
+  /** A fixed-rate run that starts at most this late does not shift the following runs. */
+  private static final long ON_TIME = Duration.ofSeconds(1).toMillis();
+
+  /** The limit for counting missed runs: about a week's worth for a job that runs every minute. */
+  private static final int MAX_COUNTED = 10_000;
+
+  private static final String DELAYED =
+      "its previous run, a busy scheduler or the store delayed it.";
+
+  /* The store does not show whether a run was waiting for a thread when its leadership ended. */
+  private static final String NOT_STARTED =
+      "no instance led, or a former leader did not start it, for example because its scheduler was"
+          + " busy.";
+
+  /**
+   * The leader's situation at one moment.
+   *
+   * @param now its wall-clock time, like the times in a {@link JobRun}
+   * @param leadingFor how long it has been both leader and in charge of this job
+   * @param startedFor how long ago the application scheduled the job
+   * @param afterUnrecorded whether earlier leaders may have run jobs without recording them, as the
+   *     first Primacy versions did
+   * @param failover how long a failover can take; a cron run that was due at most this long before
+   *     this leadership began still starts
+   * @param recoveredAt when the store was last recovered; it may have lost runs before that time
+   */
+  record Moment(
+      String node,
+      long token,
+      long now,
+      long leadingFor,
+      long startedFor,
+      boolean afterUnrecorded,
+      long failover,
+      Optional<Instant> recoveredAt) {}
+
+  /**
+   * What this process last knew about the job while it was the leader.
+   *
+   * @param token the fencing token of that leadership
+   */
+  record Memory(long token, JobRun run) {}
+
+  /**
+   * What to do.
+   *
+   * @param last the record that must be in the store first
+   * @param runs whether to run the job once it is
+   * @param nextAt when the job is due, if it does not run now
+   * @param notices what to log once the record is stored
+   */
+  record Decision(Optional<JobRun> last, boolean runs, long nextAt, List<Notice> notices) {}
+
+  /** A log message. */
+  record Notice(boolean warning, String text) {}
+
+  /** How a run ended. */
+  public enum Outcome {
+    SUCCEEDED,
+    FAILED,
+    /** Primacy stopped it, because the leadership ended. */
+    INTERRUPTED
+  }
+
+  Decision decide(Moment moment, Optional<JobRun> stored, Optional<Memory> memory) {
+    Optional<JobRun> remembered =
+        memory
+            .filter(
+                mine ->
+                    mine.token() == moment.token()
+                        || stored.filter(run -> isNewer(mine.run(), run)).isPresent())
+            .map(Memory::run);
+    Evaluation evaluation = new Evaluation(moment);
+    return remembered
+        .or(() -> stored)
+        .map(run -> evaluation.after(run, remembered.isPresent()))
+        .orElseGet(evaluation::first);
+  }
+
+  /** Whether the store is missing a run or its outcome, because the write failed or was lost. */
+  private static boolean isNewer(JobRun mine, JobRun stored) {
+    return mine.token() >= stored.token()
+        && mine.settledAt() >= stored.settledAt()
+        && (mine.settledAt() > stored.settledAt() || isRunning(stored));
+  }
+
+  /**
+   * The record of a run that has ended. An interrupted run stays open, so that a next leader of any
+   * version treats it like a run whose instance crashed.
+   *
+   * @param returnedAt when the method returned to the scheduler
+   */
+  JobRun ended(JobRun run, Outcome outcome, long tookMillis, long returnedAt) {
+    if (outcome == Outcome.INTERRUPTED) {
+      return withResult(run, run.result(), 0, true);
+    }
+    Result result = outcome == Outcome.SUCCEEDED ? Result.SUCCEEDED : Result.FAILED;
+    JobRun ended = withResult(run, result, Math.max(0, tookMillis), false);
+    return countsFromEnd() ? settle(ended, 0, Math.max(0, returnedAt)) : ended;
+  }
+
+  /** When the job runs next if nothing happens; in the past if it is overdue. */
+  long nextAfter(JobRun run) {
+    if (countsFromEnd() && isRunning(run)) {
+      return JobSchedule.NEVER;
+    }
+    // A standby with a newer schedule must not report a run as overdue that the leader's schedule
+    // does not contain.
+    return hasChanged(run) && run.nextAt() > 0 ? run.nextAt() : schedule.next(run.settledAt());
+  }
+
+  /**
+   * Like {@link #nextAfter}, but includes the initial delay and also works before the first record.
+   */
+  long expectedAt(Optional<JobRun> last, long now, long startedFor) {
+    if (!(schedule instanceof Every every)) {
+      return schedule.next(now);
+    }
+    long delayed = now - startedFor + every.initialDelay();
+    return last.map(this::nextAfter)
+        .map(next -> every.initialDelay() < every.period() ? Math.max(next, delayed) : next)
+        .orElse(delayed);
+  }
+
+  static boolean isRunning(JobRun run) {
+    return run.result() == Result.RUNNING || run.result() == Result.REPEATING;
+  }
+
+  private boolean countsFromEnd() {
+    return schedule instanceof Every every && every.afterEnd();
+  }
+
+  /* Earlier versions record no schedule. */
+  private boolean hasChanged(JobRun run) {
+    return !run.schedule().isEmpty() && !run.schedule().equals(schedule.id());
+  }
+
+  private static JobRun withResult(
+      JobRun run, Result result, long tookMillis, boolean interrupted) {
+    return new JobRun(
+        run.node(),
+        run.token(),
+        run.startedAt(),
+        result,
+        tookMillis,
+        run.missed(),
+        run.settledAt(),
+        run.schedule(),
+        run.nextAt(),
+        interrupted);
+  }
+
+  /** Settles the job up to a time, and records the schedule that applies from then on. */
+  private JobRun settle(JobRun run, long moreMissed, long at) {
+    long next = schedule.next(at);
+    return new JobRun(
+        run.node(),
+        run.token(),
+        run.startedAt(),
+        run.result(),
+        run.tookMillis(),
+        run.missed() + moreMissed,
+        at,
+        schedule.id(),
+        next == JobSchedule.NEVER ? 0 : next,
+        run.interrupted());
+  }
+
+  private static Instant time(long millis) {
+    return Instant.ofEpochMilli(millis);
+  }
+
+  /** Consecutive times at which a job was due. */
+  private record Times(long count, long first) {
+
+    @Override
+    public String toString() {
+      return count == 1 ? "at " + time(first) : count + " times since " + time(first);
+    }
+
+    String missed() {
+      return "It has missed " + (count == 1 ? "its run " : "") + this;
+    }
+  }
+
+  /** The due times after one instant, up to and including another. */
+  private Times times(long after, long until) {
+    long first = schedule.next(after);
+    if (schedule instanceof Every every) {
+      return new Times(Math.max(0, (until - after) / every.period()), first);
+    }
+    int count = 0;
+    for (long at = first; at <= until && count < MAX_COUNTED; at = schedule.next(at)) {
+      count++;
+    }
+    return new Times(count, first);
+  }
+
+  private final class Evaluation {
+
+    private final Moment moment;
+    private final long now;
+    private final long leadingSince;
+    private final long notBefore; // When the initial delay ends.
+
+    /* Up to this time, another leader may have begun runs that the store has lost. */
+    private final long uncertainUntil;
+
+    private final List<Notice> notices = new ArrayList<>();
+
+    Evaluation(Moment moment) {
+      this.moment = moment;
+      this.now = moment.now();
+      this.leadingSince = now - moment.leadingFor();
+      this.notBefore =
+          schedule instanceof Every every && every.initialDelay() < every.period()
+              ? now + every.initialDelay() - moment.startedFor()
+              : now;
+      this.uncertainUntil =
+          moment
+              .recoveredAt()
+              .map(at -> Math.min(leadingSince, at.toEpochMilli() + RECOVERY_TOLERANCE))
+              .orElse(0L);
+    }
+
+    /*
+     * Decides for a job without a record. A cron time before this leadership is neither run nor
+     * counted as missed, because the job may not have existed then. An initial delay of a whole period or more applies only
+     * to the very first run, so the job runs even if no instance lives that long.
+     */
+    Decision first() {
+      if (!(schedule instanceof Every every)) {
+        return cron(neverRun(leadingSince));
+      }
+      boolean isWholePeriod = every.initialDelay() >= every.period();
+      long first = isWholePeriod ? now + every.initialDelay() - moment.startedFor() : notBefore;
+      long unrecordedUntil = moment.afterUnrecorded() ? now : uncertainUntil;
+      if (unrecordedUntil > 0 && unrecordedUntil + every.period() > now) {
+        // Running late is safer than running twice.
+        first = Math.max(first, unrecordedUntil + every.period());
+        warn(
+            "Its first recorded run is at "
+                + time(first)
+                + ", and not now: "
+                + (moment.afterUnrecorded()
+                    ? "an earlier leader may have run it without a record."
+                    : recovered() + ", and may have lost an earlier run."));
+      }
+      return first <= now && !isWholePeriod
+          ? start(Result.RUNNING, 0, now)
+          : later(neverRun(Math.max(0, first - every.period())), first);
+    }
+
+    private JobRun neverRun(long settledAt) {
+      return settle(
+          new JobRun(moment.node(), moment.token(), 0, Result.WAITING, 0, 0, 0), 0, settledAt);
+    }
+
+    /**
+     * @param remembered whether the run comes from this process's memory instead of the store
+     */
+    Decision after(JobRun last, boolean remembered) {
+      JobRun run = last;
+      if (run.settledAt() > now + lead() + CLOCK_TOLERANCE) {
+        warn(
+            "Its last run is dated "
+                + time(run.settledAt())
+                + ", which is in the future: the clock of this instance or of "
+                + run.node()
+                + " is wrong. The next run is calculated from the current time.");
+        run = settle(run, 0, now);
+      }
+      if (isRunning(run) && (run.token() != moment.token() || run.interrupted())) {
+        String found =
+            "The run that began at "
+                + time(run.startedAt())
+                + " on "
+                + run.node()
+                + " did not end"
+                + (run.interrupted()
+                    ? ", because it was interrupted when that leadership ended"
+                    : "");
+        if (uncertainUntil > 0 && run.startedAt() <= uncertainUntil) {
+          warn(
+              found
+                  + ", as far as the store knows. It is not repeated: "
+                  + recovered()
+                  + ", and may have lost its outcome or a repeated run. Check what it has"
+                  + " done.");
+        } else if (repeatsUnfinished && run.result() == Result.RUNNING) {
+          return notBefore > now ? later(run, notBefore) : repeat(run, found);
+        } else {
+          warn(found + ", and is not repeated. Check what it has done.");
+        }
+        run = withResult(run, Result.UNFINISHED, run.tookMillis(), run.interrupted());
+      } else if (isRunning(run) && !remembered) {
+        // The store recorded the start, but the reply was lost, so the method was never called.
+        return start(run.result(), run.missed(), run.settledAt());
+      }
+      return schedule instanceof Every every
+          ? every(every, skipUncertain(run))
+          : cron(skipUncertain(adoptSchedule(run)));
+    }
+
+    /** How far in the future a job can be settled because of a long initial delay. */
+    private long lead() {
+      return schedule instanceof Every every
+          ? Math.max(0, every.initialDelay() - every.period())
+          : 0;
+    }
+
+    /* The repeated run also replaces missed runs. A cron run that is still on time follows it. */
+    private Decision repeat(JobRun unfinished, String found) {
+      warn(found + ". It is repeated now.");
+      boolean isCron = !(schedule instanceof Every);
+      JobRun run = isCron ? adoptSchedule(unfinished) : unfinished;
+      long settledAt = Math.max(run.settledAt(), isCron ? Math.min(now, nextOnTime(run) - 1) : now);
+      Times missed = times(run.settledAt(), settledAt);
+      long count = hasChanged(run) ? 0 : missed.count();
+      if (count > 0) {
+        warn(missed.missed() + ": " + NOT_STARTED);
+      }
+      return start(Result.REPEATING, run.missed() + count, settledAt);
+    }
+
+    private JobRun skipUncertain(JobRun run) {
+      Times uncertain = times(run.settledAt(), uncertainUntil);
+      if (uncertain.count() == 0) {
+        return run;
+      }
+      warn(
+          "It was due "
+              + uncertain
+              + ", and may have run: "
+              + recovered()
+              + ", and may have lost the record. There is no catch-up run. Check whether it"
+              + " ran.");
+      return settle(run, uncertain.count(), uncertainUntil);
+    }
+
+    private String recovered() {
+      return "the store was recovered at " + moment.recoveredAt().orElseThrow();
+    }
+
+    private Decision every(Every every, JobRun run) {
+      long next = every.next(run.settledAt());
+      if (Math.max(next, notBefore) > now) {
+        return later(run, Math.max(next, notBefore));
+      }
+      // A shortened period does not apply retroactively.
+      long due = hasChanged(run) ? Math.max(next, Math.min(run.nextAt(), leadingSince)) : next;
+      long missed = (now - due) / every.period();
+      if (due <= leadingSince || missed > 0) {
+        notices.add(
+            new Notice(
+                missed > 0,
+                "It runs now. It was due at "
+                    + time(due)
+                    + (due <= leadingSince
+                        ? ", when this instance did not lead yet."
+                        : ", but " + DELAYED)
+                    + (missed > 0 ? " Since then, it has missed " + missed + " more runs." : "")));
+      }
+      return start(Result.RUNNING, run.missed() + missed, now - next <= ON_TIME ? next : now);
+    }
+
+    /*
+     * A new schedule applies from the start of this leadership. A missed time that is in both the
+     * old and the new schedule stays due.
+     */
+    private JobRun adoptSchedule(JobRun run) {
+      if (!hasChanged(run)) {
+        return run;
+      }
+      long former = run.nextAt();
+      boolean wasDue = former > 0 && former <= leadingSince;
+      boolean isShared = wasDue && schedule.next(former - 1) == former;
+      notices.add(new Notice(false, "Its schedule has changed."));
+      if (wasDue && !isShared) {
+        warn(
+            "Its former schedule had a run at "
+                + time(former)
+                + ", when no instance led. There is no catch-up run.");
+      }
+      return settle(run, 0, Math.max(run.settledAt(), isShared ? former - 1 : leadingSince));
+    }
+
+    /** The first unsettled due time that is at most one failover before this leadership began. */
+    private long nextOnTime(JobRun run) {
+      return schedule.next(Math.max(run.settledAt(), leadingSince - moment.failover() - 1));
+    }
+
+    /*
+     * A run that fell due during this leadership starts however late it is. If several are due, one
+     * run replaces them all.
+     */
+    private Decision cron(JobRun run) {
+      Times due = times(run.settledAt(), now);
+      if (due.count() == 0) {
+        return later(settle(run, 0, run.settledAt()), due.first());
+      }
+      boolean isOnTime = nextOnTime(run) <= now;
+      if (!isOnTime && !makesUpMissed) {
+        warn(due.missed() + ": " + NOT_STARTED);
+        return later(settle(run, due.count(), now), schedule.next(now));
+      }
+      Times missed = new Times(due.count() - 1, due.first());
+      boolean nobodyLed = due.first() <= leadingSince;
+      if (!isOnTime) {
+        warn("No instance led " + due + ", when it was due. It runs now instead.");
+      } else if (missed.count() > 0) {
+        warn(missed.missed() + ": " + (nobodyLed ? NOT_STARTED : DELAYED));
+      } else if (nobodyLed) {
+        notices.add(
+            new Notice(false, "It runs now. It was due " + due + ", while the leader changed."));
+      }
+      return start(Result.RUNNING, run.missed() + missed.count(), now);
+    }
+
+    private Decision start(Result result, long missed, long settledAt) {
+      JobRun run = new JobRun(moment.node(), moment.token(), now, result, 0, missed, 0);
+      return new Decision(Optional.of(settle(run, 0, settledAt)), true, now, notices);
+    }
+
+    private Decision later(JobRun run, long at) {
+      return new Decision(Optional.of(run), false, at, notices);
+    }
+
+    private void warn(String text) {
+      notices.add(new Notice(true, text));
+    }
+  }
+}

@@ -1,0 +1,300 @@
+package io.primacy.spring.internal.jobs;
+
+import static java.util.Objects.requireNonNull;
+
+import io.primacy.election.ElectionView;
+import io.primacy.election.Elections;
+import io.primacy.election.EndReason;
+import io.primacy.election.JobHistory;
+import io.primacy.election.JobRun;
+import io.primacy.election.Leadership;
+import io.primacy.election.Timing;
+import io.primacy.election.service.Activation;
+import io.primacy.election.service.Component;
+import io.primacy.election.spi.TimeSource;
+import io.primacy.spring.internal.StarterThreads;
+import io.primacy.spring.internal.jobs.JobRules.Moment;
+import io.primacy.spring.internal.methods.LeaderMethods;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.NestedExceptionUtils;
+
+/**
+ * While this instance leads, checks several times a second which of an election's jobs are due, and
+ * hands them to the application's scheduler. No check depends on an earlier one, so a wake-up
+ * cannot be lost. The checks have their own thread, because a long job can occupy the scheduler. It
+ * is {@link Job} that calls the method.
+ */
+public final class JobRunner implements Component, JobHost {
+
+  private static final Logger LOG = System.getLogger("io.primacy.spring.JobRunner");
+
+  private final String election;
+  private final LeaderMethods methods;
+  private final Elections elections;
+  private final TimeSource time;
+  private final List<Job> jobs = new CopyOnWriteArrayList<>();
+  private final Set<OneTimeRun> postponed = ConcurrentHashMap.newKeySet();
+  private volatile Consumer<String> onNewJob = name -> {};
+  private volatile @Nullable JobHistory history; // Set when the first job is added.
+  private volatile @Nullable Term term;
+
+  /** One leadership. */
+  private final class Term {
+
+    final Leadership leadership;
+    final long since = time.nanoTime();
+    final ScheduledExecutorService checks = StarterThreads.scheduler("jobs-" + election);
+
+    /*
+     * The first read of the last runs in this leadership. No job runs before it has succeeded. Its
+     * result is the time of the last recovery of the store.
+     */
+    volatile @Nullable CompletableFuture<Optional<Instant>> firstRead;
+
+    /* Accessed only by the thread that runs the checks. */
+    long askedAt;
+    boolean problemLogged;
+
+    Term(Leadership leadership) {
+      this.leadership = leadership;
+    }
+  }
+
+  public JobRunner(LeaderMethods methods, Elections elections, TimeSource time) {
+    this.election = methods.election();
+    this.methods = methods;
+    this.elections = elections;
+    this.time = time;
+  }
+
+  /**
+   * Schedules a job until the returned handle is cancelled.
+   *
+   * @param name identifies it in the store, across all versions of the application
+   */
+  TaskHandle add(String name, JobRules rules, SpringTask task) {
+    TaskHandle handle;
+    boolean isNew;
+    synchronized (this) {
+      Set<String> names = new HashSet<>(names());
+      isNew = names.add(name);
+      history = elections.election(election).jobs(names);
+      if (isNew) {
+        jobs.add(new Job(name, rules, task, this, methods, time));
+      } else {
+        find(name).orElseThrow().replace(rules, task);
+      }
+      handle = find(name).orElseThrow().handle();
+    }
+    if (isNew) {
+      onNewJob.accept(name);
+    }
+    return handle;
+  }
+
+  /** Watches the jobs record again after the elections were reopened. */
+  public synchronized void reopened() {
+    if (history != null) {
+      history = elections.election(election).jobs(Set.copyOf(names()));
+    }
+  }
+
+  /** Runs a task as soon as this instance leads. */
+  void postpone(OneTimeRun task) {
+    postponed.add(task);
+  }
+
+  /** Reports the name of each job that is added from now on. */
+  public void onNewJob(Consumer<String> listener) {
+    onNewJob = listener;
+  }
+
+  @Override
+  public String election() {
+    return election;
+  }
+
+  public List<String> names() {
+    return jobs.stream().map(Job::name).toList();
+  }
+
+  /** The state of one of the jobs. Does not access the store. */
+  public JobStatus status(String name) {
+    return find(name).orElseThrow().status();
+  }
+
+  /** The state of all jobs. Does not access the store. */
+  public List<JobStatus> status() {
+    return jobs.stream().map(Job::status).toList();
+  }
+
+  private Optional<Job> find(String name) {
+    return jobs.stream().filter(job -> job.name().equals(name)).findFirst();
+  }
+
+  @Override
+  public JobHistory history() {
+    return requireNonNull(history, "There are no jobs.");
+  }
+
+  @Override
+  public Timing timing() {
+    return elections.config().timing();
+  }
+
+  @Override
+  public String name() {
+    return "jobs";
+  }
+
+  @Override
+  public void start(Activation activation) {
+    Term begun = new Term(activation.leadership());
+    term = begun;
+    begun.checks.scheduleWithFixedDelay(this::check, 0, CHECK_EVERY, TimeUnit.MILLISECONDS);
+  }
+
+  /* The jobs that still run are stopped together with all other methods. */
+  @Override
+  public void stop(Activation activation, EndReason reason) {
+    Term ended = term;
+    term = null;
+    if (ended != null) {
+      ended.checks.shutdown();
+    }
+  }
+
+  /** Checks at once, in addition to the periodic check. The result completes after that. */
+  Future<?> checkNow() {
+    Term present = term;
+    try {
+      if (present != null) {
+        return present.checks.submit(this::check);
+      }
+    } catch (RejectedExecutionException e) {
+      LOG.log(Level.DEBUG, "The leadership of {0} has just ended", election);
+    }
+    return CompletableFuture.completedFuture(null);
+  }
+
+  private void check() {
+    Term present = term;
+    if (present == null) {
+      return;
+    }
+    postponed.removeIf(OneTimeRun::isDone);
+    postponed.forEach(task -> guarded(present, task::submit));
+    if (!jobs.isEmpty()) {
+      guarded(present, () -> readStore(present));
+      jobs.forEach(job -> guarded(present, job::check));
+    }
+  }
+
+  /* An exception must neither stop the periodic check nor affect other jobs. */
+  private void guarded(Term present, Runnable step) {
+    try {
+      step.run();
+    } catch (RuntimeException | Error e) {
+      if (!present.problemLogged) {
+        present.problemLogged = true;
+        LOG.log(Level.ERROR, "Cannot schedule a job of " + election + ". Primacy keeps trying.", e);
+      }
+    }
+  }
+
+  private void readStore(Term present) {
+    CompletableFuture<Optional<Instant>> asked = present.firstRead;
+    if (asked != null
+        && !(asked.isCompletedExceptionally() && millisSince(present.askedAt) >= Job.RETRY)) {
+      return;
+    }
+    boolean isFirst = asked == null;
+    present.askedAt = time.nanoTime();
+    CompletableFuture<Optional<Instant>> answer = history().refresh().toCompletableFuture();
+    present.firstRead = answer;
+    answer.whenComplete(
+        (recoveredAt, failure) -> {
+          if (failure == null) {
+            checkNow();
+          } else if (isFirst && present.leadership.isHeld()) {
+            LOG.log(
+                Level.WARNING,
+                "No job of {0} runs until Primacy can read their last runs. It keeps trying. {1}",
+                election,
+                NestedExceptionUtils.getMostSpecificCause(failure).getMessage());
+          }
+        });
+  }
+
+  @Override
+  public Optional<Situation> situation(String job, long scheduledAt) {
+    Term present = term;
+    CompletableFuture<Optional<Instant>> firstRead = present == null ? null : present.firstRead;
+    if (present == null
+        || firstRead == null
+        || !firstRead.isDone()
+        || firstRead.isCompletedExceptionally()) {
+      return Optional.empty();
+    }
+    Leadership leadership = present.leadership;
+    Optional<Map<String, JobRun>> runs = history().latest();
+    Optional<ElectionView> view =
+        elections.election(election).view().filter(seen -> contains(seen, leadership));
+    if (runs.isEmpty() || view.isEmpty()) {
+      return Optional.empty();
+    }
+    long scheduledFor = millisSince(scheduledAt);
+    Moment moment =
+        new Moment(
+            elections.node(),
+            leadership.token().value(),
+            time.wallMillis(),
+            Math.min(millisSince(present.since), scheduledFor),
+            scheduledFor,
+            isAfterUnrecorded(view.get(), runs.get().values()),
+            failover(timing()).toMillis(),
+            firstRead.join());
+    return Optional.of(new Situation(leadership, moment, Optional.ofNullable(runs.get().get(job))));
+  }
+
+  /**
+   * The longest gap in which no job can start: the leader drains, and crashes at the drain limit.
+   */
+  static Duration failover(Timing timing) {
+    return timing.drainLimit().plus(timing.worstCaseFailover(0));
+  }
+
+  private long millisSince(long nanoTime) {
+    return TimeUnit.NANOSECONDS.toMillis(time.nanoTime() - nanoTime);
+  }
+
+  /** Whether the view is new enough to contain this leadership. */
+  private static boolean contains(ElectionView view, Leadership leadership) {
+    return view.token().filter(token -> token.value() >= leadership.token().value()).isPresent();
+  }
+
+  /** Whether the election has had earlier leaders, although the store has no run of any job. */
+  private static boolean isAfterUnrecorded(ElectionView view, Collection<JobRun> runs) {
+    return runs.stream().allMatch(run -> run.startedAt() == 0)
+        && (view.transitions().size() > 1
+            || view.transitions().stream().anyMatch(change -> change.from().isPresent()));
+  }
+}

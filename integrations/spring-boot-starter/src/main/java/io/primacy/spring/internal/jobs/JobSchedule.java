@@ -1,0 +1,137 @@
+package io.primacy.spring.internal.jobs;
+
+import java.time.Clock;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.HexFormat;
+import java.util.stream.Stream;
+import org.springframework.scheduling.support.CronTrigger;
+import org.springframework.scheduling.support.SimpleTriggerContext;
+
+/** When a periodic job runs. All times are milliseconds since 1970-01-01 UTC. */
+public sealed interface JobSchedule {
+
+  /**
+   * Runs with a shorter period are not recorded, because the writes would cost more than a missed
+   * run.
+   */
+  Duration SHORTEST = Duration.ofMinutes(1);
+
+  /** There is no next run. */
+  long NEVER = Long.MAX_VALUE;
+
+  /** The first due time after the time up to which the job is settled. */
+  long next(long settledAt);
+
+  /** Whether the period is long enough for the runs to be recorded in the store. */
+  boolean isLong();
+
+  /** A short identifier for the store, which changes when the schedule does. */
+  String id();
+
+  /**
+   * A fixed rate or delay.
+   *
+   * @param afterEnd whether the period begins at the end of a run
+   * @param initialDelay how long the first run waits after the start of the application
+   */
+  record Every(long period, boolean afterEnd, long initialDelay) implements JobSchedule {
+
+    /** Longer than any application runs, but short enough not to overflow. */
+    private static final Duration LONGEST = Duration.ofDays(365_000);
+
+    private static final Duration DECADE = Duration.ofDays(3_650);
+
+    static Every of(Duration period, boolean afterEnd, Duration initialDelay) {
+      return new Every(millis(period), afterEnd, millis(initialDelay));
+    }
+
+    private static long millis(Duration duration) {
+      return duration.isNegative()
+          ? 0
+          : (duration.compareTo(LONGEST) > 0 ? LONGEST : duration).toMillis();
+    }
+
+    /** Before Spring had one-time tasks, they were written with a period that never ends. */
+    boolean isOncePerStart() {
+      return meansNever(period);
+    }
+
+    /** Only a cron schedule can be disabled, so the others get an initial delay that never ends. */
+    boolean isDisabled() {
+      return meansNever(initialDelay);
+    }
+
+    /* Integer.MAX_VALUE is only 25 days, but nobody who writes it means that. */
+    private static boolean meansNever(long millis) {
+      return millis >= DECADE.toMillis() || millis == Integer.MAX_VALUE;
+    }
+
+    @Override
+    public long next(long settledAt) {
+      return settledAt + period;
+    }
+
+    @Override
+    public boolean isLong() {
+      return period >= SHORTEST.toMillis();
+    }
+
+    @Override
+    public String id() {
+      return (afterEnd ? "delay-" : "rate-") + period + "ms";
+    }
+  }
+
+  /**
+   * A cron schedule.
+   *
+   * @param zone the scheduler's time zone, which applies if the trigger has none
+   */
+  record Cron(CronTrigger trigger, ZoneId zone, String id) implements JobSchedule {
+
+    /**
+     * A trigger does not expose its time zone, so the id includes its due times in a past winter
+     * and summer. The id is a hash, because 150 expressions of arbitrary length would not fit into
+     * the record.
+     */
+    static Cron of(CronTrigger trigger, ZoneId zone) {
+      Cron times = new Cron(trigger, zone, "");
+      String text =
+          trigger.getExpression()
+              + Stream.of("2020-01-01T00:00:00Z", "2020-07-01T00:00:00Z")
+                  .map(time -> times.next(Instant.parse(time).toEpochMilli()))
+                  .toList();
+      return new Cron(trigger, zone, "cron-" + HexFormat.of().toHexDigits(text.hashCode()));
+    }
+
+    @Override
+    public long next(long settledAt) {
+      Instant after = Instant.ofEpochMilli(settledAt);
+      SimpleTriggerContext context = new SimpleTriggerContext(Clock.fixed(after, zone));
+      context.update(after, after, after);
+      try {
+        Instant next = trigger.nextExecution(context);
+        return next == null ? NEVER : next.toEpochMilli();
+      } catch (DateTimeException | ArithmeticException e) {
+        return NEVER; // Beyond the last year that Java knows.
+      }
+    }
+
+    /**
+     * Checking one minute is enough, because a cron expression matches the same seconds in each.
+     */
+    @Override
+    public boolean isLong() {
+      long minute = SHORTEST.toMillis();
+      long any = next(0);
+      if (any == NEVER) {
+        return false;
+      }
+      long first = next(any / minute * minute - 1);
+      return next(first) >= first / minute * minute + minute;
+    }
+  }
+}

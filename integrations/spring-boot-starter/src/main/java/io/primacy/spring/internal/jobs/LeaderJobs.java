@@ -1,0 +1,362 @@
+package io.primacy.spring.internal.jobs;
+
+import io.primacy.election.JobHistory;
+import io.primacy.spring.LeaderOnly;
+import io.primacy.spring.internal.StarterThreads;
+import io.primacy.spring.internal.annotations.LeaderOnlyMethod;
+import io.primacy.spring.internal.jobs.JobNames.Kind;
+import io.primacy.spring.internal.jobs.JobSchedule.Cron;
+import io.primacy.spring.internal.jobs.JobSchedule.Every;
+import io.primacy.spring.internal.methods.Admission;
+import io.primacy.spring.internal.methods.LeaderMethods;
+import io.primacy.spring.internal.methods.TaskOwners;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledFuture;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.core.Ordered;
+import org.springframework.core.env.Environment;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.Trigger;
+import org.springframework.scheduling.annotation.SchedulingConfigurer;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.scheduling.config.CronTask;
+import org.springframework.scheduling.config.FixedDelayTask;
+import org.springframework.scheduling.config.FixedRateTask;
+import org.springframework.scheduling.config.IntervalTask;
+import org.springframework.scheduling.config.ScheduledTaskRegistrar;
+import org.springframework.scheduling.config.Task;
+import org.springframework.scheduling.support.CronTrigger;
+
+/**
+ * Sits between Spring's scheduled tasks and the application's scheduler. Spring still creates,
+ * lists and cancels the tasks of {@link LeaderOnly} methods, but a standby does not call them.
+ *
+ * <p>Tasks with a long period go to their election's {@link JobRunner}. Spring measures a period
+ * from the start of each instance, so if the leader changed daily, a daily job would run never or
+ * several times a day.
+ */
+public final class LeaderJobs
+    implements SchedulingConfigurer, SmartInitializingSingleton, Ordered, DisposableBean {
+
+  private static final Logger LOG = System.getLogger("io.primacy.spring.LeaderJobs");
+
+  private final JobElections elections;
+  private final TaskOwners owners;
+  private final Environment properties;
+  private final Map<JobRunner, JobNames> names = new ConcurrentHashMap<>();
+  private final JobAttributes attributes = new JobAttributes();
+  // Used if a configurer has removed the scheduler.
+  private @Nullable ThreadPoolTaskScheduler fallback;
+
+  public LeaderJobs(JobElections elections, TaskOwners owners, Environment properties) {
+    this.properties = properties;
+    this.elections = elections;
+    this.owners = owners;
+  }
+
+  /** Runs after the application's configurers, which can add tasks and replace the scheduler. */
+  @Override
+  public int getOrder() {
+    return LOWEST_PRECEDENCE;
+  }
+
+  @Override
+  public void afterSingletonsInstantiated() {
+    if (!owners.isSchedulingEnabled()) {
+      attributes.requireSchedules(elections.found(), owners::hasTask);
+    }
+  }
+
+  @Override
+  public void configureTasks(ScheduledTaskRegistrar registrar) {
+    if (elections.found().isEmpty() && owners.isEmpty()) {
+      return;
+    }
+    // Convert plain interval tasks now. Spring would do it later, and wrap their runnables so that
+    // they could not be recognized.
+    registrar.setFixedRateTasksList(convert(registrar.getFixedRateTaskList(), LeaderJobs::asRate));
+    registrar.setFixedDelayTasksList(
+        convert(registrar.getFixedDelayTaskList(), LeaderJobs::asDelay));
+    for (List<? extends Task> tasks :
+        List.of(
+            registrar.getFixedRateTaskList(),
+            registrar.getFixedDelayTaskList(),
+            registrar.getCronTaskList(),
+            registrar.getTriggerTaskList())) {
+      owners.addTasksOfConfigurers(tasks, elections.found());
+    }
+    attributes.requireSchedules(elections.found(), owners::hasTask);
+    // Reserve the names first, because Spring schedules the kinds in a different order than they
+    // are numbered.
+    registrar.getFixedRateTaskList().forEach(task -> reserve(task, Kind.RATE, every(task)));
+    registrar.getFixedDelayTaskList().forEach(task -> reserve(task, Kind.DELAY, every(task)));
+    registrar.getCronTaskList().forEach(task -> reserve(task, Kind.CRON, cron(task)));
+    TaskScheduler scheduler = registrar.getScheduler();
+    if (scheduler == null) {
+      fallback = StarterThreads.applicationScheduler();
+      scheduler = fallback;
+    }
+    registrar.setTaskScheduler(new Scheduler(scheduler));
+  }
+
+  @Override
+  public void destroy() {
+    if (fallback != null) {
+      fallback.destroy();
+    }
+  }
+
+  private static List<IntervalTask> convert(
+      List<IntervalTask> tasks, Function<IntervalTask, IntervalTask> conversion) {
+    return tasks.stream().map(conversion).collect(Collectors.toCollection(ArrayList::new));
+  }
+
+  private static IntervalTask asRate(IntervalTask task) {
+    return task instanceof FixedRateTask
+        ? task
+        : new FixedRateTask(
+            task.getRunnable(), task.getIntervalDuration(), task.getInitialDelayDuration());
+  }
+
+  private static IntervalTask asDelay(IntervalTask task) {
+    return task instanceof FixedDelayTask
+        ? task
+        : new FixedDelayTask(
+            task.getRunnable(), task.getIntervalDuration(), task.getInitialDelayDuration());
+  }
+
+  private static JobSchedule every(IntervalTask task) {
+    return Every.of(task.getIntervalDuration(), false, Duration.ZERO);
+  }
+
+  private static JobSchedule cron(CronTask task) {
+    return Cron.of(new CronTrigger(task.getExpression()), ZoneOffset.UTC);
+  }
+
+  private void reserve(Task task, Kind kind, JobSchedule schedule) {
+    owners
+        .of(task.getRunnable())
+        .filter(method -> schedule.isLong())
+        .ifPresent(
+            method -> {
+              names(method).reserve(method, kind);
+              if (!(schedule instanceof Every every && every.isOncePerStart())) {
+                attributes.recorded(method);
+              }
+            });
+  }
+
+  private JobNames names(LeaderOnlyMethod method) {
+    return names.computeIfAbsent(elections.jobs(method.annotation()), runner -> new JobNames());
+  }
+
+  /**
+   * The scheduler that Spring sees instead of the application's. Tasks without {@link LeaderOnly}
+   * pass through unchanged.
+   */
+  private final class Scheduler implements TaskScheduler {
+
+    private final TaskScheduler target;
+
+    Scheduler(TaskScheduler target) {
+      this.target = target;
+    }
+
+    /**
+     * Spring adds the initial delay to this clock's time and passes on only the sum. The rules
+     * compare the exact delay with the period, so the clock remembers its reading.
+     */
+    @Override
+    public Clock getClock() {
+      return new RecordingClock(target.getClock());
+    }
+
+    @Override
+    public @Nullable ScheduledFuture<?> schedule(Runnable task, Trigger trigger) {
+      if (trigger instanceof CronTrigger cron && Cron.of(cron, ZoneOffset.UTC).isLong()) {
+        Optional<ScheduledFuture<?>> job =
+            asJob(task, Kind.CRON, clock -> Cron.of(cron, clock.getZone()));
+        if (job.isPresent()) {
+          return job.get();
+        }
+      }
+      boolean isNeverDue =
+          trigger instanceof CronTrigger cron
+              && Cron.of(cron, ZoneOffset.UTC).next(0) == JobSchedule.NEVER;
+      return target.schedule(isNeverDue ? task : onLeader(task), trigger);
+    }
+
+    @Override
+    public ScheduledFuture<?> schedule(Runnable task, Instant start) {
+      Optional<LeaderOnlyMethod> method = owners.of(task);
+      if (method.isEmpty()) {
+        return target.schedule(task, start);
+      }
+      return oncePerStart(task, method.get(), until(start), null);
+    }
+
+    private TaskHandle oncePerStart(
+        Runnable task, LeaderOnlyMethod method, Duration initialDelay, @Nullable Duration period) {
+      attributes.notRecorded(
+          method,
+          "it runs once per start, and such runs are not recorded. Remove that, or give it a"
+              + " recurring schedule.");
+      LeaderOnly annotation = method.annotation();
+      return new OneTimeRun(
+              SpringTask.on(target, task),
+              period,
+              elections.methods(annotation.value()),
+              elections.jobs(annotation)::postpone)
+          .schedule(initialDelay);
+    }
+
+    @Override
+    public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, Instant start, Duration period) {
+      return asJob(task, Kind.RATE, period, until(start))
+          .orElseGet(() -> target.scheduleAtFixedRate(onLeader(task), start, period));
+    }
+
+    @Override
+    public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, Duration period) {
+      return asJob(task, Kind.RATE, period, Duration.ZERO)
+          .orElseGet(() -> target.scheduleAtFixedRate(onLeader(task), period));
+    }
+
+    @Override
+    public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, Instant start, Duration delay) {
+      return asJob(task, Kind.DELAY, delay, until(start))
+          .orElseGet(() -> target.scheduleWithFixedDelay(onLeader(task), start, delay));
+    }
+
+    @Override
+    public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, Duration delay) {
+      return asJob(task, Kind.DELAY, delay, Duration.ZERO)
+          .orElseGet(() -> target.scheduleWithFixedDelay(onLeader(task), delay));
+    }
+
+    private Duration until(Instant start) {
+      return Duration.between(
+          RecordingClock.takeLastReading().orElseGet(target.getClock()::instant), start);
+    }
+
+    private Optional<ScheduledFuture<?>> asJob(
+        Runnable task, Kind kind, Duration period, Duration initialDelay) {
+      Every every = Every.of(period, kind == Kind.DELAY, initialDelay);
+      LeaderOnlyMethod method = owners.of(task).orElse(null);
+      if (method == null || !every.isLong()) {
+        return Optional.empty();
+      }
+      if (!every.isOncePerStart() && !every.isDisabled()) {
+        return asJob(task, kind, clock -> every);
+      }
+      TaskHandle handle = oncePerStart(task, method, initialDelay, period);
+      // It takes a name all the same, so that the method's other schedules keep their numbers.
+      names(method)
+          .take(method, kind)
+          .ifPresent(name -> handle.whenDone(() -> names(method).release(name)));
+      return Optional.of(handle);
+    }
+
+    /** Turns a task of a {@link LeaderOnly} method into a job whose runs are recorded. */
+    private Optional<ScheduledFuture<?>> asJob(
+        Runnable task, Kind kind, Function<Clock, JobSchedule> schedule) {
+      LeaderOnlyMethod method = owners.of(task).orElse(null);
+      if (method == null) {
+        return Optional.empty();
+      }
+      attributes.recorded(method);
+      Optional<String> name = names(method).take(method, kind);
+      if (name.isEmpty()) {
+        LOG.log(
+            Level.WARNING,
+            "The store remembers the runs of at most {0} jobs of an election. {1} keeps"
+                + " Spring's schedule, which restarts with each instance.",
+            JobHistory.MOST_JOBS,
+            task);
+        return Optional.empty();
+      }
+      LeaderOnly annotation = method.annotation();
+      SpringTask scheduled = SpringTask.on(target, task);
+      JobRules rules =
+          new JobRules(
+              schedule.apply(scheduled.clock()),
+              annotation.makeUpMissed(),
+              annotation.repeatUnfinished());
+      TaskHandle handle = elections.jobs(annotation).add(name.get(), rules, scheduled);
+      handle.whenDone(() -> names(method).release(name.get()));
+      if (rules.schedule() instanceof Cron cron) {
+        DaylightSaving.warning(cron, method.method(), properties, scheduled.clock().instant())
+            .ifPresent(
+                text ->
+                    Job.log(
+                        name.get(), elections.jobs(annotation), new JobRules.Notice(true, text)));
+      }
+      return Optional.of(handle);
+    }
+
+    private Runnable onLeader(Runnable task) {
+      LeaderOnlyMethod method = owners.of(task).orElse(null);
+      if (method == null) {
+        return task;
+      }
+      attributes.notRecorded(
+          method,
+          "runs are recorded only for a fixed rate, fixed delay or cron schedule with at least a"
+              + " minute between them. Remove that, or change the schedule.");
+      LeaderMethods methods = elections.methods(method.annotation().value());
+      return SpringTask.like(
+          task,
+          () -> methods.runIfAdmitted(task, Admission.Source.SCHEDULE, leadership -> task.run()));
+    }
+  }
+
+  /** A clock that remembers the last time it returned to each thread. */
+  private static final class RecordingClock extends Clock {
+
+    private static final ThreadLocal<@Nullable Instant> LAST = new ThreadLocal<>();
+
+    private final Clock clock;
+
+    RecordingClock(Clock clock) {
+      this.clock = clock;
+    }
+
+    static Optional<Instant> takeLastReading() {
+      Optional<Instant> last = Optional.ofNullable(LAST.get());
+      LAST.remove();
+      return last;
+    }
+
+    @Override
+    public Instant instant() {
+      Instant now = clock.instant();
+      LAST.set(now);
+      return now;
+    }
+
+    @Override
+    public ZoneId getZone() {
+      return clock.getZone();
+    }
+
+    @Override
+    public Clock withZone(ZoneId zone) {
+      return clock.withZone(zone);
+    }
+  }
+}

@@ -1,0 +1,276 @@
+package io.primacy.spring.internal.lifecycle;
+
+import static java.util.Objects.requireNonNull;
+
+import io.primacy.election.Elections;
+import io.primacy.election.service.ElectionService;
+import io.primacy.election.service.NodeExtension;
+import io.primacy.election.service.NodeStatus;
+import io.primacy.election.spi.TimeSource;
+import io.primacy.spring.LeaderOnly;
+import io.primacy.spring.internal.StartupException;
+import io.primacy.spring.internal.annotations.KnownWork;
+import io.primacy.spring.internal.annotations.LeaderOnlyMethod;
+import io.primacy.spring.internal.config.Dependency;
+import io.primacy.spring.internal.config.PrimacyProperties;
+import io.primacy.spring.internal.jobs.JobElections;
+import io.primacy.spring.internal.jobs.JobNames;
+import io.primacy.spring.internal.jobs.JobRunner;
+import io.primacy.spring.internal.methods.LeaderCalls;
+import io.primacy.spring.internal.methods.LeaderMethods;
+import io.primacy.spring.internal.methods.LeaderOnlyProcessor;
+import io.primacy.spring.internal.methods.LeaderSequence;
+import io.primacy.spring.internal.methods.ListenerContainer;
+import io.primacy.spring.internal.tx.FencedTransactions;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.support.DefaultLifecycleProcessor;
+import org.springframework.core.SpringProperties;
+import org.springframework.core.env.Environment;
+
+/**
+ * Makes this instance a candidate once the application has started. At shutdown, it lets the
+ * leader's methods finish and hands over first, while all other beans still work. The node stays
+ * open: see {@link PrimacyNode}.
+ */
+public final class PrimacyLifecycle
+    implements LeaderCalls,
+        SmartInitializingSingleton,
+        SmartLifecycle,
+        AutoCloseable,
+        JobElections {
+
+  public static final String BEAN = "primacyLifecycle";
+
+  private final Elections elections;
+  private final Map<String, LeaderMethods> methods = new LinkedHashMap<>();
+  private final Map<String, JobRunner> jobs = new LinkedHashMap<>(); // By election.
+  private final ConfigurableListableBeanFactory beans;
+  private final ApplicationEventPublisher events;
+  private final ObjectProvider<NodeExtension> extensions;
+  private final ObjectProvider<Consumer<ElectionService.Builder>> customizers;
+
+  private volatile @Nullable ElectionService service; // Replaced when the context restarts.
+
+  /* All set once, while the application starts. */
+  private ElectionService.@Nullable Builder description;
+  private @Nullable FencedTransactions fencedTransactions; // Only if there are fenced methods.
+  private List<LeaderOnlyMethod> found = List.of();
+
+  private volatile boolean running;
+  private volatile boolean closed;
+
+  /**
+   * @param names this instance's elections; the first is the default for methods that name none
+   */
+  public PrimacyLifecycle(
+      Elections elections,
+      TimeSource time,
+      List<String> names,
+      ApplicationEventPublisher events,
+      ConfigurableListableBeanFactory beans,
+      ObjectProvider<NodeExtension> extensions,
+      ObjectProvider<Consumer<ElectionService.Builder>> customizers) {
+    this.elections = elections;
+    this.events = events;
+    this.beans = beans;
+    this.extensions = extensions;
+    this.customizers = customizers;
+    for (String name : names) {
+      LeaderMethods ofElection = new LeaderMethods(name);
+      methods.put(name, ofElection);
+      jobs.put(name, new JobRunner(ofElection, elections, time));
+    }
+  }
+
+  @Override
+  public LeaderMethods methods(String election) {
+    LeaderMethods found =
+        election.isEmpty() ? methods.values().iterator().next() : methods.get(election);
+    if (found == null) {
+      throw new StartupException(
+          "@LeaderOnly names the election '"
+              + election
+              + "', but primacy.elections contains only "
+              + String.join(", ", methods.keySet())
+              + ". Add it there, or correct the name.");
+    }
+    return found;
+  }
+
+  @Override
+  public @Nullable Object run(
+      Method method,
+      LeaderOnly annotation,
+      LeaderMethods.Origin origin,
+      Callable<@Nullable Object> body)
+      throws Exception {
+    FencedTransactions fence = fencedTransactions;
+    return methods(annotation.value())
+        .run(
+            method,
+            origin,
+            leadership ->
+                annotation.fenced()
+                    ? requireNonNull(fence).call(method, leadership, body)
+                    : body.call());
+  }
+
+  /** All methods with the annotation. */
+  @Override
+  public List<LeaderOnlyMethod> found() {
+    return found;
+  }
+
+  /** The periodic jobs of the election that an annotation names. */
+  @Override
+  public JobRunner jobs(LeaderOnly annotation) {
+    return jobs(methods(annotation.value()).election());
+  }
+
+  /** The periodic jobs of all elections. */
+  public Collection<JobRunner> jobs() {
+    return jobs.values();
+  }
+
+  /** The periodic jobs of one of the elections of this instance. */
+  public JobRunner jobs(String election) {
+    return requireNonNull(jobs.get(election));
+  }
+
+  /** The state of this instance. */
+  public NodeStatus status() {
+    return requireNonNull(service, "The application has not started.").status();
+  }
+
+  @Override
+  public void afterSingletonsInstantiated() {
+    prepare();
+    watchListeners();
+    // Spring takes this checkpoint before it starts any bean, so it does not call stop() itself.
+    if (DefaultLifecycleProcessor.ON_REFRESH_VALUE.equalsIgnoreCase(
+        SpringProperties.getProperty(DefaultLifecycleProcessor.CHECKPOINT_PROPERTY_NAME))) {
+      stop();
+      elections.close();
+    }
+  }
+
+  private void watchListeners() {
+    List<ListenerContainer.Registry> registries =
+        List.copyOf(beans.getBeansOfType(ListenerContainer.Registry.class).values());
+    methods.values().forEach(ofElection -> ofElection.listeners().watch(registries));
+    // JMS and RabbitMQ use the same phase as this bean. If they stopped first, a listener of
+    // Revoked
+    // could no longer wait for their current messages.
+    for (String name : beans.getBeanNamesForType(SmartLifecycle.class, false, false)) {
+      if (name.endsWith("ListenerEndpointRegistry")) {
+        beans.registerDependentBean(name, BEAN);
+      }
+    }
+  }
+
+  private void prepare() {
+    Set<String> fenced = new HashSet<>();
+    found = beans.getBean(LeaderOnlyProcessor.class).find();
+    for (LeaderOnlyMethod method : found) {
+      JobNames.requireValidName(method);
+      String election = methods(method.annotation().value()).election();
+      if (method.annotation().fenced()) {
+        fenced.add(election);
+      }
+    }
+    ElectionService.Builder builder = ElectionService.builder(elections);
+    description = builder;
+    if (!PrimacyProperties.isCandidate(beans.getBean(Environment.class))) {
+      LogFactory.getLog("io.primacy.spring.PrimacyLifecycle")
+          .info("This instance is not a candidate, so it never runs methods with @LeaderOnly");
+      service = builder.build();
+      return;
+    }
+    PrimacyProperties.candidacies(beans.getBean(Environment.class)).forEach(builder::candidate);
+    if (!fenced.isEmpty()) {
+      for (Dependency each : List.of(Dependency.FENCE, Dependency.TRANSACTIONS)) {
+        each.require("@LeaderOnly(fenced = true)");
+      }
+      fencedTransactions = new FencedTransactions(elections, fenced, beans);
+      builder.extension(fencedTransactions);
+    }
+    extensions.orderedStream().forEach(builder::extension);
+    customizers.orderedStream().forEach(customizer -> customizer.accept(builder));
+    KnownWork work = new KnownWork(beans);
+    methods.forEach((name, ofElection) -> builder.work(name, work.of(found(ofElection))));
+    // Add these last, so that methods run only after all other components have started.
+    Duration drainLimit = elections.config().timing().drainLimit();
+    methods.forEach(
+        (name, ofElection) ->
+            builder.components(
+                name, new LeaderSequence(ofElection, events, drainLimit), jobs(name)));
+    service = builder.build();
+  }
+
+  private List<LeaderOnlyMethod> found(LeaderMethods ofElection) {
+    return found.stream()
+        .filter(method -> methods(method.annotation().value()).equals(ofElection))
+        .toList();
+  }
+
+  @Override
+  public void start() {
+    if (closed) {
+      RestartableElections.reopen(elections);
+      jobs.values().forEach(JobRunner::reopened);
+      service = requireNonNull(description).build();
+      closed = false;
+    }
+    SpringLogBridge.install();
+    // Only a restart helps after such a failure, so report it as a liveness failure.
+    elections
+        .failed()
+        .thenAccept(why -> AvailabilityChangeEvent.publish(events, why, LivenessState.BROKEN));
+    for (String election : methods.keySet()) {
+      elections.election(election).observe(new StandbyLog(elections));
+    }
+    // After a restart, Spring starts all containers, even those without auto-startup.
+    methods.values().forEach(ofElection -> ofElection.listeners().stopUnlessLeading());
+    requireNonNull(service).start();
+    running = true;
+  }
+
+  /* Blocks, so that Spring stops nothing else before this instance has handed over. */
+  @Override
+  public void stop() {
+    close();
+  }
+
+  @Override
+  public void close() {
+    running = false;
+    closed = true;
+    if (service != null) {
+      SpringLogBridge.install(); // Covers loggers that were created since startup.
+      service.leave();
+    }
+  }
+
+  @Override
+  public boolean isRunning() {
+    return running;
+  }
+}

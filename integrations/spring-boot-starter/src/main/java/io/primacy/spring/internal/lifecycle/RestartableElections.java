@@ -1,0 +1,110 @@
+package io.primacy.spring.internal.lifecycle;
+
+import io.primacy.election.Elections;
+import io.primacy.election.LeaderElection;
+import io.primacy.election.Locks;
+import io.primacy.spring.internal.locks.TransactionalLocks;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Lets the {@link Elections} and {@link LeaderElection} beans survive a restart of the application
+ * context. Each start opens new elections: a checkpoint must not contain connections, and processes
+ * restored from the same checkpoint must not share a session or a run id.
+ */
+final class RestartableElections implements InvocationHandler {
+
+  private static final boolean HAS_TRANSACTIONS =
+      ClassUtils.isPresent(
+          "org.springframework.transaction.support.TransactionSynchronizationManager",
+          RestartableElections.class.getClassLoader());
+
+  private static final Set<String> ENDINGS = Set.of("leaveElections", "close", "closeAsync");
+
+  private final Supplier<Elections> opener;
+  private final Map<String, LeaderElection> elections = new ConcurrentHashMap<>();
+  private final Map<String, Locks> locks = new ConcurrentHashMap<>();
+  private volatile Elections present;
+  private volatile boolean hasEnded;
+
+  private RestartableElections(Supplier<Elections> opener) {
+    this.opener = opener;
+    this.present = opener.get();
+  }
+
+  static Elections open(Supplier<Elections> opener) {
+    return proxy(Elections.class, new RestartableElections(opener));
+  }
+
+  /** Opens new elections if the present ones were left or closed. */
+  static void reopen(Elections closed) {
+    if (!Proxy.isProxyClass(closed.getClass())
+        || !(Proxy.getInvocationHandler(closed) instanceof RestartableElections handler)) {
+      throw new IllegalStateException(
+          "Primacy cannot start again, because its bean Elections was replaced by "
+              + closed.getClass().getName()
+              + ". Restart the application.");
+    }
+    if (handler.hasEnded) {
+      handler.present.close();
+      handler.present = handler.opener.get();
+      handler.hasEnded = false;
+    }
+  }
+
+  @Override
+  public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
+      throws Throwable {
+    if (ENDINGS.contains(method.getName())) {
+      hasEnded = true;
+    }
+    Object result = forward(proxy, present, method, arguments);
+    if (result instanceof Locks set) {
+      return locks.computeIfAbsent(set.name(), this::locks);
+    }
+    return result instanceof LeaderElection election
+        ? elections.computeIfAbsent(election.name(), this::election)
+        : result;
+  }
+
+  private LeaderElection election(String name) {
+    return proxy(
+        LeaderElection.class,
+        (proxy, method, arguments) -> forward(proxy, present.election(name), method, arguments));
+  }
+
+  private Locks locks(String name) {
+    Locks set =
+        proxy(
+            Locks.class,
+            (proxy, method, arguments) -> forward(proxy, present.locks(name), method, arguments));
+    return HAS_TRANSACTIONS ? new TransactionalLocks(set) : set;
+  }
+
+  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+
+  private static @Nullable Object forward(
+      Object proxy, Object target, Method method, Object @Nullable [] arguments) throws Throwable {
+    if (method.getName().equals("equals") && arguments != null) {
+      return proxy == arguments[0];
+    }
+    if (method.getName().equals("hashCode")) {
+      return System.identityHashCode(proxy);
+    }
+    try {
+      return method.invoke(target, arguments);
+    } catch (InvocationTargetException e) {
+      throw e.getTargetException();
+    }
+  }
+}

@@ -1,0 +1,137 @@
+package io.primacy.spring.internal.locks;
+
+import io.primacy.election.spi.jdbc.ApplicationDataSource;
+import io.primacy.election.spi.jdbc.JdbcLogin;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import javax.sql.DataSource;
+
+/** Opens connections outside a pool that have been shown to reach the pool's fence table. */
+final class DirectConnections {
+
+  private static final ApplicationDataSource.Kind ANY_DATABASE =
+      new ApplicationDataSource.Kind(
+          "a database", "", url -> true, List.of(), type -> Optional.empty());
+
+  private static final int CONNECT_SECONDS = 2; // Less than other threads wait for an entry.
+  private static final int ANSWER_MILLIS = 30_000;
+
+  private static final String POSTGRES_IDENTITY =
+      "select row(current_user, current_database(), to_regclass('primacy_fence')::oid,"
+          + " pg_is_in_recovery(), current_setting('synchronous_commit'))::text";
+  private static final String MYSQL_IDENTITY =
+      "select concat_ws(' ', current_user(), database(), @@read_only)";
+
+  private final ApplicationDataSource settings;
+  private final String loginUrl;
+
+  /* All as a connection of the pool reports them. */
+  private final boolean isPostgres;
+  private final String url;
+  private final String schema;
+  private final String identity;
+
+  private DirectConnections(DataSource pool, Connection pooled) throws SQLException {
+    settings = new ApplicationDataSource(pool, ANY_DATABASE);
+    loginUrl = settings.login().url();
+    isPostgres = isPostgres(pooled);
+    url = String.valueOf(pooled.getMetaData().getURL());
+    schema = schemaOf(pooled);
+    identity = identityOf(pooled);
+  }
+
+  /** Empty if the pool's URL and credentials lead to another server, table or role. */
+  static Optional<DirectConnections> beside(DataSource pool) throws SQLException {
+    try (Connection pooled = pool.getConnection()) {
+      boolean autoCommit = pooled.getAutoCommit();
+      pooled.setAutoCommit(false);
+      try {
+        DirectConnections candidate = new DirectConnections(pool, pooled);
+        try (Connection direct = candidate.open().orElse(null)) {
+          return direct != null && candidate.shareLocks(pooled, direct)
+              ? Optional.of(candidate)
+              : Optional.empty();
+        }
+      } finally {
+        pooled.commit(); // A rollback could undo the schema that the pool has just set.
+        pooled.setAutoCommit(autoCommit);
+      }
+    }
+  }
+
+  /* A copy of the database has the same names and ids, but not the same locks. */
+  private boolean shareLocks(Connection pooled, Connection direct) throws SQLException {
+    long key = ThreadLocalRandom.current().nextLong();
+    if (isPostgres) {
+      String take = "select pg_try_advisory_xact_lock(?)::int";
+      return text(pooled, take, key).equals("1") && text(direct, take, key).equals("0");
+    }
+    String name = "primacy." + key;
+    return text(direct, "select get_lock(?, 0)", name).equals("1")
+        && text(pooled, "select is_free_lock(?)", name).equals("0");
+  }
+
+  /** Empty if the caller has been routed elsewhere, or the pool has been reconfigured. */
+  Optional<Connection> openFor(Connection caller) throws SQLException {
+    return url.equals(caller.getMetaData().getURL()) && schema.equals(schemaOf(caller))
+        ? open()
+        : Optional.empty();
+  }
+
+  private Optional<Connection> open() throws SQLException {
+    JdbcLogin login = settings.login();
+    if (!login.url().equals(loginUrl)) {
+      return Optional.empty();
+    }
+    int connectTimeout = isPostgres ? CONNECT_SECONDS : CONNECT_SECONDS * 1000;
+    int socketTimeout = isPostgres ? ANSWER_MILLIS / 1000 : ANSWER_MILLIS;
+    login.options().putIfAbsent("connectTimeout", String.valueOf(connectTimeout));
+    login.options().putIfAbsent("socketTimeout", String.valueOf(socketTimeout));
+    Connection direct = DriverManager.getConnection(login.url(), login.options());
+    boolean isSame = false;
+    try {
+      if (!isPostgres) {
+        direct.setCatalog(schema);
+      } else if (!schema.equals(schemaOf(direct))) {
+        text(direct, "select set_config('search_path', ?, false)", schema);
+      }
+      isSame = identity.equals(identityOf(direct));
+      return isSame ? Optional.of(direct) : Optional.empty();
+    } finally {
+      if (!isSame) {
+        direct.close();
+      }
+    }
+  }
+
+  /* Neither statement fixes a snapshot, which would lack the last writes of a former holder. */
+  private static String schemaOf(Connection connection) throws SQLException {
+    return text(connection, isPostgres(connection) ? "show search_path" : "select database()");
+  }
+
+  private static String identityOf(Connection connection) throws SQLException {
+    return text(connection, isPostgres(connection) ? POSTGRES_IDENTITY : MYSQL_IDENTITY);
+  }
+
+  private static boolean isPostgres(Connection connection) throws SQLException {
+    return "PostgreSQL".equals(connection.getMetaData().getDatabaseProductName());
+  }
+
+  private static String text(Connection connection, String sql, Object... arguments)
+      throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+      for (int i = 0; i < arguments.length; i++) {
+        statement.setObject(i + 1, arguments[i]);
+      }
+      try (ResultSet rows = statement.executeQuery()) {
+        return rows.next() ? String.valueOf(rows.getString(1)) : "";
+      }
+    }
+  }
+}

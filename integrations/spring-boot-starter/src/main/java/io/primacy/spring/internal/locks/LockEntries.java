@@ -1,0 +1,123 @@
+package io.primacy.spring.internal.locks;
+
+import static java.util.Objects.requireNonNull;
+
+import io.primacy.election.HeldLock;
+import io.primacy.fence.jdbc.LockEntry;
+import io.primacy.fence.jdbc.LockFence;
+import io.primacy.fence.jdbc.StaleTokenException;
+import io.primacy.spring.internal.tx.FencedDatabase;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Optional;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+
+/**
+ * Enters the lock fence for callers that are inside a transaction. They may have filled the pool,
+ * so the fence gets a connection outside it where possible.
+ */
+public final class LockEntries {
+
+  private static final Logger LOG = System.getLogger("io.primacy.spring.LockEntries");
+
+  private static final ThreadLocal<@Nullable Attempt> ATTEMPT = new ThreadLocal<>();
+
+  private final DataSource pool;
+  private final Optional<DirectConnections> direct;
+  private final LockFence fence;
+
+  public LockEntries(FencedDatabase database) {
+    pool = database.source();
+    direct = directBeside(pool);
+    DataSource ofAttempt =
+        new DelegatingDataSource(pool) {
+          @Override
+          public Connection getConnection() throws SQLException {
+            return requireNonNull(ATTEMPT.get()).connection();
+          }
+        };
+    fence = LockFence.of(ofAttempt).withDurability(database.durability());
+  }
+
+  private static Optional<DirectConnections> directBeside(DataSource pool) {
+    try {
+      Optional<DirectConnections> found = DirectConnections.beside(pool);
+      if (found.isEmpty()) {
+        warn("its URL and credentials lead to another database, role or durability");
+      }
+      return found;
+    } catch (SQLException | RuntimeException e) {
+      warn(e);
+      return Optional.empty();
+    }
+  }
+
+  /* Without the message, which can contain the URL and its password. */
+  private static void warn(Exception failure) {
+    warn(
+        failure instanceof SQLException e
+            ? "connecting failed with SQL state " + e.getSQLState()
+            : "its URL and credentials cannot be read");
+  }
+
+  private static void warn(String reason) {
+    LOG.log(
+        Level.WARNING,
+        "LockGuard cannot open a connection outside the pool, because {0}. After a start or a lost"
+            + " lock, it needs a second one from the pool, and can fail if all are in use. Make the"
+            + " pool larger than the number of concurrent transactions.",
+        reason);
+  }
+
+  /**
+   * Enters the fence for a lock, outside the caller's transaction.
+   *
+   * @param caller the connection of the transaction that is to be guarded
+   */
+  public LockEntry enter(HeldLock lock, Connection caller)
+      throws SQLException, StaleTokenException {
+    Attempt attempt = new Attempt(caller);
+    ATTEMPT.set(attempt);
+    try {
+      return fence.enter(lock);
+    } finally {
+      ATTEMPT.remove();
+      if (attempt.own != null) {
+        attempt.own.destroy();
+      }
+    }
+  }
+
+  /** One call of {@link #enter}. Most need no connection; the others reuse one for all steps. */
+  private final class Attempt {
+    private final Connection caller;
+    private boolean hasTried;
+    private @Nullable SingleConnectionDataSource own;
+
+    Attempt(Connection caller) {
+      this.caller = caller;
+    }
+
+    Connection connection() throws SQLException {
+      if (!hasTried && direct.isPresent()) {
+        hasTried = true;
+        try {
+          own =
+              direct
+                  .get()
+                  .openFor(caller)
+                  .map(opened -> new SingleConnectionDataSource(opened, true))
+                  .orElse(null);
+        } catch (SQLException | RuntimeException e) {
+          warn(e);
+        }
+      }
+      return (own == null ? pool : own).getConnection();
+    }
+  }
+}

@@ -1,0 +1,34 @@
+package io.primacy.spring.internal.locks;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.primacy.election.Locks;
+import java.util.UUID;
+import java.util.concurrent.locks.Lock;
+import org.springframework.integration.support.locks.LockRegistry;
+
+/** A set of locks as Spring Integration's {@link LockRegistry}. It keeps nothing for free keys. */
+public record PrimacyLockRegistry(Locks locks) implements LockRegistry {
+
+  public static final String SET = "registry";
+
+  @Override
+  public Lock obtain(Object lockKey) {
+    // The text of another object may differ between nodes, which would then not exclude each other.
+    if (!(lockKey instanceof String key)) {
+      throw new IllegalArgumentException(
+          "The key of a lock must be a String, not "
+              + (lockKey == null ? "null" : "a " + lockKey.getClass().getName())
+              + ".");
+    }
+    return DistributedLocks.adapt(
+        locks.asLock(key.length() <= Locks.LONGEST_TEXT ? key : shortened(key)));
+  }
+
+  /** Spring Integration's components choose the keys, and its registries accept any length. */
+  private static String shortened(String key) {
+    return key.substring(0, Locks.LONGEST_TEXT / 2)
+        + "#"
+        + UUID.nameUUIDFromBytes(key.getBytes(UTF_8));
+  }
+}

@@ -1,0 +1,183 @@
+package io.primacy.spring.internal.locks;
+
+import io.primacy.election.Locks;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+import org.springframework.dao.CannotAcquireLockException;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * {@link Locks#asLock} for {@link TransactionalLocks}: inside a transaction, {@code unlock} takes
+ * effect when it has ended. Until then, the same thread can lock the key again.
+ *
+ * <p>Code that only ever holds one key thus holds several, and two such transactions can deadlock.
+ * So a thread with a deferred {@code unlock} does not wait forever.
+ */
+final class TransactionalKeys {
+
+  private record Owner(Thread thread, String key) {}
+
+  static final Duration DEADLOCK_LIMIT = Duration.ofSeconds(30);
+
+  /** How many calls of {@code unlock} each thread has deferred, in all sets. */
+  private static final Map<Thread, Integer> DEFERRED = new ConcurrentHashMap<>();
+
+  private final Locks locks;
+  private final Duration deadlockLimit;
+
+  /** How often each thread may still call {@code unlock}. */
+  private final Map<Owner, Integer> holds = new ConcurrentHashMap<>();
+
+  TransactionalKeys(Locks locks, Duration deadlockLimit) {
+    this.locks = locks;
+    this.deadlockLimit = deadlockLimit;
+  }
+
+  private static boolean hasDeferredUnlock() {
+    return DEFERRED.containsKey(Thread.currentThread());
+  }
+
+  Lock of(String key) {
+    locks.asLock(key); // Refuses a key that is too long.
+    return new KeyLock(key);
+  }
+
+  private final class KeyLock implements Lock {
+
+    private final String key;
+
+    KeyLock(String key) {
+      this.key = key;
+    }
+
+    /* Looked up each time, because the application context can restart its elections. */
+    private Lock lockOfKey() {
+      return locks.asLock(key);
+    }
+
+    @Override
+    public void lock() {
+      if (hasDeferredUnlock()) {
+        lockUninterruptiblyWithinLimit();
+      } else {
+        lockOfKey().lock();
+      }
+      count(true);
+    }
+
+    private void lockUninterruptiblyWithinLimit() {
+      long deadline = System.nanoTime() + deadlockLimit.toNanos();
+      boolean wasInterrupted = false;
+      try {
+        while (true) {
+          try {
+            lockWithin(deadline - System.nanoTime());
+            return;
+          } catch (InterruptedException e) {
+            wasInterrupted = true;
+          }
+        }
+      } finally {
+        if (wasInterrupted) {
+          Thread.currentThread().interrupt();
+        }
+      }
+    }
+
+    private void lockWithin(long nanos) throws InterruptedException {
+      if (!lockOfKey().tryLock(nanos, TimeUnit.NANOSECONDS)) {
+        throw new CannotAcquireLockException(
+            ("The %s was not free within %d ms. This may be a deadlock, because this transaction"
+                    + " holds the keys that it has unlocked until it ends. Roll back and try again,"
+                    + " and lock keys in the same order everywhere.")
+                .formatted(this, deadlockLimit.toMillis()));
+      }
+    }
+
+    @Override
+    public void lockInterruptibly() throws InterruptedException {
+      if (hasDeferredUnlock()) {
+        lockWithin(deadlockLimit.toNanos());
+      } else {
+        lockOfKey().lockInterruptibly();
+      }
+      count(true);
+    }
+
+    @Override
+    public boolean tryLock() {
+      return count(lockOfKey().tryLock());
+    }
+
+    @Override
+    public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
+      return count(lockOfKey().tryLock(time, unit));
+    }
+
+    private boolean count(boolean isLocked) {
+      if (isLocked) {
+        TransactionEnd.watch();
+        holds.merge(new Owner(Thread.currentThread(), key), 1, Integer::sum);
+      }
+      return isLocked;
+    }
+
+    @Override
+    public void unlock() {
+      Owner owner = new Owner(Thread.currentThread(), key);
+      if (!holds.containsKey(owner)) {
+        throw new IllegalMonitorStateException("This thread does not hold the " + this + ".");
+      }
+      holds.computeIfPresent(owner, (same, count) -> count == 1 ? null : count - 1);
+      Optional<TransactionEnd> end = TransactionEnd.watch();
+      if (end.isPresent()) {
+        Unlock unlock = new Unlock(lockOfKey());
+        TransactionSynchronizationManager.registerSynchronization(unlock);
+        end.get().then(status -> unlock.run());
+        DEFERRED.merge(Thread.currentThread(), 1, Integer::sum);
+      } else {
+        lockOfKey().unlock();
+      }
+    }
+
+    @Override
+    public Condition newCondition() {
+      return lockOfKey().newCondition();
+    }
+
+    @Override
+    public String toString() {
+      return lockOfKey().toString();
+    }
+  }
+
+  /** Not a record: Spring keeps these in a set, and each call of {@code unlock} must count. */
+  private static final class Unlock implements TransactionSynchronization {
+
+    private final Thread thread = Thread.currentThread();
+    private final Lock lock;
+
+    Unlock(Lock lock) {
+      this.lock = lock;
+    }
+
+    /** Locking it again needs no I/O, and throws if it was lost. That prevents the commit. */
+    @Override
+    public void beforeCommit(boolean readOnly) {
+      if (lock.tryLock()) {
+        lock.unlock();
+      }
+    }
+
+    void run() {
+      DEFERRED.computeIfPresent(thread, (same, count) -> count == 1 ? null : count - 1);
+      lock.unlock();
+    }
+  }
+}

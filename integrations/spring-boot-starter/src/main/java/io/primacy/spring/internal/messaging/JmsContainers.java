@@ -1,0 +1,158 @@
+package io.primacy.spring.internal.messaging;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElseGet;
+
+import io.primacy.spring.LeaderOnly;
+import io.primacy.spring.internal.messaging.ListenerEndpoints.Guarded;
+import io.primacy.spring.internal.methods.LeaderCalls;
+import io.primacy.spring.internal.methods.ListenerContainer;
+import jakarta.jms.Session;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.jms.annotation.JmsListenerConfigurer;
+import org.springframework.jms.config.JmsListenerConfigUtils;
+import org.springframework.jms.config.JmsListenerContainerFactory;
+import org.springframework.jms.config.JmsListenerEndpointRegistrar;
+import org.springframework.jms.config.JmsListenerEndpointRegistry;
+import org.springframework.jms.config.MethodJmsListenerEndpoint;
+import org.springframework.jms.connection.CachingConnectionFactory;
+import org.springframework.jms.listener.AbstractJmsListeningContainer;
+import org.springframework.jms.listener.DefaultMessageListenerContainer;
+import org.springframework.jms.listener.MessageListenerContainer;
+
+/** Hands the container of each {@code @JmsListener} with {@link LeaderOnly} to its election. */
+public final class JmsContainers implements JmsListenerConfigurer, ListenerContainer.Registry {
+
+  private final ListenerEndpoints endpoints;
+  private final ConfigurableListableBeanFactory beans;
+  private final List<MessageListenerContainer> managed = new CopyOnWriteArrayList<>();
+  private volatile @Nullable JmsListenerEndpointRegistrar registrar;
+
+  public JmsContainers(LeaderCalls calls, ConfigurableListableBeanFactory beans) {
+    this.endpoints = new ListenerEndpoints(calls, beans);
+    this.beans = beans;
+  }
+
+  @Override
+  public void configureJmsListeners(JmsListenerEndpointRegistrar given) {
+    registrar = given;
+    if (endpoints.exist()) {
+      Class<JmsListenerEndpointRegistry> type = JmsListenerEndpointRegistry.class;
+      String name = JmsListenerConfigUtils.JMS_LISTENER_ENDPOINT_REGISTRY_BEAN_NAME;
+      JmsListenerEndpointRegistry registry =
+          requireNonNullElseGet(given.getEndpointRegistry(), () -> beans.getBean(name, type));
+      given.setEndpointRegistry(
+          ListenerEndpoints.intercept(
+              registry,
+              type,
+              (endpoint, factory) ->
+                  endpoint instanceof MethodJmsListenerEndpoint ofMethod
+                      && register(registry, ofMethod, (JmsListenerContainerFactory<?>) factory)));
+    }
+  }
+
+  private boolean register(
+      JmsListenerEndpointRegistry registry,
+      MethodJmsListenerEndpoint endpoint,
+      JmsListenerContainerFactory<?> factory) {
+    Guarded guarded =
+        endpoints
+            .guarded(endpoint.getBean(), Stream.ofNullable(endpoint.getMethod()).toList())
+            .orElse(null);
+    if (guarded == null) {
+      return false;
+    }
+    registry.registerListenerContainer(endpoint, factory, false);
+    MessageListenerContainer container =
+        requireNonNull(registry.getListenerContainer(endpoint.getId()));
+    boolean autoStartup = container.isAutoStartup();
+    if (container instanceof AbstractJmsListeningContainer listening) {
+      listening.setAutoStartup(false);
+    }
+    if (container instanceof DefaultMessageListenerContainer standard) {
+      prepare(standard, guarded);
+    } else {
+      guarded.warn(
+          "its container may keep its consumers while it is stopped. Use a"
+              + " DefaultJmsListenerContainerFactory.");
+    }
+    managed.add(container);
+    guarded.manage(new Container(container), autoStartup);
+    return true;
+  }
+
+  private static void prepare(DefaultMessageListenerContainer container, Guarded guarded) {
+    if (acknowledgesFirst(container)) {
+      // Spring would discard a message that arrives during a handover.
+      container.setAcceptMessagesWhileStopping(true);
+      guarded.warn(
+          "its session acknowledges a message before the method runs. Set"
+              + " spring.jms.listener.session.transacted=true, or call setSessionTransacted(true)"
+              + " on your container factory.");
+    }
+    if (container.isPubSubDomain() && !container.isSubscriptionDurable()) {
+      guarded.warn(
+          "its subscription is not durable, so the broker keeps nothing while nobody leads. Use a"
+              + " queue or a durable subscription.");
+    }
+    if (container.getConnectionFactory() instanceof CachingConnectionFactory caching
+        && caching.isCacheConsumers()) {
+      guarded.warn(
+          "its CachingConnectionFactory keeps a former leader's consumers open, with the messages"
+              + " that they have prefetched. Call setCacheConsumers(false).");
+    }
+  }
+
+  private static boolean acknowledgesFirst(DefaultMessageListenerContainer container) {
+    int mode = container.getSessionAcknowledgeMode();
+    // With JTA, the session itself is not transacted. The manager has no public getter.
+    DirectFieldAccessor fields = new DirectFieldAccessor(container);
+    return !container.isSessionTransacted()
+        && (mode == Session.AUTO_ACKNOWLEDGE || mode == Session.DUPS_OK_ACKNOWLEDGE)
+        && !(fields.isReadableProperty("transactionManager")
+            && fields.getPropertyValue("transactionManager") != null);
+  }
+
+  @Override
+  public List<ListenerContainer> unmanaged() {
+    return Stream.ofNullable(registrar)
+        .flatMap(known -> Stream.ofNullable(known.getEndpointRegistry()))
+        .flatMap(registry -> registry.getListenerContainers().stream())
+        .filter(container -> !managed.contains(container))
+        .<ListenerContainer>map(Container::new)
+        .toList();
+  }
+
+  private record Container(MessageListenerContainer target) implements ListenerContainer {
+
+    @Override
+    public void start() {
+      target.start();
+    }
+
+    @Override
+    public void stop() {
+      if (target.isRunning()) {
+        target.stop();
+      }
+    }
+
+    @Override
+    public boolean isRunning() {
+      return target.isRunning();
+    }
+
+    /* The callback of stop() runs at once if somebody else was first, and never without a consumer. */
+    @Override
+    public boolean isStopping() {
+      return !target.isRunning()
+          && target instanceof DefaultMessageListenerContainer standard
+          && standard.getActiveConsumerCount() > 0;
+    }
+  }
+}

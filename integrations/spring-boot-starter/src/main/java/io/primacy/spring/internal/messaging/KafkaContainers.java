@@ -1,0 +1,138 @@
+package io.primacy.spring.internal.messaging;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElseGet;
+
+import io.primacy.spring.LeaderOnly;
+import io.primacy.spring.internal.messaging.ListenerEndpoints.Guarded;
+import io.primacy.spring.internal.methods.LeaderCalls;
+import io.primacy.spring.internal.methods.ListenerContainer;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.kafka.annotation.KafkaListenerConfigurer;
+import org.springframework.kafka.config.AbstractKafkaListenerContainerFactory;
+import org.springframework.kafka.config.KafkaListenerConfigUtils;
+import org.springframework.kafka.config.KafkaListenerContainerFactory;
+import org.springframework.kafka.config.KafkaListenerEndpointRegistrar;
+import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
+import org.springframework.kafka.config.MethodKafkaListenerEndpoint;
+import org.springframework.kafka.config.MultiMethodKafkaListenerEndpoint;
+import org.springframework.kafka.listener.AbstractMessageListenerContainer;
+import org.springframework.kafka.listener.MessageListenerContainer;
+
+/** Hands the container of each {@code @KafkaListener} with {@link LeaderOnly} to its election. */
+public final class KafkaContainers implements KafkaListenerConfigurer, ListenerContainer.Registry {
+
+  private static final String AUTO_COMMIT = "enable.auto.commit";
+
+  private final ListenerEndpoints endpoints;
+  private final ConfigurableListableBeanFactory beans;
+  private final List<MessageListenerContainer> managed = new CopyOnWriteArrayList<>();
+  private volatile @Nullable KafkaListenerEndpointRegistrar registrar;
+
+  public KafkaContainers(LeaderCalls calls, ConfigurableListableBeanFactory beans) {
+    this.endpoints = new ListenerEndpoints(calls, beans);
+    this.beans = beans;
+  }
+
+  @Override
+  public void configureKafkaListeners(KafkaListenerEndpointRegistrar given) {
+    registrar = given;
+    if (endpoints.exist()) {
+      Class<KafkaListenerEndpointRegistry> type = KafkaListenerEndpointRegistry.class;
+      String name = KafkaListenerConfigUtils.KAFKA_LISTENER_ENDPOINT_REGISTRY_BEAN_NAME;
+      KafkaListenerEndpointRegistry registry =
+          requireNonNullElseGet(given.getEndpointRegistry(), () -> beans.getBean(name, type));
+      given.setEndpointRegistry(
+          ListenerEndpoints.intercept(
+              registry,
+              type,
+              (endpoint, factory) ->
+                  endpoint instanceof MethodKafkaListenerEndpoint<?, ?> ofMethod
+                      && register(registry, ofMethod, (KafkaListenerContainerFactory<?>) factory)));
+    }
+  }
+
+  private boolean register(
+      KafkaListenerEndpointRegistry registry,
+      MethodKafkaListenerEndpoint<?, ?> endpoint,
+      KafkaListenerContainerFactory<?> factory) {
+    List<Method> handlers =
+        endpoint instanceof MultiMethodKafkaListenerEndpoint<?, ?> ofClass
+            ? ofClass.getMethods()
+            : Stream.ofNullable(endpoint.getMethod()).toList();
+    Guarded guarded = endpoints.guarded(endpoint.getBean(), handlers).orElse(null);
+    if (guarded == null) {
+      return false;
+    }
+    registry.registerListenerContainer(endpoint, factory, false);
+    MessageListenerContainer container =
+        requireNonNull(registry.getListenerContainer(requireNonNull(endpoint.getId())));
+    boolean autoStartup = container.isAutoStartup();
+    container.setAutoStartup(false);
+    if (!(container instanceof AbstractMessageListenerContainer<?, ?>)) {
+      guarded.warn(
+          "its container may reject a refused record for good. Use a"
+              + " ConcurrentKafkaListenerContainerFactory.");
+    } else if (commitsAutomatically(container, factory)) {
+      guarded.warn(
+          "its consumer acknowledges records whether or not they were processed. Set "
+              + AUTO_COMMIT
+              + " (spring.kafka.consumer.enable-auto-commit) to false.");
+    } else {
+      // The rest of a poll can take longer than the drain limit, so leave it to the next leader.
+      container.getContainerProperties().setStopImmediate(true);
+    }
+    managed.add(container);
+    guarded.manage(new Container(container), autoStartup);
+    return true;
+  }
+
+  /* Spring turns Kafka's default off, so only an explicit value counts. */
+  private static boolean commitsAutomatically(
+      MessageListenerContainer container, KafkaListenerContainerFactory<?> factory) {
+    Object value =
+        container.getContainerProperties().getKafkaConsumerProperties().getProperty(AUTO_COMMIT);
+    if (value == null && factory instanceof AbstractKafkaListenerContainerFactory<?, ?, ?> known) {
+      value = known.getConsumerFactory().getConfigurationProperties().get(AUTO_COMMIT);
+    }
+    return Boolean.parseBoolean(String.valueOf(value));
+  }
+
+  @Override
+  public List<ListenerContainer> unmanaged() {
+    return Stream.ofNullable(registrar)
+        .flatMap(known -> Stream.ofNullable(known.getEndpointRegistry()))
+        .flatMap(registry -> registry.getListenerContainers().stream())
+        .filter(container -> !managed.contains(container))
+        .<ListenerContainer>map(Container::new)
+        .toList();
+  }
+
+  private record Container(MessageListenerContainer target) implements ListenerContainer {
+
+    @Override
+    public void start() {
+      target.start();
+    }
+
+    @Override
+    public void stop() {
+      target.stop(() -> {});
+    }
+
+    @Override
+    public boolean isRunning() {
+      return target.isRunning();
+    }
+
+    @Override
+    public boolean isStopping() {
+      return !target.isRunning() && target.isChildRunning();
+    }
+  }
+}

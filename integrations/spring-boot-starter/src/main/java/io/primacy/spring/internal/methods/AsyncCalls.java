@@ -1,0 +1,102 @@
+package io.primacy.spring.internal.methods;
+
+import io.primacy.election.NotLeadingException;
+import io.primacy.spring.LeaderOnly;
+import io.primacy.spring.internal.Proxies;
+import io.primacy.spring.internal.methods.LeaderMethods.Origin;
+import io.primacy.spring.internal.methods.RunningWork.Ticket;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.PointcutAdvisor;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+
+/**
+ * Follows a call through the queue of the {@code @Async} executor, so that a handover and the
+ * record of its job wait for it.
+ */
+final class AsyncCalls implements MethodInterceptor {
+
+  private static final String ATTRIBUTE = AsyncCalls.class.getName();
+
+  private final Function<MethodInvocation, Optional<Ticket>> admission;
+
+  /** The part of a call that happens on the executor. */
+  record Moved(Origin origin, CompletableFuture<Boolean> end) {
+
+    @Nullable Object run(Callable<@Nullable Object> work) throws Exception {
+      try {
+        Object result = work.call();
+        end.complete(true);
+        return result;
+      } catch (Exception | Error e) {
+        end.completeExceptionally(e);
+        throw e;
+      }
+    }
+  }
+
+  /**
+   * @param admission calls {@link LeaderMethods#enqueue} if the method has {@link LeaderOnly}
+   */
+  AsyncCalls(Function<MethodInvocation, Optional<Ticket>> admission) {
+    this.admission = admission;
+  }
+
+  /** Inserts this interceptor before the {@code @Async} advice, if the bean has any. */
+  void addTo(Object bean) {
+    if (bean instanceof Advised proxy && !proxy.isFrozen()) {
+      for (Advisor advisor : Proxies.advisors(proxy, AsyncExecutionInterceptor.class)) {
+        if (advisor instanceof PointcutAdvisor async) {
+          proxy.addAdvisor(0, new DefaultPointcutAdvisor(async.getPointcut(), this));
+        }
+      }
+    }
+  }
+
+  /** What {@code @Async} moved to this thread with the call, if anything. */
+  static @Nullable Moved movedWith(MethodInvocation call) {
+    return (Moved) ((ProxyMethodInvocation) call).getUserAttribute(ATTRIBUTE);
+  }
+
+  @Override
+  public @Nullable Object invoke(MethodInvocation call) throws Throwable {
+    Ticket ticket;
+    try {
+      ticket = movedWith(call) != null ? null : admission.apply(call).orElse(null);
+    } catch (NotLeadingException e) {
+      if (call.getMethod().getReturnType().isAssignableFrom(CompletableFuture.class)) {
+        return CompletableFuture.failedFuture(e);
+      }
+      throw e;
+    }
+    if (ticket == null) {
+      return call.proceed();
+    }
+    JobCall job = JobCall.take();
+    Moved moved = new Moved(new Origin(job, ticket), new CompletableFuture<>());
+    moved.end().whenComplete((value, failure) -> ticket.release());
+    if (job != null) {
+      job.include(moved.end());
+    }
+    ((ProxyMethodInvocation) call).setUserAttribute(ATTRIBUTE, moved);
+    try {
+      Object result = call.proceed();
+      if (result instanceof CompletableFuture<?> future) {
+        future.whenComplete((value, failure) -> ticket.release()); // The caller may cancel it.
+      }
+      return result;
+    } catch (Throwable e) {
+      moved.end().completeExceptionally(e); // The executor rejected the task.
+      throw e;
+    }
+  }
+}

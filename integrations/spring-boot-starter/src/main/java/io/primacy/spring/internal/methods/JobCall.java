@@ -1,0 +1,128 @@
+package io.primacy.spring.internal.methods;
+
+import io.primacy.election.Leadership;
+import io.primacy.spring.internal.jobs.JobRules.Outcome;
+import java.util.Queue;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of a job. It ends when the method has returned and its asynchronous work is done, or when
+ * Primacy interrupts it. An interrupted run counts as unfinished even if the method returns
+ * normally, because many methods respond to an interrupt that way.
+ */
+public final class JobCall {
+
+  /* Carries the run from the scheduler's call of the task to the proxy, on the same thread. */
+  private static final ThreadLocal<@Nullable JobCall> CALLING = new ThreadLocal<>();
+
+  private final Leadership leadership;
+  private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+  private final CompletableFuture<?> recorded;
+  private final AtomicInteger openParts = new AtomicInteger(1);
+  private final Queue<Runnable> polls = new ConcurrentLinkedQueue<>();
+  private volatile boolean failed;
+
+  /**
+   * @param record writes the end of the run to the store, without blocking
+   */
+  public JobCall(Leadership leadership, Function<Outcome, CompletionStage<Boolean>> record) {
+    this.leadership = leadership;
+    this.recorded = outcome.thenCompose(record);
+  }
+
+  /** Takes the run that this thread is starting. Nested calls made by the job get null. */
+  static @Nullable JobCall take() {
+    JobCall call = CALLING.get();
+    CALLING.remove();
+    return call;
+  }
+
+  Leadership leadership() {
+    return leadership;
+  }
+
+  /** Calls the task. Its exception goes to the error handler of the scheduler. */
+  public void run(Runnable task) {
+    boolean succeeded = false;
+    CALLING.set(this);
+    try {
+      if (!hasEnded()) {
+        task.run();
+        succeeded = true;
+      }
+    } finally {
+      CALLING.remove();
+      endPart(succeeded);
+    }
+  }
+
+  /** Makes this run wait for asynchronous work. */
+  void include(Future<?> work) {
+    openParts.incrementAndGet();
+    if (work instanceof CompletableFuture<?> completable) {
+      completable.whenComplete((value, failure) -> endPart(failure == null));
+    } else {
+      AtomicBoolean ended = new AtomicBoolean();
+      polls.add(
+          () -> {
+            if (work.isDone() && ended.compareAndSet(false, true)) {
+              endPart(hasSucceeded(work));
+            }
+          });
+    }
+  }
+
+  private void endPart(boolean succeeded) {
+    if (!succeeded) {
+      failed = true;
+    }
+    if (openParts.decrementAndGet() == 0) {
+      outcome.complete(
+          !failed ? Outcome.SUCCEEDED : leadership.isHeld() ? Outcome.FAILED : Outcome.INTERRUPTED);
+    }
+  }
+
+  /** Has no effect on a run that has ended. */
+  void interrupt() {
+    outcome.complete(Outcome.INTERRUPTED);
+  }
+
+  boolean hasEnded() {
+    return outcome.isDone();
+  }
+
+  /** Polls the futures that have no completion callback. */
+  public void poll() {
+    polls.forEach(Runnable::run);
+  }
+
+  /**
+   * Whether the run has ended and its outcome has been written, or the write has failed. Once the
+   * leadership is over, the write no longer counts, because the store may be down.
+   */
+  public boolean isSettled() {
+    poll();
+    return recorded.isDone() || (hasEnded() && !leadership.isHeld());
+  }
+
+  private static boolean hasSucceeded(Future<?> done) {
+    try {
+      done.get();
+      return true;
+    } catch (ExecutionException | CancellationException e) {
+      return false;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+}

@@ -1,0 +1,84 @@
+package io.primacy.spring.internal.methods;
+
+import io.primacy.election.Leadership;
+import io.primacy.spring.LeaderOnly;
+import io.primacy.spring.LeadershipEvent;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/** Runs an election's {@link LeaderOnly} message listeners while this instance leads. */
+public final class LeaderListeners {
+
+  private final List<ManagedListener> managed = new CopyOnWriteArrayList<>();
+  private volatile List<ListenerContainer.Registry> registries = List.of();
+  private volatile @Nullable Leadership leadership; // Null while no container may run.
+  private volatile List<ListenerContainer> stoppedByApplication = List.of();
+
+  /** Sets where to look for containers that the application stops itself. */
+  public void watch(List<ListenerContainer.Registry> all) {
+    registries = all;
+  }
+
+  /** Takes over a container that has not started. A lazy bean can add one at any time. */
+  public void add(ListenerContainer container, List<Method> methods, boolean autoStartup) {
+    ManagedListener listener = new ManagedListener(container, methods, autoStartup, this::leads);
+    managed.add(listener);
+    if (leads()) {
+      listener.start();
+    }
+  }
+
+  /** Returns the first attempt of each listener, without waiting for it. */
+  List<Future<?>> start(Leadership granted) {
+    stoppedByApplication = List.of();
+    leadership = granted;
+    return managed.stream().<Future<?>>map(ManagedListener::start).toList();
+  }
+
+  void stop() {
+    leadership = null;
+    managed.forEach(ManagedListener::stop);
+  }
+
+  /** Stops the containers that somebody has started on a standby. */
+  public void stopUnlessLeading() {
+    managed.forEach(ManagedListener::stopUnlessLeading);
+  }
+
+  void stopUnlessLeading(Method method) {
+    managed.stream().filter(each -> each.calls(method)).forEach(ManagedListener::stopUnlessLeading);
+  }
+
+  private boolean leads() {
+    Leadership present = leadership;
+    return present != null && present.isHeld();
+  }
+
+  /** A listener of {@link LeadershipEvent.Revoked} may not have waited for its container. */
+  void includeThoseStoppedByTheApplication() {
+    stoppedByApplication =
+        registries.stream()
+            .flatMap(registry -> registry.unmanaged().stream())
+            .filter(ListenerContainer::isStopping)
+            .toList();
+  }
+
+  boolean haveStopped() {
+    return managed.stream().noneMatch(ManagedListener::isStopping)
+        && stoppedByApplication.stream().noneMatch(ListenerContainer::isStopping);
+  }
+
+  /** Whether one of the containers is calling this method with a message. */
+  boolean isDelivering(Method method) {
+    return managed.stream().anyMatch(each -> each.calls(method))
+        && CallStack.hasListenerContainer();
+  }
+
+  /** Whether this thread may have a message of a container that has outlived the leadership. */
+  boolean isDeliveringLate() {
+    return !stoppedByApplication.isEmpty() && CallStack.hasListenerContainer() && !haveStopped();
+  }
+}

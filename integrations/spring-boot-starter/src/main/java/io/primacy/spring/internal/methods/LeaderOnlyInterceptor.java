@@ -1,0 +1,185 @@
+package io.primacy.spring.internal.methods;
+
+import io.primacy.spring.LeaderOnly;
+import io.primacy.spring.internal.Proxies;
+import io.primacy.spring.internal.annotations.LeaderOnlyAnnotations;
+import io.primacy.spring.internal.methods.LeaderMethods.Origin;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.lang.reflect.Method;
+import java.lang.reflect.UndeclaredThrowableException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.scope.ScopedObject;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.core.MethodClassKey;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Ties each call of a {@link LeaderOnly} method, and any asynchronous work it returns, to the
+ * leadership.
+ */
+public final class LeaderOnlyInterceptor implements MethodInterceptor {
+
+  private static final Logger LOG = System.getLogger("io.primacy.spring.LeaderOnlyInterceptor");
+
+  private static final boolean HAS_REACTOR =
+      ClassUtils.isPresent(
+          "reactor.core.publisher.Flux", LeaderOnlyInterceptor.class.getClassLoader());
+
+  private final ObjectProvider<? extends LeaderCalls> lifecycle;
+  private final ConfigurableBeanFactory properties;
+  private final Map<MethodClassKey, Optional<LeaderOnly>> annotations = new ConcurrentHashMap<>();
+  private final Set<Method> reported = ConcurrentHashMap.newKeySet();
+
+  /**
+   * @param lifecycle resolved at the first call, because post-processors are created before other
+   *     beans
+   */
+  LeaderOnlyInterceptor(
+      ObjectProvider<? extends LeaderCalls> lifecycle, ConfigurableBeanFactory properties) {
+    this.properties = properties;
+    this.lifecycle = lifecycle;
+  }
+
+  /**
+   * Whether calls of the bean go through this interceptor. A scoped proxy delegates to a bean that
+   * has its own proxy.
+   */
+  static boolean isGuarded(Object bean) {
+    return bean instanceof ScopedObject || Proxies.hasAdvice(bean, LeaderOnlyInterceptor.class);
+  }
+
+  /** Whether a method declares a reactive result that Primacy can guard. */
+  public static boolean isReactive(Method method) {
+    return HAS_REACTOR && ReactiveWork.supports(method.getReturnType());
+  }
+
+  /** Lets handovers wait for the queued {@code @Async} calls of a guarded bean. */
+  static void followAsyncCalls(Object bean) {
+    if (bean instanceof Advised proxy) {
+      for (var advisor : Proxies.advisors(proxy, LeaderOnlyInterceptor.class)) {
+        new AsyncCalls(((LeaderOnlyInterceptor) advisor.getAdvice())::admit).addTo(bean);
+      }
+    }
+  }
+
+  private Optional<RunningWork.Ticket> admit(MethodInvocation call) {
+    Method method = methodOf(call);
+    return annotationOf(call, method)
+        .map(annotation -> lifecycle.getObject().methods(annotation.value()).enqueue(method));
+  }
+
+  private static Method methodOf(MethodInvocation call) {
+    Object target = call.getThis();
+    return target == null
+        ? call.getMethod()
+        : AopUtils.getMostSpecificMethod(call.getMethod(), target.getClass());
+  }
+
+  private Optional<LeaderOnly> annotationOf(MethodInvocation call, Method method) {
+    Object target = call.getThis();
+    Class<?> type = target == null ? method.getDeclaringClass() : target.getClass();
+    return annotations.computeIfAbsent(
+        new MethodClassKey(method, type),
+        key -> Optional.ofNullable(LeaderOnlyAnnotations.of(method, type, properties)));
+  }
+
+  @Override
+  public @Nullable Object invoke(MethodInvocation call) throws Exception {
+    Method method = methodOf(call);
+    LeaderOnly annotation = annotationOf(call, method).orElseThrow();
+    LeaderCalls instance = lifecycle.getObject();
+    LeaderMethods methods = instance.methods(annotation.value());
+    if (isReactive(method) && LeaderOnlyAnnotations.isScheduled(method)) {
+      // Spring calls it only once, before any instance leads, and subscribes for each run.
+      return ReactiveWork.deferred(
+          methods, method, () -> proceed(((ProxyMethodInvocation) call).invocableClone()));
+    }
+    AsyncCalls.Moved moved = AsyncCalls.movedWith(call);
+    Origin origin = moved != null ? moved.origin() : new Origin(JobCall.take(), null);
+    Callable<@Nullable Object> work =
+        () ->
+            instance.run(
+                method,
+                annotation,
+                origin,
+                () -> follow(proceed(call), methods, method, annotation, origin.job()));
+    return moved != null ? moved.run(work) : work.call();
+  }
+
+  /* Tracks asynchronous work. It inspects the result, because the declared type may be Object. */
+  private @Nullable Object follow(
+      @Nullable Object result,
+      LeaderMethods methods,
+      Method method,
+      LeaderOnly annotation,
+      @Nullable JobCall job) {
+    if (result != null && HAS_REACTOR && ReactiveWork.canReplace(result, method)) {
+      warnIfFenced(method, annotation);
+      return ReactiveWork.guarded(methods, method, result);
+    }
+    Future<?> work = futureOf(result);
+    if (work != null && job != null) {
+      job.include(work);
+    }
+    if (work != null && !work.isDone()) {
+      warnIfFenced(method, annotation);
+      methods.call().include(method, work);
+    }
+    return result;
+  }
+
+  private static @Nullable Future<?> futureOf(@Nullable Object result) {
+    if (result instanceof CompletionStage<?> stage) {
+      try {
+        return stage.toCompletableFuture();
+      } catch (UnsupportedOperationException e) {
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        stage.handle(
+            (value, failure) ->
+                failure == null ? ended.complete(true) : ended.completeExceptionally(failure));
+        return ended;
+      }
+    }
+    return result instanceof Future<?> future ? future : null;
+  }
+
+  /*
+   * This is only a warning, because the method may have committed already and only be waiting for a
+   * message.
+   */
+  private void warnIfFenced(Method method, LeaderOnly annotation) {
+    if (annotation.fenced() && reported.add(method)) {
+      LOG.log(
+          Level.WARNING,
+          "{0} has @LeaderOnly(fenced = true), but returned unfinished work. Transactions on other"
+              + " threads are not fenced. Use @Async, or annotate the method that those threads"
+              + " call.",
+          method);
+    }
+  }
+
+  private static @Nullable Object proceed(MethodInvocation call) throws Exception {
+    try {
+      return call.proceed();
+    } catch (Exception | Error e) {
+      throw e;
+    } catch (Throwable e) {
+      throw new UndeclaredThrowableException(e);
+    }
+  }
+}

@@ -1,0 +1,146 @@
+package io.primacy.spring.internal.methods;
+
+import static java.util.Objects.requireNonNull;
+
+import io.primacy.election.EndReason;
+import io.primacy.election.Leadership;
+import io.primacy.election.service.Activation;
+import io.primacy.election.service.Component;
+import io.primacy.spring.LeadershipEvent;
+import java.time.Duration;
+import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.ApplicationEventPublisher;
+
+/**
+ * Starts and stops the leader's work, in the order that docs/develop/spring-boot.md describes.
+ * Calls are admitted first and refused last, because any of them can be part of other work, on
+ * whatever thread it arrives.
+ */
+public final class LeaderSequence implements Component {
+
+  /* An active leader normally has running listeners, but its jobs must not depend on a broker. */
+  private static final Duration LISTENER_WAIT = Duration.ofSeconds(1);
+
+  private final LeaderMethods methods;
+  private final LeaderListeners listeners;
+  private final ApplicationEventPublisher events;
+  private final Duration drainLimit;
+  private volatile @Nullable RunningWork started;
+
+  public LeaderSequence(
+      LeaderMethods methods, ApplicationEventPublisher events, Duration drainLimit) {
+    this.methods = methods;
+    this.listeners = methods.listeners();
+    this.events = events;
+    this.drainLimit = drainLimit;
+  }
+
+  @Override
+  public String name() {
+    return "methods";
+  }
+
+  @Override
+  public void start(Activation activation) {
+    Leadership leadership = activation.leadership();
+    RunningWork work = methods.lead(leadership);
+    started = work;
+    // The leadership can end while the thread that starts or stops it is in application code.
+    leadership.ended().thenAccept(reason -> work.interrupt(why(reason), false));
+    try {
+      events.publishEvent(new LeadershipEvent.Granted(leadership));
+      if (!activation.isCancelled()) {
+        work.enter(Admission.OPEN);
+        startListeners(work);
+      }
+    } catch (RuntimeException | Error e) {
+      new Stop(work, EndReason.CONTENDER_FAILED).run(); // Other listeners may have started work.
+      throw e;
+    }
+  }
+
+  private void startListeners(RunningWork work) {
+    var attempts = listeners.start(work.leadership());
+    long deadline = System.nanoTime() + LISTENER_WAIT.toNanos();
+    try {
+      work.await(
+          () -> attempts.stream().allMatch(Future::isDone) || System.nanoTime() - deadline > 0);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt(); // The leadership is ending, so stop() comes next.
+    }
+  }
+
+  @Override
+  public void stop(Activation activation, EndReason reason) {
+    new Stop(requireNonNull(started), reason).run();
+  }
+
+  private String why(EndReason reason) {
+    String ends = "the leadership of " + methods.election() + " ends: " + reason + ".";
+    return reason.isOrderly()
+        ? ends
+            + " To give the work more time, raise primacy.election.timing.drain-limit, which is "
+            + drainLimit.toMillis()
+            + " ms."
+        : ends;
+  }
+
+  /** The end of one leadership. Its thread is interrupted at nine tenths of the drain limit. */
+  private final class Stop {
+
+    private final RunningWork work;
+    private final EndReason reason;
+    private long deadline = System.nanoTime() + drainLimit.toNanos();
+
+    Stop(RunningWork work, EndReason reason) {
+      this.work = work;
+      this.reason = reason;
+    }
+
+    void run() {
+      work.enter(Admission.DRAINING);
+      if (!reason.isOrderly()) {
+        work.interrupt(why(reason), false); // Another instance may already be leading.
+      }
+      try {
+        listeners.stop();
+        drain(() -> listeners.haveStopped() && work.hasEarlyWorkEnded());
+        LeadershipEvent revoked = new LeadershipEvent.Revoked(work.leadership(), reason);
+        methods.revoke(() -> events.publishEvent(revoked));
+      } finally {
+        listeners.includeThoseStoppedByTheApplication();
+        drain(listeners::haveStopped);
+        work.enter(Admission.CLOSED);
+        drain(work::hasEnded);
+        work.interrupt(why(reason), false);
+        // If a call ignores that, this component is reported as stuck, and does not start again.
+        await(work::hasEnded);
+        methods.standBy();
+      }
+    }
+
+    /** Waits for as long as there is time to finish work. */
+    private void drain(BooleanSupplier done) {
+      await(
+          () ->
+              done.getAsBoolean()
+                  || !work.leadership().isHeld()
+                  || System.nanoTime() - deadline > 0);
+    }
+
+    private void await(BooleanSupplier done) {
+      while (true) {
+        try {
+          work.await(done);
+          return;
+        } catch (InterruptedException e) {
+          // The work gets half of the remaining time to respond, and Revoked gets the other half.
+          deadline = System.nanoTime() + drainLimit.toNanos() / 20;
+          work.interrupt(why(reason), true);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,77 @@
+package io.primacy.spring.internal.methods;
+
+import io.primacy.spring.LeaderOnly;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+
+/**
+ * The futures and subscriptions that have outlived their {@link LeaderOnly} methods. It uses no
+ * lock, because a future can run application code.
+ */
+final class UnfinishedWork {
+
+  private static final Logger LOG = System.getLogger("io.primacy.spring.UnfinishedWork");
+
+  private final Set<Entry> entries = ConcurrentHashMap.newKeySet();
+
+  /*
+   * This is not a record, because entries need identity: several calls can return the same future,
+   * and its class may override equals.
+   */
+  private static final class Entry {
+
+    private final Method method;
+    private final Future<?> work;
+
+    Entry(Method method, Future<?> work) {
+      this.method = method;
+      this.work = work;
+    }
+  }
+
+  void add(Method method, Future<?> work) {
+    Entry entry = new Entry(method, work);
+    entries.add(entry);
+    if (work instanceof CompletableFuture<?> completable) {
+      completable.whenComplete((value, failure) -> entries.remove(entry));
+    } else {
+      entries.removeIf(each -> each.work.isDone()); // Other futures have no completion callback.
+    }
+  }
+
+  boolean isDone() {
+    return entries.stream().allMatch(entry -> entry.work.isDone());
+  }
+
+  /**
+   * Cancels and forgets all work. There is nothing to wait for, because a cancelled future does not
+   * report when its task stops.
+   */
+  void cancel(String why) {
+    for (Entry entry : List.copyOf(entries)) {
+      if (entries.remove(entry) && !entry.work.isDone()) {
+        cancel(entry.method, entry.work, why);
+      }
+    }
+  }
+
+  private static void cancel(Method method, Future<?> work, String why) {
+    LOG.log(
+        Level.WARNING,
+        "Cancelled the work of {0}, because {1} A task that ignores"
+            + " cancellation, as that of a CompletableFuture does, keeps running.",
+        method,
+        why);
+    try {
+      work.cancel(true);
+    } catch (RuntimeException e) {
+      LOG.log(Level.WARNING, "The future of " + method + " refused the cancellation.", e);
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package io.primacy.spring.internal.tx;
+
+import io.primacy.fence.jdbc.FencedConnection;
+import io.primacy.spring.internal.annotations.LeaderOnlyAnnotations;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.RawTargetAccess;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.InfrastructureProxy;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Stands in for a data source bean, and wraps its connections. The proxy is a subclass, so the bean
+ * can still be injected as, for example, a {@code HikariDataSource}.
+ */
+final class DataSourceProxy implements MethodInterceptor {
+
+  /**
+   * Lets the proxy share its transactions with code that holds the data source itself. Public only
+   * because the proxy's class is in the pool's package.
+   */
+  public interface Fenced extends InfrastructureProxy, RawTargetAccess {
+    /* Declared again, or Spring would replace the result with the proxy. */
+    @Override
+    Object getWrappedObject();
+  }
+
+  private final DataSource target;
+  private volatile boolean hasStarted;
+
+  private DataSourceProxy(DataSource target) {
+    this.target = target;
+  }
+
+  /**
+   * @throws RuntimeException if there can be no proxy, or it would not behave like the bean
+   */
+  static Object of(DataSource target) {
+    if (!Proxy.isProxyClass(target.getClass())) {
+      requireOverridable(ClassUtils.getUserClass(target));
+    }
+    DataSourceProxy interceptor = new DataSourceProxy(target);
+    ProxyFactory factory = new ProxyFactory(target);
+    factory.setProxyTargetClass(true);
+    factory.addInterface(Fenced.class);
+    factory.addAdvice(interceptor);
+    // Only in the same class loader can it override package-private methods.
+    Object proxy = factory.getProxy(target.getClass().getClassLoader());
+    interceptor.copyFieldsTo(proxy);
+    return proxy;
+  }
+
+  private static void requireOverridable(Class<?> type) {
+    if (Modifier.isFinal(type.getModifiers())) {
+      throw new IllegalArgumentException(type.getName() + " is final");
+    }
+    ReflectionUtils.doWithMethods(
+        type,
+        method -> {
+          throw new IllegalArgumentException(
+              "the method " + method.getName() + " is final or private");
+        },
+        ReflectionUtils.USER_DECLARED_METHODS.and(DataSourceProxy::bypassesProxy));
+    int safe = Modifier.STATIC | Modifier.FINAL | Modifier.PRIVATE | Modifier.PROTECTED;
+    ReflectionUtils.doWithFields(
+        type,
+        field -> {
+          throw new IllegalArgumentException("the field " + field.getName() + " is not private");
+        },
+        field -> (field.getModifiers() & safe) == 0);
+  }
+
+  private static boolean bypassesProxy(Method method) {
+    int modifiers = method.getModifiers();
+    if (Modifier.isPrivate(modifiers)) {
+      return LeaderOnlyAnnotations.isScheduled(method)
+          || AnnotatedElementUtils.hasAnnotation(method, EventListener.class);
+    }
+    return Modifier.isFinal(modifiers) && (modifiers & (Modifier.STATIC | Modifier.PROTECTED)) == 0;
+  }
+
+  /*
+   * Spring Boot's pool metrics read a private field of HikariCP, which is set with the first
+   * connection. A proxy's own fields would be empty.
+   */
+  private void copyFieldsTo(Object proxy) {
+    if (target.getClass().equals(proxy.getClass().getSuperclass())) {
+      ReflectionUtils.doWithFields(
+          target.getClass(),
+          field -> field.set(proxy, field.get(target)),
+          field -> !Modifier.isStatic(field.getModifiers()) && field.trySetAccessible());
+    }
+  }
+
+  @Override
+  public @Nullable Object invoke(MethodInvocation call) throws Throwable {
+    Method method = call.getMethod();
+    if (method.getName().equals("getWrappedObject")) {
+      return target instanceof InfrastructureProxy inner ? inner.getWrappedObject() : target;
+    }
+    Object[] arguments = call.getArguments();
+    if (arguments.length == 1 && arguments[0] instanceof FencedConnection fenced) {
+      arguments[0] = fenced.unfenced(); // A pool evicts only the connections that it knows.
+    }
+    Object result = call.proceed();
+    if (!(result instanceof Connection connection) || !method.getReturnType().isInterface()) {
+      return result;
+    }
+    if (!hasStarted) {
+      copyFieldsTo(((ProxyMethodInvocation) call).getProxy());
+      hasStarted = true;
+    }
+    return FenceScope.wrap(connection);
+  }
+}

@@ -1,0 +1,57 @@
+package io.primacy.spring.internal.tx;
+
+import java.sql.SQLException;
+import java.sql.Wrapper;
+import java.util.List;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.util.ClassUtils;
+
+/** Finds out how an application's data source is put together. */
+final class DataSources {
+
+  /* Pools and drivers, whose connections do not depend on what the application's thread is doing. */
+  private static final List<String> PLAIN =
+      List.of(
+          "com.zaxxer.hikari.",
+          "org.apache.tomcat.",
+          "org.apache.commons.dbcp2.",
+          "com.mchange.",
+          "io.agroal.",
+          "oracle.ucp.",
+          "org.postgresql.",
+          "org.mariadb.",
+          "com.mysql.",
+          "org.springframework.jdbc.datasource.AbstractDriverBasedDataSource");
+
+  private DataSources() {}
+
+  static boolean isLazy(DataSource source) {
+    return unwrap(source, LazyConnectionDataSourceProxy.class) != null;
+  }
+
+  /** Whether it might choose a database or a schema for each connection. */
+  static boolean mayRoute(DataSource source) {
+    if (source instanceof LazyConnectionDataSourceProxy lazy) {
+      DataSource target = lazy.getTargetDataSource();
+      return target == null || mayRoute(target);
+    }
+    Class<?> type = ClassUtils.getUserClass(source);
+    String owner =
+        ClassUtils.getMethod(type, "getConnection", new Class<?>[0]).getDeclaringClass().getName();
+    return PLAIN.stream().noneMatch(owner::startsWith);
+  }
+
+  /** Returns null if there is no such object, or the wrapper does not support the question. */
+  static <T> @Nullable T unwrap(Wrapper wrapper, Class<T> type) {
+    if (type.isInstance(wrapper)) {
+      return type.cast(wrapper);
+    }
+    try {
+      return wrapper.isWrapperFor(type) ? wrapper.unwrap(type) : null;
+    } catch (SQLException | RuntimeException e) {
+      return null;
+    }
+  }
+}

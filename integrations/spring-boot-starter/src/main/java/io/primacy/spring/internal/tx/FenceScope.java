@@ -1,0 +1,167 @@
+package io.primacy.spring.internal.tx;
+
+import static java.util.Objects.requireNonNull;
+
+import io.primacy.election.Leadership;
+import io.primacy.election.NotLeadingException;
+import io.primacy.fence.jdbc.FenceEntry;
+import io.primacy.fence.jdbc.FencedConnection;
+import io.primacy.fence.jdbc.FencedDataSource;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.dao.DataAccessException;
+import org.springframework.transaction.TransactionException;
+
+/** A call of a fenced method, which is bound to its thread while it runs. */
+public final class FenceScope implements FencedConnection.Caller {
+
+  /** The fence that a leadership has entered. */
+  record Fence(FenceEntry entry, FenceStop stop) {}
+
+  private static final ThreadLocal<@Nullable FenceScope> CURRENT = new ThreadLocal<>();
+
+  /* Stacked wrappers recognize each other by this instance. */
+  private static final Supplier<FencedConnection.@Nullable Caller> CALLER = FenceScope::caller;
+
+  private static final int MAX_CAUSES = 20;
+
+  private final Leadership leadership;
+  private final @Nullable Fence fence;
+  private final Consumer<String> warnings;
+  private final @Nullable FenceScope outer = CURRENT.get(); // May belong to another election.
+  private final List<FenceEntry> entries = new ArrayList<>();
+
+  private volatile boolean hasLostConnection;
+  private volatile boolean mayHaveCommitted;
+  private volatile @Nullable NotLeadingException lastRefusal;
+
+  /**
+   * @param fence null if development or a test uses a database such as H2
+   */
+  FenceScope(Leadership leadership, @Nullable Fence fence, Consumer<String> warnings) {
+    this.leadership = leadership;
+    this.fence = fence;
+    this.warnings = warnings;
+    if (outer != null) {
+      entries.addAll(outer.entries);
+    }
+    if (fence != null && !entries.contains(fence.entry)) {
+      entries.add(fence.entry);
+    }
+  }
+
+  static @Nullable FenceScope current() {
+    return CURRENT.get();
+  }
+
+  private static FencedConnection.@Nullable Caller caller() {
+    FenceScope scope = CURRENT.get();
+    return scope == null || scope.fence == null ? null : scope;
+  }
+
+  /** Fences a connection whenever a fenced method uses it. */
+  static FencedConnection wrap(Connection connection) {
+    return FencedDataSource.wrap(connection, CALLER);
+  }
+
+  /** Runs Primacy's own statements, which are not the work of this thread's fenced method. */
+  public static void outside(Runnable task) {
+    FenceScope scope = CURRENT.get();
+    CURRENT.set(null);
+    try {
+      task.run();
+    } finally {
+      CURRENT.set(scope);
+    }
+  }
+
+  @Nullable Object call(Callable<@Nullable Object> method) throws Exception {
+    CURRENT.set(this);
+    try {
+      return method.call();
+    } catch (Exception e) {
+      throw explained(e);
+    } finally {
+      CURRENT.set(outer);
+    }
+  }
+
+  private Exception explained(Exception failure) {
+    if (fence != null && hasLostConnection) {
+      return fence.stop.afterLostConnection(leadership, failure, mayHaveCommitted);
+    }
+    // JPA and MyBatis wrap whatever a connection throws. The application's own exceptions stay.
+    Throwable cause = failure;
+    for (int i = 0; i < MAX_CAUSES && cause != null && isOfDataAccess(failure); i++) {
+      if (cause instanceof NotLeadingException refusal && refusal.equals(lastRefusal)) {
+        return refusal;
+      }
+      cause = cause.getCause();
+    }
+    return failure;
+  }
+
+  private static boolean isOfDataAccess(Exception failure) {
+    return failure instanceof DataAccessException || failure instanceof TransactionException;
+  }
+
+  /** Checks the leases of this method and of those that called it. */
+  void requireLeases() {
+    for (FenceScope scope = this; scope != null; scope = scope.outer) {
+      if (!scope.isHeld()) {
+        throw NotLeadingException.during(scope.leadership.election(), scope.leadership.token());
+      }
+    }
+  }
+
+  boolean isHeld() {
+    return leadership.isHeld();
+  }
+
+  @Override
+  public List<FenceEntry> entries() {
+    return entries;
+  }
+
+  /* Only the transactions of the default transaction manager must be guarded. */
+  @Override
+  public boolean requiresGuard() {
+    return false;
+  }
+
+  /* Unchecked, so that code which retries or skips after an SQL error does not carry on. */
+  @Override
+  public SQLException refusal(FenceEntry entry, Exception reason) {
+    NotLeadingException refusal =
+        reason instanceof NotLeadingException ofLease ? ofLease : stopped(entry, reason);
+    lastRefusal = refusal;
+    throw refusal;
+  }
+
+  private NotLeadingException stopped(FenceEntry entry, Exception reason) {
+    return fence != null && fence.entry.equals(entry)
+        ? fence.stop.stopped(leadership, reason)
+        : requireNonNull(outer).stopped(entry, reason);
+  }
+
+  @Override
+  public void unfenced(String warning) {
+    warnings.accept(warning);
+  }
+
+  @Override
+  public void lostConnection(boolean duringCommit) {
+    for (FenceScope scope = this; scope != null; scope = scope.outer) {
+      scope.hasLostConnection = true;
+      if (duringCommit) {
+        scope.mayHaveCommitted = true;
+      }
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package io.primacy.spring.internal.tx;
+
+import io.primacy.election.FencingToken;
+import io.primacy.election.LeaderElection;
+import io.primacy.election.Leadership;
+import io.primacy.election.NotLeadingException;
+import io.primacy.fence.jdbc.JdbcFence;
+import io.primacy.spring.internal.StarterThreads;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.sql.SQLException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Reports that an election's fence has rejected this instance. The fence is working as intended, so
+ * this logs a single line, and stack traces only at debug level.
+ */
+final class FenceStop {
+
+  private static final Logger LOG = System.getLogger("io.primacy.spring.FenceStop");
+
+  private static final long LOOKUP_SECONDS = 5;
+
+  private final LeaderElection election;
+  private final JdbcFence fence;
+  private final AtomicLong reportedToken = new AtomicLong();
+
+  FenceStop(LeaderElection election, JdbcFence fence) {
+    this.election = election;
+    this.fence = fence;
+  }
+
+  /** Logs the rejection once per leadership, and returns the exception for the caller. */
+  NotLeadingException stopped(Leadership leadership, Exception cause) {
+    NotLeadingException stop = NotLeadingException.fenced(election.name(), leadership.token());
+    if (reportedToken.getAndSet(leadership.token().value()) != leadership.token().value()) {
+      LOG.log(
+          Level.WARNING, "{0} Whatever the method has already committed stays.", stop.getMessage());
+    }
+    LOG.log(Level.DEBUG, "The failure of the fenced transaction", cause);
+    stop.setStackTrace(new StackTraceElement[0]); // A scheduler would log the stack trace.
+    return stop;
+  }
+
+  /**
+   * Finds out why a transaction lost its connection. A new leader terminates the previous leader's
+   * connections, but a database outage looks the same.
+   *
+   * @param mayHaveCommitted whether the connection was lost during a commit
+   * @return the same failure if no later leader has entered
+   */
+  Exception afterLostConnection(
+      Leadership leadership, Exception failure, boolean mayHaveCommitted) {
+    if (highestToken().filter(token -> token.value() > leadership.token().value()).isEmpty()) {
+      return failure;
+    }
+    election.reportRefusedWrite();
+    return mayHaveCommitted ? inDoubt(leadership, failure) : stopped(leadership, failure);
+  }
+
+  /* The commit may have arrived before the next leader entered, with only its answer lost. */
+  private NotLeadingException inDoubt(Leadership leadership, Exception cause) {
+    LOG.log(
+        Level.WARNING,
+        "Another node has replaced this one as the leader of ''{0}'', and a connection was lost"
+            + " during a commit. That commit may have succeeded: check your data before you repeat"
+            + " the work.",
+        election.name());
+    NotLeadingException ended = NotLeadingException.during(election.name(), leadership.token());
+    ended.initCause(cause);
+    return ended;
+  }
+
+  /*
+   * Uses another thread, because this one has often been interrupted, and a connection pool can
+   * block for a long time.
+   */
+  private Optional<FencingToken> highestToken() {
+    CompletableFuture<Optional<FencingToken>> result = new CompletableFuture<>();
+    Thread lookup = StarterThreads.daemon("fence-lookup", () -> result.complete(floor()));
+    lookup.start();
+    try {
+      return result.completeOnTimeout(Optional.empty(), LOOKUP_SECONDS, TimeUnit.SECONDS).join();
+    } finally {
+      if (lookup.isAlive()) {
+        lookup.interrupt();
+      }
+    }
+  }
+
+  private Optional<FencingToken> floor() {
+    try {
+      return fence.floor();
+    } catch (SQLException | RuntimeException e) {
+      LOG.log(Level.DEBUG, "Cannot read the fence", e);
+      return Optional.empty();
+    }
+  }
+}

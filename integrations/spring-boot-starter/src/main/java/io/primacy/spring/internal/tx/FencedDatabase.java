@@ -1,0 +1,106 @@
+package io.primacy.spring.internal.tx;
+
+import io.primacy.election.Elections;
+import io.primacy.election.spi.ElectionProvider;
+import io.primacy.election.spi.jdbc.MysqlDurability;
+import io.primacy.fence.jdbc.JdbcFence;
+import io.primacy.spring.internal.StartupException;
+import io.primacy.spring.internal.config.DatabaseMigrations;
+import io.primacy.spring.internal.config.MemoryStore;
+import io.primacy.spring.internal.config.StoreChoice;
+import io.primacy.spring.internal.testing.SpringTest;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Optional;
+import javax.sql.DataSource;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/**
+ * The database of the application's default transaction manager, prepared for a fence.
+ *
+ * @param hasFence false if development or a test uses a database such as H2
+ */
+public record FencedDatabase(
+    PlatformTransactionManager manager,
+    DataSource source,
+    MysqlDurability durability,
+    boolean hasFence) {
+
+  /**
+   * What needs the fence, and what to remove from an application to do without it; for messages.
+   */
+  public record Feature(String name, String removable) {}
+
+  /**
+   * Creates the fence's table.
+   *
+   * @throws StartupException if the manager's transactions cannot be guarded
+   */
+  public static FencedDatabase prepare(
+      Feature feature, Elections elections, ListableBeanFactory beans) {
+    DatabaseMigrations.runIn(beans);
+    PlatformTransactionManager manager = beans.getBean(PlatformTransactionManager.class);
+    DataSource source = sourceOf(manager).orElseThrow(() -> unsuitable(feature, manager));
+    MysqlDurability durability = durability(elections, beans.getBean(Environment.class));
+    ElectionProvider store = elections.config().provider();
+    boolean isTestStore =
+        store instanceof MemoryStore
+            || (beans.containsBean(SpringTest.BEAN) && store.name().equals("simulated"));
+    boolean hasFence = !isTestStore || StoreChoice.DATABASES.contains(StoreChoice.product(source));
+    if (hasFence) {
+      try (Connection connection = source.getConnection()) {
+        JdbcFence.migrate(connection, durability);
+      } catch (SQLException e) {
+        throw new StartupException(
+            "Cannot prepare the database for " + feature.name() + ": " + e.getMessage(), e);
+      }
+    }
+    return new FencedDatabase(manager, source, durability, hasFence);
+  }
+
+  /*
+   * The durability setting also applies when only the fence is in MySQL, and the elections are in
+   * another store.
+   */
+  private static MysqlDurability durability(Elections elections, Environment environment) {
+    if (elections.config().provider().name().equals("mysql")) {
+      return elections.config().settings().get(MysqlDurability.SETTING);
+    }
+    String key = "primacy.election.mysql.durability";
+    String value = Binder.get(environment).bind(key, String.class).orElse("auto");
+    try {
+      return MysqlDurability.SETTING.parse(value);
+    } catch (IllegalArgumentException e) {
+      throw new StartupException(key + " = '" + value + "': " + e.getMessage() + ".", e);
+    }
+  }
+
+  /* The manager binds the connection to the thread, with the data source as the key. */
+  private static Optional<DataSource> sourceOf(PlatformTransactionManager manager) {
+    return Optional.ofNullable(
+        new TransactionTemplate(manager)
+            .execute(
+                status ->
+                    TransactionSynchronizationManager.getResourceMap().keySet().stream()
+                        .filter(DataSource.class::isInstance)
+                        .map(DataSource.class::cast)
+                        .findFirst()
+                        .orElse(null)));
+  }
+
+  static StartupException unsuitable(Feature feature, PlatformTransactionManager manager) {
+    return new StartupException(
+        feature.name()
+            + " cannot guard the transactions of "
+            + manager.getClass().getName()
+            + ". Use a JdbcTransactionManager or a JpaTransactionManager for one database with"
+            + " PostgreSQL, MySQL or MariaDB, or remove "
+            + feature.removable()
+            + ".");
+  }
+}

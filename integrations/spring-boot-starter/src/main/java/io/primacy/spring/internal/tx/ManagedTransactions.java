@@ -1,0 +1,240 @@
+package io.primacy.spring.internal.tx;
+
+import io.primacy.election.NotLeadingException;
+import io.primacy.fence.jdbc.FencedConnection;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.Map;
+import java.util.WeakHashMap;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/**
+ * Makes sure that no transaction of the default transaction manager commits without a guard once a
+ * fenced method has taken part in it, even if its data source could not be wrapped.
+ */
+final class ManagedTransactions implements TransactionExecutionListener {
+
+  private static final Logger LOG = System.getLogger("io.primacy.spring.ManagedTransactions");
+
+  private final PlatformTransactionManager manager;
+  private final DataSource source;
+  private final boolean hasFence;
+  private final boolean mayRoute;
+  private final boolean isLazy;
+
+  /* The open transactions that do not commit through a fenced connection. */
+  private final Map<ConnectionHolder, Detached> detached =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
+  /** A wrapper that only this class uses, so it must be told when the transaction ends. */
+  private static final class Detached {
+    private final FencedConnection connection;
+    private boolean isCommitting;
+
+    Detached(Connection connection) {
+      this.connection = FenceScope.wrap(connection);
+    }
+  }
+
+  ManagedTransactions(FencedDatabase database) {
+    this.manager = database.manager();
+    this.source = database.source();
+    this.hasFence = database.hasFence();
+    this.mayRoute = DataSources.mayRoute(source);
+    this.isLazy = DataSources.isLazy(source);
+  }
+
+  /** Whether the manager's connections come from a wrapped data source. */
+  boolean hasFencedConnections() {
+    return new TransactionTemplate(manager)
+            .execute(status -> DataSources.unwrap(holder().getConnection(), FencedConnection.class))
+        != null;
+  }
+
+  /** Guards the transaction in which a fenced method is called, if there is one. */
+  void guardEnclosing(FenceScope scope) throws SQLException {
+    if (!hasFence || !TransactionSynchronizationManager.isActualTransactionActive()) {
+      return;
+    }
+    boolean readOnly = TransactionSynchronizationManager.isCurrentTransactionReadOnly();
+    // It may be reading a second database, or be over and calling its listeners.
+    boolean mayBeAbsent = readOnly || !TransactionSynchronizationManager.isSynchronizationActive();
+    if (!mayBeAbsent || isOpen(readOnly)) {
+      guard(scope, readOnly);
+    }
+  }
+
+  private boolean isOpen(boolean readOnly) throws SQLException {
+    if (readOnly && !TransactionSynchronizationManager.hasResource(source)) {
+      return false;
+    }
+    return !holder().getConnection().getAutoCommit();
+  }
+
+  /*
+   * Guarding at once keeps a former leader from even starting its work. But it would also make a
+   * lazy router connect before the application has chosen the database.
+   */
+  private void guard(FenceScope scope, boolean readOnly) throws SQLException {
+    ConnectionHolder holder = holder();
+    Connection connection = holder.getConnection();
+    boolean mustWait = mayRoute && (isLazy || connection instanceof FencedConnection);
+    FencedConnection fenced =
+        mustWait && !(connection instanceof FencedConnection)
+            ? null
+            : DataSources.unwrap(connection, FencedConnection.class);
+    if (fenced == null) {
+      fenced = detached.computeIfAbsent(holder, same -> new Detached(connection)).connection;
+    }
+    if (connection.getAutoCommit()) {
+      throw notInDatabase();
+    }
+    fenced.enlist(scope, readOnly);
+    if (!mustWait) {
+      fenced.guard();
+    }
+  }
+
+  private ConnectionHolder holder() {
+    if (TransactionSynchronizationManager.getResource(source) instanceof ConnectionHolder found) {
+      return found;
+    }
+    throw notInDatabase();
+  }
+
+  private static IllegalStateException notInDatabase() {
+    return new IllegalStateException("The transaction does not use the database of the fence.");
+  }
+
+  /* Throwing here prevents the transaction from beginning. */
+  @Override
+  public void beforeBegin(TransactionExecution transaction) {
+    FenceScope scope = FenceScope.current();
+    if (scope != null) {
+      scope.requireLeases();
+    }
+  }
+
+  /*
+   * Just throwing would leave the transaction open, and the next one on this thread would join it.
+   * So roll back first, or close the connection so that it cannot commit.
+   */
+  @Override
+  public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+    FenceScope scope = FenceScope.current();
+    if (scope == null || !hasFence || failure != null || !transaction.isNewTransaction()) {
+      return;
+    }
+    try {
+      guard(scope, transaction.isReadOnly());
+    } catch (NotLeadingException stopped) {
+      // Both the exception and the rollback would resume a suspended transaction, so do this only
+      // if there is none.
+      if (transaction instanceof DefaultTransactionStatus status
+          && status.getSuspendedResources() == null) {
+        manager.rollback(status);
+        throw stopped;
+      }
+      abort(transaction);
+    } catch (SQLException | RuntimeException e) {
+      LOG.log(Level.WARNING, "Cannot guard a transaction, so its connection is closed", e);
+      abort(transaction);
+    }
+  }
+
+  /*
+   * Throwing here causes a rollback, except for a TransactionException: after that, the next use of
+   * the connection would commit the transaction.
+   */
+  @Override
+  public void beforeCommit(TransactionExecution transaction) {
+    // Check the connection only after the lease has expired, because it costs a round trip.
+    FenceScope scope = FenceScope.current();
+    if (scope != null && !scope.isHeld() && endIfLost(transaction)) {
+      throw new IllegalStateException("The connection was closed before the commit.");
+    }
+    Detached open = detached.get(TransactionSynchronizationManager.getResource(source));
+    if (open == null || !transaction.isNewTransaction()) {
+      return;
+    }
+    try {
+      open.connection.guard();
+      open.isCommitting = true;
+    } catch (SQLException e) {
+      endIfLost(transaction);
+      throw new IllegalStateException("Cannot check the fence before the commit", e);
+    }
+  }
+
+  @Override
+  public void beforeRollback(TransactionExecution transaction) {
+    endIfLost(transaction);
+  }
+
+  /**
+   * Returns whether a fenced method has lost its connection, and if so, makes Spring skip the
+   * rollback.
+   */
+  private boolean endIfLost(TransactionExecution transaction) {
+    FenceScope scope = FenceScope.current();
+    if (!hasFence || scope == null || !transaction.isNewTransaction()) {
+      return false;
+    }
+    Connection connection;
+    try {
+      connection = holder().getConnection();
+    } catch (RuntimeException e) {
+      return false; // Throwing from this listener would prevent the rollback.
+    }
+    if (!LostConnection.isLost(connection)) {
+      return false;
+    }
+    Detached open = detached.get(holder());
+    scope.lostConnection(open != null && open.isCommitting);
+    LostConnection.skipRollback(manager, transaction, connection);
+    return true;
+  }
+
+  @Override
+  public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
+    afterEnd(transaction, failure);
+  }
+
+  @Override
+  public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
+    afterEnd(transaction, failure);
+  }
+
+  /* Spring calls this before it returns the connection to the pool, and for savepoints, too. */
+  private void afterEnd(TransactionExecution transaction, @Nullable Throwable failure) {
+    if (failure != null) {
+      endIfLost(transaction);
+    }
+    if (transaction.isNewTransaction()) {
+      Detached ended = detached.remove(TransactionSynchronizationManager.getResource(source));
+      if (ended != null) {
+        ended.connection.release();
+      }
+    }
+  }
+
+  private void abort(TransactionExecution transaction) {
+    transaction.setRollbackOnly();
+    try {
+      holder().getConnection().abort(Runnable::run);
+    } catch (SQLException | RuntimeException e) {
+      LOG.log(Level.WARNING, "Cannot close the connection; the transaction is rolled back", e);
+    }
+  }
+}

@@ -1,0 +1,269 @@
+package io.primacy.spring.internal.locks;
+
+import static java.time.Duration.ZERO;
+import static java.time.Duration.ofMinutes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.primacy.election.Elections;
+import io.primacy.election.HeldLock;
+import io.primacy.election.Locks;
+import io.primacy.election.spi.Environment;
+import io.primacy.election.tck.sim.SimulatedStore;
+import io.primacy.mysql.MysqlServer;
+import io.primacy.postgres.PostgresServer;
+import io.primacy.spring.Instance;
+import io.primacy.spring.LockGuard;
+import io.primacy.spring.PrimacyAutoConfiguration;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.Lock;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.dao.CannotAcquireLockException;
+import org.springframework.dao.PessimisticLockingFailureException;
+import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.IllegalTransactionStateException;
+import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.ClassUtils;
+
+// LockRegistry is generic only from Spring Integration 7, and each unlock is a step of a test.
+@SuppressWarnings({"rawtypes", "LockNotBeforeTry"})
+final class LocksTest {
+
+  private static final String LONG_LEASE = "primacy.election.timing.lease=2m";
+
+  @AutoClose private final SimulatedStore store = SimulatedStore.in(Environment.system());
+
+  private final TransactionTemplate inMemory =
+      new TransactionTemplate(
+          new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
+
+  @Configuration
+  @ImportAutoConfiguration(PrimacyAutoConfiguration.class)
+  static class Plain {}
+
+  /** With the transaction manager of JPA. */
+  @Configuration
+  @EnableAutoConfiguration
+  static class WithDatabase {}
+
+  private static Locks coins(Instance instance) {
+    return instance.bean(Elections.class).locks("coins");
+  }
+
+  private static Optional<HeldLock> tryLock(Locks locks, Duration wait) {
+    return locks.tryLockAsync(Set.of("a"), "flow", wait).toCompletableFuture().join();
+  }
+
+  private static HeldLock lock(Locks locks) {
+    return tryLock(locks, ofMinutes(1)).orElseThrow();
+  }
+
+  @Test
+  void aLockIsReleasedAfterItsTransactionAndWorksAfterARestart() {
+    try (Instance instance = Instance.start(store, "n1", Plain.class, LONG_LEASE)) {
+      Locks coins = coins(instance);
+      inMemory.executeWithoutResult(
+          status -> {
+            lock(coins).release().toCompletableFuture().join();
+            assertThat(tryLock(coins, ZERO)).isEmpty();
+          });
+      lock(coins).close();
+
+      instance.context().stop();
+      instance.context().start();
+      lock(coins).close();
+      assertThat(instance.context().getBeanNamesForType(LockRegistry.class)).isEmpty();
+    }
+  }
+
+  @Test
+  void theRegistryUnlocksAfterTheTransactionAndKeepsALostLockFromCommitting() {
+    try (Instance instance =
+        Instance.start(store, "n1", Plain.class, LONG_LEASE, "primacy.lock-registry=true")) {
+      LockRegistry registry = instance.bean(LockRegistry.class);
+      Lock lock = registry.obtain("any length ".repeat(100));
+      inMemory.executeWithoutResult(
+          status -> {
+            for (int i = 0; i < 2; i++) {
+              lock.lock();
+              lock.unlock();
+            }
+            assertThatThrownBy(lock::unlock).isInstanceOf(IllegalMonitorStateException.class);
+            assertThat(isFreeForAnotherThread(lock)).isFalse();
+            assertThat(isFreeForAnotherThread(registry.obtain("any length ".repeat(101)))).isTrue();
+          });
+      assertThat(isFreeForAnotherThread(lock)).isTrue();
+
+      assertThatThrownBy(
+              () ->
+                  inMemory.executeWithoutResult(
+                      status -> {
+                        lock.lock();
+                        lock.unlock();
+                        store.loseLeadershipNow("n1");
+                      }))
+          .hasMessageContaining("was lost");
+      assertThatIllegalArgumentException().isThrownBy(() -> registry.obtain(17));
+    }
+  }
+
+  @Test
+  void theRegistryHasTheDistributedLocksOfSpringIntegration7() throws Exception {
+    String name = "org.springframework.integration.support.locks.DistributedLock";
+    assumeTrue(ClassUtils.isPresent(name, null), "needs Spring Boot 4");
+    try (Instance instance =
+        Instance.start(store, "n1", Plain.class, LONG_LEASE, "primacy.lock-registry=true")) {
+      Lock lock = instance.bean(LockRegistry.class).obtain("a");
+      Class<?> type = Class.forName(name);
+      type.getMethod("lock", Duration.class).invoke(lock, ZERO);
+      assertThat(type.getMethod("tryLock", Duration.class, Duration.class).invoke(lock, ZERO, ZERO))
+          .isEqualTo(true);
+      lock.unlock();
+      assertThat(isFreeForAnotherThread(lock)).isFalse();
+      lock.unlock();
+      assertThat(isFreeForAnotherThread(lock)).isTrue();
+    }
+  }
+
+  @Test
+  void aCancelledRequestLeavesNoLock() {
+    try (Instance instance = Instance.start(store, "n1", Plain.class, LONG_LEASE)) {
+      Locks coins = coins(instance);
+      HeldLock first = lock(coins);
+      coins.tryLockAsync(Set.of("a"), "flow", ofMinutes(1)).toCompletableFuture().cancel(true);
+      first.close();
+
+      lock(coins).close();
+    }
+  }
+
+  @Test
+  void aTransactionThatStillHoldsAnUnlockedKeyDoesNotWaitForever() {
+    try (Elections elections = store.elections("n1");
+        HeldLock other = lock(elections.locks("coins"))) {
+      TransactionalKeys keys =
+          new TransactionalKeys(elections.locks("coins"), Duration.ofMillis(1));
+      Lock busy = keys.of(other.keys().iterator().next());
+      Lock unlocked = keys.of("b");
+      inMemory.executeWithoutResult(
+          status -> {
+            unlocked.lock();
+            unlocked.unlock();
+
+            assertThatThrownBy(busy::lockInterruptibly)
+                .isInstanceOf(CannotAcquireLockException.class);
+            Thread.currentThread().interrupt();
+            assertThatThrownBy(busy::lock).hasMessageContaining("may be a deadlock");
+            assertThat(Thread.interrupted()).isTrue();
+          });
+      assertThat(isFreeForAnotherThread(unlocked)).isTrue();
+    }
+  }
+
+  private static boolean isFreeForAnotherThread(Lock lock) {
+    return CompletableFuture.supplyAsync(
+            () -> {
+              boolean isFree = lock.tryLock();
+              if (isFree) {
+                lock.unlock();
+              }
+              return isFree;
+            },
+            task -> new Thread(task).start())
+        .join();
+  }
+
+  @Test
+  void aMisspelledWishForTheRegistryIsRefused() {
+    assertThat(
+            Instance.refusal(
+                () -> Instance.start(store, "n1", Plain.class, "primacy.lock-registry=sure")))
+        .isEqualTo("primacy.lock-registry = 'sure': write true or false.");
+  }
+
+  @Test
+  @Tag("service")
+  void theGuardFencesTransactionsInPostgres() {
+    try (PostgresServer server = PostgresServer.start()) {
+      requireFenced(server.url());
+    }
+  }
+
+  @Test
+  @Tag("service")
+  void theGuardFencesTransactionsInMariaDb() {
+    try (MysqlServer server = MysqlServer.start()) {
+      requireFenced(server.url());
+    }
+  }
+
+  private void requireFenced(String url) {
+    try (Instance instance =
+        Instance.start(
+            store, "n1", WithDatabase.class, LONG_LEASE, "spring.datasource.url=" + url)) {
+      LockGuard guard = instance.bean(LockGuard.class);
+      TransactionTemplate transactions = instance.bean(TransactionTemplate.class);
+      JdbcTemplate sql = instance.bean(JdbcTemplate.class);
+      sql.execute("create table spent (word varchar(20))");
+      Locks coins = coins(instance);
+      Runnable nextHolder =
+          () ->
+              transactions.executeWithoutResult(
+                  status -> {
+                    try (HeldLock lock = lock(coins)) {
+                      guard.guard(lock);
+                      sql.update("insert into spent values ('next')");
+                    }
+                  });
+
+      HeldLock frozen = lock(coins);
+      assertThatThrownBy(() -> guard.guard(frozen))
+          .isInstanceOf(IllegalTransactionStateException.class);
+      assertThatThrownBy(
+              () ->
+                  transactions.executeWithoutResult(
+                      status -> {
+                        guard.guard(frozen);
+                        sql.update("insert into spent values ('late')");
+                        store.loseLeadershipNow("n1");
+                        CompletableFuture.runAsync(nextHolder, task -> new Thread(task).start())
+                            .join();
+                      }))
+          .isNotInstanceOf(CompletionException.class);
+
+      assertThatThrownBy(
+              () ->
+                  transactions.executeWithoutResult(
+                      status -> {
+                        assertThatThrownBy(() -> guard.guard(frozen))
+                            .hasMessageContaining("released or lost");
+                        sql.update("insert into spent values ('ignores the failure')");
+                      }))
+          .isInstanceOf(PessimisticLockingFailureException.class);
+
+      try (HeldLock lock = lock(coins)) {
+        transactions.executeWithoutResult(
+            status -> {
+              guard.guard(lock);
+              status.setRollbackOnly();
+            });
+        assertThat(lock.isHeld()).isTrue();
+      }
+      assertThat(sql.queryForList("select word from spent", String.class)).containsExactly("next");
+    }
+  }
+}

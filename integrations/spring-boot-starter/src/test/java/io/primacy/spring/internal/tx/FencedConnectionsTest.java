@@ -1,0 +1,410 @@
+package io.primacy.spring.internal.tx;
+
+import static io.primacy.testing.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.primacy.election.FencingToken;
+import io.primacy.election.NotLeadingException;
+import io.primacy.election.spi.Environment;
+import io.primacy.election.tck.sim.SimulatedStore;
+import io.primacy.fence.jdbc.JdbcFence;
+import io.primacy.postgres.PostgresServer;
+import io.primacy.spring.Instance;
+import io.primacy.spring.LeaderOnly;
+import io.primacy.spring.PrimacyAutoConfiguration;
+import jakarta.persistence.EntityManagerFactory;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import javax.sql.DataSource;
+import org.hibernate.SessionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Primary;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** The ways in which a fenced method can reach a database. */
+@Tag("service")
+@ExtendWith(OutputCaptureExtension.class)
+final class FencedConnectionsTest {
+
+  private static final String INSERT = "insert into entry values (1)";
+
+  @AutoClose private static final PostgresServer server = PostgresServer.start();
+
+  private static final JdbcTemplate database = new JdbcTemplate(server.dataSource());
+  private static final DataSource south =
+      new DriverManagerDataSource(server.url().replaceFirst("/[^/?]*[?]", "/south?"));
+  private static final AtomicReference<DataSource> chosen = new AtomicReference<>();
+
+  @AutoClose private final SimulatedStore store = SimulatedStore.in(Environment.system());
+  private Instance instance;
+  private Leader leader;
+  private TransactionTemplate transactions;
+  private JdbcTemplate jdbc;
+
+  interface Work {
+    void run() throws Exception;
+  }
+
+  static class Leader {
+    @LeaderOnly(fenced = true)
+    public boolean work(Work work) throws Exception {
+      work.run();
+      return true;
+    }
+  }
+
+  @Configuration
+  @EnableAutoConfiguration
+  @Import(Leader.class)
+  static class WithJpa {}
+
+  @Configuration
+  @ImportAutoConfiguration(PrimacyAutoConfiguration.class)
+  static class WithoutFencedMethods {
+    @Bean
+    @Primary
+    DataSource source() {
+      return chosen.get();
+    }
+
+    @Bean
+    @Primary
+    JdbcTransactionManager manager(DataSource source) {
+      return new JdbcTransactionManager(source);
+    }
+
+    @Bean
+    DataSource south() {
+      return south;
+    }
+
+    @Bean
+    JdbcTransactionManager catalogue() {
+      return new JdbcTransactionManager(south());
+    }
+  }
+
+  @Configuration
+  @Import({WithoutFencedMethods.class, Leader.class})
+  static class WithJdbc {}
+
+  static final class Unwrappable extends DelegatingDataSource {
+    Unwrappable(DataSource target) {
+      super(target);
+    }
+  }
+
+  @BeforeAll
+  static void createTables() {
+    database.execute("create database south");
+    database.execute(
+        "create table entry (id int); create schema north; create table north.entry (id int)");
+    new JdbcTemplate(south).execute("create table entry (id int)");
+  }
+
+  @AfterEach
+  void stop() {
+    if (instance != null) {
+      instance.close();
+      database.execute("delete from entry; delete from north.entry; delete from primacy_fence");
+    }
+  }
+
+  private void start(DataSource source, boolean canBeWrapped) {
+    chosen.set(canBeWrapped ? source : new Unwrappable(source));
+    start(WithJdbc.class);
+  }
+
+  private void start(Class<?> application) {
+    instance =
+        Instance.start(
+            store,
+            "n1",
+            application,
+            "spring.datasource.url=" + server.url(),
+            "primacy.election.timing.lease=2m");
+    leader = instance.bean(Leader.class);
+    transactions = new TransactionTemplate(instance.bean(PlatformTransactionManager.class));
+    jdbc = new JdbcTemplate(instance.bean(DataSource.class));
+    await("methods run")
+        .ignoreException(NotLeadingException.class)
+        .until(() -> leader.work(() -> {}));
+  }
+
+  /** As if this process were frozen: it still believes that it leads. */
+  private static void replaceLeader() throws Exception {
+    JdbcFence.of(server.dataSource(), "payments/payments")
+        .withPatience(Duration.ofMillis(1))
+        .enter(new FencingToken(1000), "n2");
+  }
+
+  private static int rows(String table) {
+    return database.queryForList("table " + table).size();
+  }
+
+  private void inTransaction(Work work) {
+    transactions.executeWithoutResult(status -> unchecked(work));
+  }
+
+  private static void unchecked(Work work) {
+    try {
+      work.run();
+    } catch (Exception e) {
+      throw e instanceof RuntimeException same ? same : new IllegalStateException(e);
+    }
+  }
+
+  private void insert() {
+    jdbc.update(INSERT);
+  }
+
+  private static void commitInsert(Connection connection) throws SQLException {
+    connection.setAutoCommit(false);
+    connection.createStatement().execute(INSERT);
+    connection.commit();
+  }
+
+  private void assertStopped(Work work) {
+    assertThatThrownBy(() -> leader.work(work)).isInstanceOf(NotLeadingException.class);
+  }
+
+  @Test
+  void everyTransactionIsFencedAndThePoolStillWorks(CapturedOutput output) throws Exception {
+    start(WithJpa.class);
+    HikariDataSource pool = instance.bean(HikariDataSource.class);
+    SessionFactory hibernate =
+        instance.bean(EntityManagerFactory.class).unwrap(SessionFactory.class);
+    Connection earlier = pool.getConnection();
+    Map<String, Work> ways = new LinkedHashMap<>();
+    ways.put("JPA", () -> inTransaction(this::insert));
+    ways.put("an earlier connection", () -> commitInsert(earlier));
+    ways.put(
+        "a stateless session",
+        () ->
+            hibernate.inStatelessTransaction(
+                own -> own.createNativeMutationQuery(INSERT).executeUpdate()));
+    ways.put(
+        "a manager that is no bean",
+        () ->
+            new TransactionTemplate(new JdbcTransactionManager(pool))
+                .executeWithoutResult(status -> insert()));
+    for (Work way : ways.values()) {
+      leader.work(way);
+    }
+    assertThat(output).doesNotContain("fenced = true");
+
+    replaceLeader();
+    ways.forEach(
+        (name, way) ->
+            assertThatThrownBy(() -> leader.work(way), name)
+                .as(name)
+                .isInstanceOf(NotLeadingException.class));
+    assertThat(rows("entry")).isEqualTo(ways.size());
+
+    var active = instance.bean(MeterRegistry.class).get("jdbc.connections.active").gauge();
+    assertThat(active.value()).isEqualTo(1);
+    pool.evictConnection(earlier);
+    assertThat(active.value()).isZero();
+  }
+
+  @Test
+  void autocommitIsWarnedAboutOnceAndEndsWithTheLease(CapturedOutput output) throws Exception {
+    start(server.dataSource(), true);
+    insert();
+    leader.work(() -> jdbc.execute("vacuum entry"));
+    assertThat(output).doesNotContain("fenced = true");
+    leader.work(this::insert);
+    leader.work(this::insert);
+    assertThat(output)
+        .containsOnlyOnce("Leader.work has @LeaderOnly(fenced = true), but changed rows");
+
+    assertStopped(
+        () -> {
+          store.loseLeadershipNow("n1");
+          insert();
+        });
+    assertThat(rows("entry")).isEqualTo(3);
+  }
+
+  @Test
+  void aWriteAfterTheCommitIsFenced() {
+    start(server.dataSource(), true);
+    TransactionSynchronization late =
+        new TransactionSynchronization() {
+          @Override
+          public void afterCommit() {
+            unchecked(FencedConnectionsTest::replaceLeader);
+            insert();
+          }
+        };
+    assertStopped(
+        () -> inTransaction(() -> TransactionSynchronizationManager.registerSynchronization(late)));
+    assertThat(rows("entry")).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anEnclosingTransactionIsGuarded(boolean canBeWrapped, CapturedOutput output) {
+    start(server.dataSource(), canBeWrapped);
+    assertThat(output.toString().contains("cannot wrap the data source 'source'"))
+        .isEqualTo(!canBeWrapped);
+    assertThatThrownBy(
+            () ->
+                inTransaction(
+                    () -> {
+                      // Code that holds the data source itself takes part in the same transaction.
+                      new JdbcTemplate(chosen.get()).update(INSERT);
+                      leader.work(() -> {});
+                      replaceLeader();
+                    }))
+        .hasCauseInstanceOf(SQLException.class);
+    assertStopped(() -> inTransaction(this::insert));
+    assertThat(rows("entry")).isZero();
+  }
+
+  @Test
+  void aSecondDatabaseCanBeRead(CapturedOutput output) throws Exception {
+    start(server.dataSource(), true);
+    var manager = instance.context().getBean("catalogue", JdbcTransactionManager.class);
+    JdbcTemplate second = new JdbcTemplate(manager.getDataSource());
+    TransactionTemplate catalogue = new TransactionTemplate(manager);
+    Work read = () -> catalogue.execute(status -> second.queryForList("table entry"));
+    assertThatThrownBy(() -> leader.work(read))
+        .hasMessageContaining("Make the transaction read-only");
+
+    catalogue.setReadOnly(true);
+    leader.work(read);
+    leader.work(() -> inTransaction(read));
+    catalogue.executeWithoutResult(
+        status -> unchecked(() -> leader.work(() -> inTransaction(this::insert))));
+    assertThat(output).doesNotContain("fenced = true");
+
+    try (Connection own = manager.getDataSource().getConnection()) {
+      leader.work(() -> commitInsert(own));
+    }
+    assertThat(second.update("delete from entry")).isEqualTo(1);
+    assertThat(output).contains("ran a transaction that is not fenced");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLazyRouteIsFollowed(boolean canBeWrapped) throws Exception {
+    AtomicReference<String> tenant = new AtomicReference<>();
+    var routes =
+        new AbstractRoutingDataSource() {
+          @Override
+          protected Object determineCurrentLookupKey() {
+            return tenant.getAndSet(null);
+          }
+        };
+    routes.setDefaultTargetDataSource(server.dataSource());
+    routes.setTargetDataSources(
+        Map.of(
+            "south",
+            south,
+            "north",
+            new DriverManagerDataSource(server.url() + "&currentSchema=north")));
+    routes.afterPropertiesSet();
+    start(new LazyConnectionDataSourceProxy(routes), canBeWrapped);
+
+    leader.work(insertFor(tenant, "north"));
+    assertThatThrownBy(() -> leader.work(insertFor(tenant, "south")))
+        .hasStackTraceContaining("A fence protects one database");
+    replaceLeader();
+    assertStopped(insertFor(tenant, "north"));
+
+    assertThat(rows("north.entry")).isEqualTo(1);
+    assertThat(rows("entry")).isZero();
+    assertThat(new JdbcTemplate(south).queryForList("table entry")).isEmpty();
+  }
+
+  private Work insertFor(AtomicReference<String> tenant, String name) {
+    return () ->
+        inTransaction(
+            () -> {
+              tenant.set(name);
+              insert();
+            });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aCommitWhoseAnswerWasLostIsNotReportedAsStopped(
+      boolean canBeWrapped, CapturedOutput output) {
+    AtomicBoolean losesAnswer = new AtomicBoolean();
+    start(
+        new DelegatingDataSource(server.dataSource()) {
+          @Override
+          public Connection getConnection() throws SQLException {
+            Connection real = super.getConnection();
+            return losesAnswer.getAndSet(false) ? losingAnswer(real) : real;
+          }
+        },
+        canBeWrapped);
+    losesAnswer.set(true);
+
+    assertThatThrownBy(() -> leader.work(() -> inTransaction(this::insert)))
+        .isInstanceOf(NotLeadingException.class)
+        .hasMessageNotContaining("stopped");
+    assertThat(rows("entry")).isEqualTo(1);
+    assertThat(output).contains("may have succeeded").doesNotContain("The fence stopped");
+  }
+
+  private static Connection losingAnswer(Connection real) {
+    return (Connection)
+        Proxy.newProxyInstance(
+            Leader.class.getClassLoader(),
+            new Class<?>[] {Connection.class},
+            (proxy, method, arguments) -> {
+              Object result = AopUtils.invokeJoinpointUsingReflection(real, method, arguments);
+              if (method.getName().equals("commit")) {
+                real.close();
+                replaceLeader();
+                throw new SQLException("The connection was reset.", "08006");
+              }
+              return result;
+            });
+  }
+
+  @Test
+  void anApplicationWithoutFencedMethodsKeepsItsDataSource(CapturedOutput output) {
+    chosen.set(server.dataSource());
+    try (Instance plain = Instance.start(store, "n1", WithoutFencedMethods.class)) {
+      assertThat(plain.bean(DataSource.class)).isSameAs(chosen.get());
+    }
+    assertThat(output).doesNotContain("fenced = true");
+  }
+}
