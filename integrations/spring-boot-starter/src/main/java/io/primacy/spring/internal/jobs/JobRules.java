@@ -3,6 +3,7 @@ package io.primacy.spring.internal.jobs;
 import io.primacy.election.JobRun;
 import io.primacy.election.JobRun.Result;
 import io.primacy.spring.internal.jobs.JobSchedule.Every;
+import io.primacy.spring.internal.methods.JobCall.Outcome;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ import java.util.Optional;
  * @param makesUpMissed whether one catch-up run replaces the missed runs of a cron job
  * @param repeatsUnfinished whether an unfinished run is repeated, once
  */
-public record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfinished) {
+record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfinished) {
 
   /** Clock skew between two instances that is tolerated without a warning. */
   static final long CLOCK_TOLERANCE = Duration.ofMinutes(1).toMillis();
@@ -82,14 +83,6 @@ public record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repe
 
   /** A log message. */
   record Notice(boolean warning, String text) {}
-
-  /** How a run ended. */
-  public enum Outcome {
-    SUCCEEDED,
-    FAILED,
-    /** Primacy stopped it, because the leadership ended. */
-    INTERRUPTED
-  }
 
   Decision decide(Moment moment, Optional<JobRun> stored, Optional<Memory> memory) {
     Optional<JobRun> remembered =

@@ -1,7 +1,6 @@
 package io.primacy.spring.internal.methods;
 
 import io.primacy.election.Leadership;
-import io.primacy.spring.internal.jobs.JobRules.Outcome;
 import java.util.Queue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +19,14 @@ import org.jspecify.annotations.Nullable;
  * normally, because many methods respond to an interrupt that way.
  */
 public final class JobCall {
+
+  /** How a run ended. */
+  public enum Outcome {
+    SUCCEEDED,
+    FAILED,
+    /** Primacy stopped it, because the leadership ended. */
+    INTERRUPTED
+  }
 
   /* Carries the run from the scheduler's call of the task to the proxy, on the same thread. */
   private static final ThreadLocal<@Nullable JobCall> CALLING = new ThreadLocal<>();
