@@ -31,6 +31,7 @@ class JavadocTest {
           "Locks",
           "Operations",
           "Shards");
+  private static final List<String> INTERNAL_HELPERS = List.of("Excerpt", "Nearest", "ShortFile");
 
   /* What the examples assume that the application has. */
   private static final String APPLICATION =
@@ -78,12 +79,15 @@ class JavadocTest {
   }
 
   @Test
-  void theOverviewOfTheSpiPlacesEveryPublicType() throws IOException {
+  void theOverviewOfTheSpiPlacesEveryPublicTypeThatIsNotHidden() throws IOException {
     String overview = Files.readString(SOURCES.resolve("spi/package-info.java"));
     try (Stream<Path> files = Files.list(SOURCES.resolve("spi"))) {
       for (Path file : files.toList()) {
-        if (Files.isDirectory(file) || Files.readString(file).contains("\npublic ")) {
-          String name = file.getFileName().toString().replace(".java", "");
+        String name = file.getFileName().toString().replace(".java", "");
+        if (INTERNAL_HELPERS.contains(name)) {
+          assertThat(file).content().contains("\n * @hidden Internal");
+          assertThat(overview).as("a link to a hidden type is dead").doesNotContain(name + "}");
+        } else if (Files.isDirectory(file) || Files.readString(file).contains("\npublic ")) {
           assertThat(overview).containsPattern("\\b" + name + "}");
         }
       }

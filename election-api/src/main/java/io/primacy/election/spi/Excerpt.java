@@ -1,6 +1,11 @@
 package io.primacy.election.spi;
 
-/** Shortens long text, to keep messages readable. */
+/**
+ * Shortens long text, to keep messages readable.
+ *
+ * @hidden Internal: public only because other Primacy packages use it.
+ */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that types can be hidden.
 public final class Excerpt {
 
   private static final int LONGEST = 200;

@@ -5,7 +5,12 @@ import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Finds the name somebody probably meant. */
+/**
+ * Finds the name somebody probably meant.
+ *
+ * @hidden Internal: public only because other Primacy packages use it.
+ */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that types can be hidden.
 public final class Nearest {
 
   private Nearest() {}

@@ -8,7 +8,10 @@ import java.nio.file.Path;
 /**
  * Reads files that are expected to be small. A setting can name a disk image or a log by mistake,
  * which might not fit into memory.
+ *
+ * @hidden Internal: public only because other Primacy packages use it.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that types can be hidden.
 public final class ShortFile {
 
   private ShortFile() {}

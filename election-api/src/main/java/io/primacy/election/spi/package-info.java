@@ -49,9 +49,6 @@
  *   <li>{@link io.primacy.election.spi.StoreRecovery}, unless the store can lose confirmed writes.
  *   <li>The package {@link io.primacy.election.spi.jdbc}, unless the store is the application's
  *       database.
- *   <li>{@link io.primacy.election.spi.Excerpt}, {@link io.primacy.election.spi.Nearest} and {@link
- *       io.primacy.election.spi.ShortFile}, which Primacy's own modules use to read settings and
- *       report mistakes in them.
  * </ul>
  *
  * <h2>How to start</h2>

@@ -44,7 +44,10 @@ import org.jspecify.annotations.Nullable;
  * thread for each destination solves only the first problem.
  *
  * <p>Public because the library instantiates it for a stack file that names TCP.
+ *
+ * @hidden Internal: not for applications.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that types can be hidden.
 public final class ParallelTcp extends TCP {
 
   private static final int MAX_BYTES_WAITING = 4 * 1024 * 1024; // For each voter.

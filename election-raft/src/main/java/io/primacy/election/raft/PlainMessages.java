@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
  * allocate as much memory as a message claims to need.
  *
  * <p>Public because the library instantiates it for a stack file that names FRAG2.
+ *
+ * @hidden Internal: not for applications.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that types can be hidden.
 public final class PlainMessages extends FRAG2 {
 
   private static final int SMALLEST_FRAGMENT = 128; // The memory that an empty fragment takes.

@@ -12,7 +12,10 @@ import java.util.stream.Collectors;
 /**
  * Asks each server of a database for its role, and decides whether this node may lead and whether
  * the writable server is near. Each server has its own thread; one event loop owns all state.
+ *
+ * @hidden Internal: public only because other Primacy packages use it.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that types can be hidden.
 public final class DatabaseAffinity implements AutoCloseable {
 
   /** The name among the health checks. */

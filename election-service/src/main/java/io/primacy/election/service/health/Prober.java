@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A call that exceeds the timeout counts as failed at that moment and is interrupted; a later
  * result is ignored. While it hangs, each interval counts as one more failure, and no further call
  * starts. Everything except the call itself runs on the event loop.
+ *
+ * @hidden Internal: public only because other Primacy packages use it.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that types can be hidden.
 public final class Prober<T> {
 
   /** The repeated call. It may wait, and is interrupted after the timeout. */

@@ -7,7 +7,10 @@ import java.util.List;
  * Kills a process with all its descendants. A handle identifies a process by its id and its start
  * time, so a process that reuses the id is not affected. Descendants whose parent has ended are not
  * found.
+ *
+ * @hidden Internal: public only because other Primacy packages use it.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that types can be hidden.
 public final class ProcessTree {
 
   private ProcessTree() {}

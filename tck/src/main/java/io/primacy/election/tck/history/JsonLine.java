@@ -5,7 +5,12 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A JSON object on one line that contains only strings and integers. */
+/**
+ * A JSON object on one line that contains only strings and integers.
+ *
+ * @hidden Internal: public only because other Primacy packages use it.
+ */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that types can be hidden.
 public final class JsonLine {
 
   private static final Pattern TEXT = Pattern.compile("\"((?:[^\"\\\\]|\\\\.)*+)\"");
