@@ -31,7 +31,8 @@ class JavadocTest {
           "Locks",
           "Operations",
           "Shards");
-  private static final List<String> INTERNAL_HELPERS = List.of("Excerpt", "Nearest", "ShortFile");
+  private static final List<String> INTERNAL_HELPERS =
+      List.of("DaemonThreads", "Excerpt", "Nearest", "ShortFile");
 
   /* What the examples assume that the application has. */
   private static final String APPLICATION =

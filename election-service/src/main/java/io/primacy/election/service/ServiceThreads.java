@@ -1,6 +1,6 @@
 package io.primacy.election.service;
 
-import java.lang.System.Logger.Level;
+import io.primacy.election.spi.DaemonThreads;
 import java.util.concurrent.ThreadFactory;
 
 /**
@@ -23,23 +23,6 @@ final class ServiceThreads {
 
   /** Creates a daemon thread with the given factory, without starting it. */
   static Thread daemon(ThreadFactory factory, String name, Runnable task) {
-    Thread thread = factory.newThread(task);
-    thread.setName(PREFIX + name);
-    thread.setDaemon(true);
-    thread.setUncaughtExceptionHandler(ServiceThreads::report);
-    return thread;
-  }
-
-  /* The application's own handler still gets the failure, because it may want to exit. */
-  private static void report(Thread thread, Throwable failure) {
-    try {
-      System.getLogger(ServiceThreads.class.getName())
-          .log(Level.ERROR, "Thread " + thread.getName() + " failed", failure);
-    } finally {
-      Thread.UncaughtExceptionHandler ofApplication = Thread.getDefaultUncaughtExceptionHandler();
-      if (ofApplication != null) {
-        ofApplication.uncaughtException(thread, failure);
-      }
-    }
+    return DaemonThreads.create(ServiceThreads.class.getName(), factory, PREFIX + name, task);
   }
 }

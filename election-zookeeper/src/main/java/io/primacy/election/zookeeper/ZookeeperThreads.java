@@ -1,6 +1,6 @@
 package io.primacy.election.zookeeper;
 
-import java.lang.System.Logger.Level;
+import io.primacy.election.spi.DaemonThreads;
 import java.util.concurrent.CountDownLatch;
 
 /** Creates the threads of this store, except those of ZooKeeper's client and Curator. */
@@ -10,10 +10,7 @@ final class ZookeeperThreads {
 
   /** Creates a daemon thread without starting it. */
   static Thread daemon(String name, Runnable task) {
-    Thread thread = new Thread(task, name);
-    thread.setDaemon(true);
-    thread.setUncaughtExceptionHandler(ZookeeperThreads::report);
-    return thread;
+    return DaemonThreads.create(ZookeeperThreads.class.getName(), name, task);
   }
 
   /**
@@ -36,19 +33,6 @@ final class ZookeeperThreads {
       latch.await();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    }
-  }
-
-  /* The application's own handler still gets the failure, because it may want to exit. */
-  private static void report(Thread thread, Throwable failure) {
-    try {
-      System.getLogger(ZookeeperThreads.class.getName())
-          .log(Level.ERROR, "Thread " + thread.getName() + " failed", failure);
-    } finally {
-      Thread.UncaughtExceptionHandler ofApplication = Thread.getDefaultUncaughtExceptionHandler();
-      if (ofApplication != null) {
-        ofApplication.uncaughtException(thread, failure);
-      }
     }
   }
 }

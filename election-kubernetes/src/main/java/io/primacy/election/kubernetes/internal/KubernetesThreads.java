@@ -1,6 +1,6 @@
 package io.primacy.election.kubernetes.internal;
 
-import java.lang.System.Logger.Level;
+import io.primacy.election.spi.DaemonThreads;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -51,23 +51,7 @@ public final class KubernetesThreads implements Executor {
     }
   }
 
-  static Thread daemon(String name, Runnable task) {
-    Thread thread = new Thread(task, name);
-    thread.setDaemon(true);
-    thread.setUncaughtExceptionHandler(KubernetesThreads::report);
-    return thread;
-  }
-
-  /* The application's own handler still gets the failure, because it may want to exit. */
-  private static void report(Thread thread, Throwable failure) {
-    try {
-      System.getLogger("io.primacy.election.kubernetes.KubernetesThreads")
-          .log(Level.ERROR, "Thread " + thread.getName() + " failed", failure);
-    } finally {
-      Thread.UncaughtExceptionHandler ofApplication = Thread.getDefaultUncaughtExceptionHandler();
-      if (ofApplication != null) {
-        ofApplication.uncaughtException(thread, failure);
-      }
-    }
+  private static Thread daemon(String name, Runnable task) {
+    return DaemonThreads.create("io.primacy.election.kubernetes.KubernetesThreads", name, task);
   }
 }

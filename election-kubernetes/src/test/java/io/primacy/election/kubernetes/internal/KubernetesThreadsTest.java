@@ -3,13 +3,11 @@ package io.primacy.election.kubernetes.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.primacy.testing.LogCapture;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
 
 final class KubernetesThreadsTest {
@@ -41,22 +39,5 @@ final class KubernetesThreadsTest {
         List.of(
             String.valueOf(done.poll(1, TimeUnit.MINUTES)),
             String.valueOf(done.poll(1, TimeUnit.MINUTES))));
-  }
-
-  @Test
-  void anUncaughtExceptionIsLogged() throws InterruptedException {
-    try (LogCapture log =
-        LogCapture.of(Level.SEVERE, "io.primacy.election.kubernetes.KubernetesThreads")) {
-      Thread thread =
-          KubernetesThreads.daemon(
-              "broken",
-              () -> {
-                throw new IllegalStateException("a bug");
-              });
-      thread.start();
-      thread.join();
-
-      assertThat(log.messages()).containsExactly("Thread broken failed");
-    }
   }
 }

@@ -1,6 +1,6 @@
 package io.primacy.spring.internal;
 
-import java.lang.System.Logger.Level;
+import io.primacy.election.spi.DaemonThreads;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -16,10 +16,7 @@ public final class StarterThreads {
 
   /** Creates a daemon thread without starting it. */
   public static Thread daemon(String name, Runnable task) {
-    Thread thread = new Thread(task, PREFIX + name);
-    thread.setDaemon(true);
-    thread.setUncaughtExceptionHandler(StarterThreads::report);
-    return thread;
+    return DaemonThreads.create("io.primacy.spring.StarterThreads", PREFIX + name, task);
   }
 
   /** Creates a scheduler with one daemon thread. */
@@ -43,18 +40,5 @@ public final class StarterThreads {
     ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
     scheduler.initialize();
     return scheduler;
-  }
-
-  /* The application's own handler still gets the failure, because it may want to exit. */
-  private static void report(Thread thread, Throwable failure) {
-    try {
-      System.getLogger("io.primacy.spring.StarterThreads")
-          .log(Level.ERROR, "Thread " + thread.getName() + " failed", failure);
-    } finally {
-      Thread.UncaughtExceptionHandler ofApplication = Thread.getDefaultUncaughtExceptionHandler();
-      if (ofApplication != null) {
-        ofApplication.uncaughtException(thread, failure);
-      }
-    }
   }
 }
