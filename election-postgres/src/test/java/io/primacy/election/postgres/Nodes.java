@@ -14,8 +14,7 @@ import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.Settings;
 import io.primacy.election.spi.jdbc.JdbcLogin;
 import io.primacy.postgres.PostgresServer;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.primacy.testing.Processes;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Opens backends as a node does, and makes their calls. */
 final class Nodes {
@@ -204,22 +204,12 @@ final class Nodes {
   static Runnable freeze(PostgresServer server) throws Exception {
     Path data = Path.of(sql(server, "SHOW data_directory"));
     long main = Long.parseLong(Files.readAllLines(data.resolve("postmaster.pid")).get(0));
-    List<String> processes = new ArrayList<>(List.of(Long.toString(main)));
-    ProcessHandle.of(main)
-        .orElseThrow()
-        .descendants()
-        .forEach(process -> processes.add(Long.toString(process.pid())));
-    signal("-STOP", processes);
-    return () -> signal("-CONT", processes);
-  }
-
-  private static void signal(String signal, List<String> processes) {
-    List<String> command = new ArrayList<>(List.of("kill", signal));
-    command.addAll(processes);
-    try {
-      new ProcessBuilder(command).start().onExit().join();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    ProcessHandle postmaster = ProcessHandle.of(main).orElseThrow();
+    long[] pids =
+        Stream.concat(Stream.of(postmaster), postmaster.descendants())
+            .mapToLong(ProcessHandle::pid)
+            .toArray();
+    Processes.trySignal("STOP", pids);
+    return () -> Processes.trySignal("CONT", pids);
   }
 }

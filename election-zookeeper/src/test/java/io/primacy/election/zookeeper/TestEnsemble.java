@@ -5,6 +5,7 @@ import static io.primacy.testing.Await.await;
 import io.primacy.election.tck.wire.FreePorts;
 import io.primacy.election.tck.wire.PowerLoss;
 import io.primacy.testing.JavaCommand;
+import io.primacy.testing.Processes;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -71,8 +72,7 @@ final class TestEnsemble implements AutoCloseable {
 
   /** Kills a server, as a loss of power would. */
   void kill(int server) {
-    Process process = running.remove(server);
-    process.destroyForcibly().onExit().join();
+    Processes.kill(running.remove(server));
   }
 
   /** Makes a server as silent as one whose machine lost power; it can still be killed. */
@@ -85,20 +85,12 @@ final class TestEnsemble implements AutoCloseable {
 
   /** Sends a server a signal: STOP or CONT, for example. */
   void signal(int server, String signal) throws Exception {
-    long pid = running.get(server).pid();
-    Process kill = new ProcessBuilder("kill", "-" + signal, Long.toString(pid)).start();
-    if (kill.waitFor() != 0) {
-      throw new IllegalStateException("kill -" + signal + " " + pid + " failed");
-    }
+    Processes.signal(signal, running.get(server).pid());
   }
 
   void start(int server) throws IOException {
     Path own = home.resolve("server" + server);
-    Process process =
-        new ProcessBuilder(command(own.resolve("zoo.cfg")))
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(own.resolve("log").toFile()))
-            .start();
+    Process process = Processes.start(command(own.resolve("zoo.cfg")), own.resolve("log"));
     running.put(server, process);
   }
 

@@ -1,9 +1,8 @@
 package io.primacy.ledger;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.primacy.testing.JavaCommand;
+import io.primacy.testing.Processes;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -91,13 +90,12 @@ final class Instance implements AutoCloseable {
 
   void signal(String signal) throws IOException, InterruptedException {
     Timeline.note("SIG" + signal + " to " + name);
-    Process kill = new ProcessBuilder("sh", "-c", "kill -" + signal + " " + process.pid()).start();
-    assertThat(kill.waitFor()).as("exit code of kill").isZero();
+    Processes.signal(signal, process.pid());
   }
 
   @Override
   public void close() {
-    process.destroyForcibly().onExit().join();
+    Processes.kill(process);
   }
 
   @Override

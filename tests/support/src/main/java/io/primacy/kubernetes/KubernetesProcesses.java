@@ -2,8 +2,8 @@ package io.primacy.kubernetes;
 
 import static io.primacy.testing.Await.await;
 
+import io.primacy.testing.Processes;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -67,11 +67,7 @@ public final class KubernetesProcesses implements AutoCloseable {
    */
   public void start(String... options) throws IOException, InterruptedException {
     Path log = server.directory().resolve("log");
-    Process process =
-        new ProcessBuilder(server.command(options))
-            .redirectErrorStream(true)
-            .redirectOutput(Redirect.appendTo(log.toFile()))
-            .start();
+    Process process = Processes.start(server.command(options), log);
     all = List.of(process.toHandle());
     try {
       await()
@@ -88,11 +84,7 @@ public final class KubernetesProcesses implements AutoCloseable {
 
   /** Sends a signal to etcd only. */
   public void signalEtcd(String signal) throws IOException, InterruptedException {
-    String etcd = Long.toString(all.get(0).pid());
-    int code = new ProcessBuilder("kill", "-" + signal, etcd).start().waitFor();
-    if (code != 0) {
-      throw new IOException("kill -" + signal + " " + etcd + " ended with code " + code);
-    }
+    Processes.signal(signal, all.get(0).pid());
   }
 
   /** Kills all processes. The data remains. */

@@ -1,58 +1,33 @@
 package io.primacy.mysql;
 
+import static io.primacy.testing.SupervisedServer.freePort;
+
 import com.mysql.cj.jdbc.MysqlDataSource;
-import io.primacy.testing.Await;
+import io.primacy.testing.SupervisedServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
-import org.awaitility.core.ConditionTimeoutException;
-import org.awaitility.core.TerminalFailureException;
-import org.jspecify.annotations.Nullable;
 import org.mariadb.jdbc.MariaDbDataSource;
 
 /**
  * A real server for tests: MariaDB, or what {@code -Dmysql.server} names. It listens on a free port
  * of 127.0.0.1 and has its data in a temporary directory. {@link #close} stops the server and
- * deletes the data. If this process is killed, a shell does the same: it reads commands from a
- * pipe, which the operating system closes then.
+ * deletes the data. If this process is killed, {@link SupervisedServer} does the same.
  *
  * <p>Commits are synced to the disk, with a binary log, as in production. The database {@code app}
  * belongs to the user {@code primacy}, who has no other rights. Not thread-safe.
  */
 public final class MysqlServer implements AutoCloseable {
-
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
-
-  /* The server must not inherit the pipe as its standard input, because it would keep it open. */
-  private static final String SUPERVISOR =
-      """
-      trap '' HUP INT TERM
-      data=$1; shift
-      while read -r command; do
-        case $command in
-          start) "$@" </dev/null & server=$! ;;
-          crash) kill -KILL $server; wait $server; rm -f "$data/pid" ;;
-        esac
-      done
-      kill -KILL $server 2>/dev/null; wait
-      rm -rf "$data"
-      """;
 
   private static final String TABLES =
       """
@@ -61,17 +36,12 @@ public final class MysqlServer implements AutoCloseable {
       grant all on app.* to primacy;
       """;
 
-  private final Path data;
-  private final Path log;
   private final int port;
-  private final Process supervisor;
-  private @Nullable SQLException refusal;
+  private final SupervisedServer process;
 
-  private MysqlServer(Path data, Path log, int port, Process supervisor) {
-    this.data = data;
-    this.log = log;
+  private MysqlServer(int port, SupervisedServer process) {
     this.port = port;
-    this.supervisor = supervisor;
+    this.process = process;
   }
 
   /**
@@ -116,16 +86,10 @@ public final class MysqlServer implements AutoCloseable {
       Path log = target.resolve(data.getFileName() + ".log");
       int port = freePort();
       programs.createDatabase(data, log, TABLES);
-      List<String> command =
-          new ArrayList<>(List.of("sh", "-c", SUPERVISOR, "supervisor", data.toString()));
-      command.addAll(command(programs, data, port));
+      List<String> command = command(programs, data, port);
       command.addAll(options);
-      Process supervisor =
-          new ProcessBuilder(command)
-              .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-              .start();
-      MysqlServer server = new MysqlServer(data, log, port, supervisor);
+      MysqlServer server =
+          new MysqlServer(port, new SupervisedServer(command, "KILL", data, "pid", log));
       server.restart(); // The first start.
       return server;
     } catch (IOException e) {
@@ -263,68 +227,19 @@ public final class MysqlServer implements AutoCloseable {
 
   /** Stops the server like a crash. Keeps its data. */
   public void crash() {
-    send("crash");
-    await(() -> !Files.exists(data.resolve("pid")));
+    process.crash();
   }
 
   /**
    * Starts the server with the same port and data after {@link #crash}, and waits until it answers.
    */
   public void restart() {
-    send("start");
-    await(this::answers);
+    process.start(url() + "&connectTimeout=5000");
   }
 
   @Override
   public void close() {
-    try {
-      supervisor.getOutputStream().close();
-      if (!supervisor.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-        throw new IllegalStateException("The database server does not stop; see " + log);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private void send(String command) {
-    try {
-      supervisor.getOutputStream().write((command + "\n").getBytes(StandardCharsets.US_ASCII));
-      supervisor.getOutputStream().flush();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private void await(BooleanSupplier done) {
-    try {
-      Await.await()
-          .atMost(TIMEOUT)
-          .pollInterval(Duration.ofMillis(20))
-          .failFast(() -> !supervisor.isAlive())
-          .until(done::getAsBoolean);
-    } catch (ConditionTimeoutException | TerminalFailureException e) {
-      close();
-      throw new IllegalStateException(
-          "The database server does not start or stop; see " + log, refusal);
-    }
-  }
-
-  private boolean answers() {
-    try (Connection connection = DriverManager.getConnection(url() + "&connectTimeout=5000")) {
-      return connection.isValid(5);
-    } catch (SQLException notYet) {
-      refusal = notYet;
-      return false;
-    }
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
+    process.close();
   }
 
   /*

@@ -1,5 +1,6 @@
 package io.primacy.mysql;
 
+import io.primacy.testing.Processes;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
@@ -55,11 +56,7 @@ interface Programs {
       throws IOException {
     List<String> command = new ArrayList<>(program);
     command.addAll(List.of(options));
-    Process process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-            .start();
+    Process process = Processes.start(command, log);
     try (Writer statements = process.outputWriter(StandardCharsets.UTF_8)) {
       statements.append(input);
     }

@@ -1,14 +1,14 @@
 package io.primacy.postgres;
 
-import io.primacy.testing.Await;
+import static io.primacy.testing.SupervisedServer.freePort;
+
 import io.primacy.testing.Platform;
+import io.primacy.testing.Processes;
+import io.primacy.testing.SupervisedServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,22 +19,17 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
-import org.awaitility.core.ConditionTimeoutException;
-import org.awaitility.core.TerminalFailureException;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.tukaani.xz.XZInputStream;
 
 /**
  * A real PostgreSQL server for tests. It listens on a free port of 127.0.0.1 and has its data below
  * {@code target}. {@link #close} stops the server and deletes the data. If this process is killed,
- * a shell does the same: it reads commands from a pipe, which the operating system closes then.
+ * {@link SupervisedServer} does the same.
  *
  * <p>The programs come from the class path. With {@code -Dpostgres.server=15}, they come from the
  * Debian package of that major version instead.
@@ -50,33 +45,13 @@ public final class PostgresServer implements AutoCloseable {
 
   private static final String USER = "primacy";
   private static final String NOBODY = "65534";
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  /* The server must not inherit the pipe as its standard input, because it would keep it open. */
-  private static final String SUPERVISOR =
-      """
-      trap '' HUP INT TERM
-      data=$1; shift
-      while read -r command; do
-        case $command in
-          start) "$@" </dev/null & server=$! ;;
-          crash) kill -QUIT $server; wait $server ;;
-        esac
-      done
-      kill -QUIT $server 2>/dev/null; wait
-      rm -rf "$data"
-      """;
-
-  private final Path data;
-  private final Path log;
   private final int port;
-  private final Process supervisor;
+  private final SupervisedServer process;
 
-  private PostgresServer(Path data, Path log, int port, Process supervisor) {
-    this.data = data;
-    this.log = log;
+  private PostgresServer(int port, SupervisedServer process) {
     this.port = port;
-    this.supervisor = supervisor;
+    this.process = process;
   }
 
   /** Starts a server with an empty database, and waits until it answers. */
@@ -174,15 +149,10 @@ public final class PostgresServer implements AutoCloseable {
   private static PostgresServer launch(Path programs, Path data, List<String> asOwner, Path log)
       throws IOException {
     int port = freePort();
-    List<String> command =
-        new ArrayList<>(List.of("sh", "-c", SUPERVISOR, "supervisor", data.toString()));
-    command.addAll(command(programs, data, asOwner, port));
-    Process supervisor =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-            .start();
-    PostgresServer server = new PostgresServer(data, log, port, supervisor);
+    List<String> command = command(programs, data, asOwner, port);
+    PostgresServer server =
+        new PostgresServer(
+            port, new SupervisedServer(command, "QUIT", data, "postmaster.pid", log));
     server.restart(); // The first start.
     return server;
   }
@@ -212,80 +182,28 @@ public final class PostgresServer implements AutoCloseable {
 
   /** Stops the server like a crash. Keeps its data. */
   public void crash() {
-    send("crash");
-    // The server removes this file when all its processes have ended.
-    await(() -> !Files.exists(data.resolve("postmaster.pid")));
+    process.crash();
   }
 
   /**
    * Starts the server with the same port and data after {@link #crash}, and waits until it answers.
    */
   public void restart() {
-    send("start");
-    await(this::answers);
+    process.start(url() + "&connectTimeout=5");
   }
 
   @Override
   public void close() {
-    try {
-      supervisor.getOutputStream().close();
-      if (!supervisor.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-        throw new IllegalStateException("PostgreSQL does not stop; see " + log);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private void send(String command) {
-    try {
-      supervisor.getOutputStream().write((command + "\n").getBytes(StandardCharsets.US_ASCII));
-      supervisor.getOutputStream().flush();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private void await(BooleanSupplier done) {
-    try {
-      Await.await()
-          .atMost(TIMEOUT)
-          .pollInterval(Duration.ofMillis(20))
-          .failFast(() -> !supervisor.isAlive())
-          .until(done::getAsBoolean);
-    } catch (ConditionTimeoutException | TerminalFailureException e) {
-      close();
-      throw new IllegalStateException("PostgreSQL does not start or stop; see " + log, e);
-    }
-  }
-
-  private boolean answers() {
-    try (Connection connection = DriverManager.getConnection(url() + "&connectTimeout=5")) {
-      return connection.isValid(5);
-    } catch (SQLException notYet) {
-      return false;
-    }
+    process.close();
   }
 
   private static void run(Path log, List<String> asOwner, String... arguments) throws IOException {
     List<String> command = new ArrayList<>(asOwner);
     command.addAll(List.of(arguments));
-    Process process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-            .start();
+    Process process = Processes.start(command, log);
     if (process.onExit().join().exitValue() != 0) {
       throw new IOException(
           String.join(" ", command) + " failed:\n" + Files.readString(log).strip());
-    }
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
     }
   }
 

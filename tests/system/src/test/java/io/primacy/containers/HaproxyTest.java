@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.testing.Processes;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -97,7 +98,7 @@ class HaproxyTest {
         Nodes.await("traffic to n1 only").until(() -> isOnlyService("n1"));
         try (Socket session = connect()) {
           assertEquals("n1", reader(session).readLine());
-          new ProcessBuilder("kill", "-USR1", Long.toString(haproxy.pid())).start().waitFor();
+          Processes.signal("USR1", haproxy.pid());
           session.setSoTimeout(30_000); // Half of its own timeout for silent clients.
           assertEquals(-1, session.getInputStream().read());
         }

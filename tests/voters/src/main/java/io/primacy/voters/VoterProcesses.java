@@ -6,6 +6,7 @@ import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.tck.wire.FreePorts;
 import io.primacy.election.tck.wire.PowerLoss;
 import io.primacy.testing.JavaCommand;
+import io.primacy.testing.Processes;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -23,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -159,21 +159,13 @@ public abstract class VoterProcesses implements AutoCloseable {
   public final void kill(String id) {
     Process process = process(id);
     processes.remove(id);
-    process.destroyForcibly();
-    try {
-      process.waitFor();
-    } catch (InterruptedException e) {
-      throw new AssertionError(e);
-    }
+    Processes.kill(process);
     states.put(id, "killed");
   }
 
   /** SIGSTOP or SIGCONT. */
   public final void signal(String id, String signal) throws Exception {
-    Process kill = new ProcessBuilder("kill", "-" + signal, Long.toString(pid(id))).start();
-    if (!kill.waitFor(120, TimeUnit.SECONDS) || kill.exitValue() != 0) {
-      throw new AssertionError("kill -" + signal + " of " + id + " failed");
-    }
+    Processes.signal(signal, pid(id));
   }
 
   /** Makes a voter as silent as one whose machine lost power; it can still be killed. */
@@ -207,7 +199,7 @@ public abstract class VoterProcesses implements AutoCloseable {
         () ->
             "one leads and the others follow; found: "
                 + states
-                + ids().stream().map(id -> "\n" + id + said(id)).collect(Collectors.joining()),
+                + ids().stream().map(id -> "\n" + id + logTail(id)).collect(Collectors.joining()),
         () -> {
           List<String> running = new ArrayList<>(processes.keySet());
           running.removeAll(List.of(but));
@@ -230,7 +222,7 @@ public abstract class VoterProcesses implements AutoCloseable {
 
   public final void awaitServing(String id) {
     awaitStates(
-        () -> id + " serves; found: " + states + said(id),
+        () -> id + " serves; found: " + states + logTail(id),
         () -> state(id).equals("leads") || state(id).equals("follows"));
   }
 
@@ -247,7 +239,7 @@ public abstract class VoterProcesses implements AutoCloseable {
     return directory.resolve(id + ".log");
   }
 
-  private String said(String id) {
+  private String logTail(String id) {
     try {
       List<String> lines = Files.readAllLines(log(id));
       return lines.subList(Math.max(0, lines.size() - LINES), lines.size()).stream()

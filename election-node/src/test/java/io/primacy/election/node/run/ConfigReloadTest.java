@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.primacy.election.node.console.Json;
 import io.primacy.testing.JavaCommand;
 import io.primacy.testing.NeedsLinux;
+import io.primacy.testing.Processes;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,17 +55,17 @@ class ConfigReloadTest {
       awaitEvent(said, "started");
 
       Files.writeString(file, FILE.replace("priority = 10", "priority = 20"));
-      signal(node, "HUP");
+      Processes.signal("HUP", node.pid());
       assertEquals(
           "[\"ledger.priority was 10 and is 20\"]",
           awaitEvent(said, "reloaded").path("changes").toString());
 
       Files.writeString(file, FILE.replace("node = n1", "node = n2"));
-      signal(node, "HUP");
+      Processes.signal("HUP", node.pid());
       assertThat(awaitEvent(said, "not-reloaded").path("problems").toString())
           .contains("election.node was n1");
 
-      signal(node, "TERM");
+      Processes.signal("TERM", node.pid());
       awaitEvent(said, "closed");
       assertTrue(node.waitFor(120, TimeUnit.SECONDS));
       assertEquals(0, node.exitValue());
@@ -83,10 +84,5 @@ class ConfigReloadTest {
       }
     }
     throw new AssertionError("never " + event + " in\n" + all);
-  }
-
-  private static void signal(Process node, String signal) throws Exception {
-    Process kill = new ProcessBuilder("kill", "-" + signal, Long.toString(node.pid())).start();
-    assertEquals(0, kill.waitFor());
   }
 }

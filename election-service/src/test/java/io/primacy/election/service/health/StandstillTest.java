@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.primacy.election.spi.Environment;
 import io.primacy.testing.JavaCommand;
+import io.primacy.testing.Processes;
 import java.io.BufferedReader;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -29,9 +29,9 @@ class StandstillTest {
             .start();
     try (BufferedReader output = process.inputReader()) {
       assertEquals(READY, output.readLine());
-      signal("STOP", process);
+      Processes.signal("STOP", process.pid());
       TimeUnit.SECONDS.sleep(3);
-      signal("CONT", process);
+      Processes.signal("CONT", process.pid());
 
       String verdict = output.readLine();
 
@@ -39,12 +39,6 @@ class StandstillTest {
     } finally {
       process.destroyForcibly();
     }
-  }
-
-  private static void signal(String name, Process process)
-      throws IOException, InterruptedException {
-    Process kill = new ProcessBuilder("kill", "-" + name, "" + process.pid()).start();
-    assertEquals(0, kill.waitFor());
   }
 
   /** Prints the first verdict that is ill. */

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.primacy.mysql.MysqlServer;
 import io.primacy.postgres.PostgresServer;
 import io.primacy.testing.JavaCommand;
+import io.primacy.testing.Processes;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.sql.Connection;
@@ -55,7 +56,7 @@ class FrozenLeaderTest {
     try (BufferedReader says = master.inputReader();
         BufferedWriter tell = master.outputWriter()) {
       assertEquals("inside", says.readLine());
-      signal(master, "STOP");
+      Processes.signal("STOP", master.pid());
       awaitStopped(master);
       tell.write("commit\n"); // It finds this when it goes on.
       tell.flush();
@@ -71,7 +72,7 @@ class FrozenLeaderTest {
       System.out.printf(
           "fence: the new master wrote %.0f ms after it was elected (%s)%n", took / 1e6, way);
 
-      signal(master, "CONT");
+      Processes.signal("CONT", master.pid());
       assertEquals(
           "Token 41 of election ledger is stale: node n2 has entered with token 42. End this"
               + " leadership and do not write under it.",
@@ -140,11 +141,6 @@ class FrozenLeaderTest {
         .toProcessBuilder()
         .redirectError(ProcessBuilder.Redirect.INHERIT)
         .start();
-  }
-
-  private static void signal(Process process, String name) throws Exception {
-    Process kill = new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start();
-    assertEquals(0, kill.waitFor());
   }
 
   private static void awaitStopped(Process process) throws Exception {

@@ -2,6 +2,7 @@ package io.primacy.lab.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.primacy.election.node.console.Json;
+import io.primacy.testing.Processes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -113,7 +114,7 @@ final class SupervisedNode implements AutoCloseable {
   }
 
   static void send(String signal, long pid) throws IOException, InterruptedException {
-    new ProcessBuilder("kill", "-" + signal, Long.toString(pid)).start().waitFor();
+    Processes.trySignal(signal, pid);
   }
 
   int awaitExit() throws InterruptedException {

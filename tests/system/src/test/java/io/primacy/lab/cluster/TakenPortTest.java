@@ -9,6 +9,7 @@ import io.primacy.election.node.Commands;
 import io.primacy.election.node.Commands.Answer;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.testing.Processes;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -123,7 +124,7 @@ class TakenPortTest {
           .contains("its port " + own + " is taken")
           .contains("Stop what uses it, or correct election.raft.members");
 
-      new ProcessBuilder("kill", "-HUP", Long.toString(witness.pid())).start().waitFor();
+      Processes.signal("HUP", witness.pid());
       assertFalse(witness.waitFor(2, TimeUnit.SECONDS), "a witness continues after SIGHUP");
     } finally {
       witness.destroyForcibly();
