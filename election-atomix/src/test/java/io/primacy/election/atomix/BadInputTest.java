@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 final class BadInputTest extends RefusedVoters<TestVoters> {
 
   BadInputTest() {
-    super("data-dir", List.of("identity", "arrival", "log/election-1.log"));
+    super("atomix", "data-dir", List.of("identity", "arrival", "log/election-1.log"));
   }
 
   @Override
@@ -36,14 +36,6 @@ final class BadInputTest extends RefusedVoters<TestVoters> {
   @Override
   protected ElectionBackend open(String node, Map<String, String> settings) {
     return TestVoters.open(node, settings);
-  }
-
-  @Test
-  void anIdThatIsNoMember() throws IOException {
-    requireRefusal(
-        "n1", settings("id", "n9"), "n9 is not in election.atomix.members", "n1=127.0.0.1");
-    requireRefusal(
-        "n9", settings("role", "voter"), "n9 is not in election.atomix.members", "role = client");
   }
 
   @Test
@@ -70,13 +62,6 @@ final class BadInputTest extends RefusedVoters<TestVoters> {
         "must not listen at 192.0.2.1:",
         "without TLS",
         "election.atomix.insecure = true");
-  }
-
-  @Test
-  void aVoterWithoutADirectory() throws IOException {
-    Map<String, String> settings = settings("segment-size", "131072");
-    settings.remove("data-dir");
-    requireRefusal("n1", settings, "needs a directory", "election.atomix.data-dir");
   }
 
   @Test

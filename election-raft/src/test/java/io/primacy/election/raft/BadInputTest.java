@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Test;
 final class BadInputTest extends RefusedVoters<TestVoters> {
 
   BadInputTest() {
-    super("log-dir", List.of("identity", "log/entries.raft", "log/snapshot", "log/metadata.raft"));
+    super(
+        "raft",
+        "log-dir",
+        List.of("identity", "log/entries.raft", "log/snapshot", "log/metadata.raft"));
   }
 
   @Override
@@ -42,14 +45,6 @@ final class BadInputTest extends RefusedVoters<TestVoters> {
   }
 
   @Test
-  void anIdThatIsNoMember() throws IOException {
-    requireRefusal(
-        "n1", settings("id", "n9"), "n9 is not in election.raft.members", "n1=127.0.0.1");
-    requireRefusal(
-        "n9", settings("role", "voter"), "n9 is not in election.raft.members", "role = client");
-  }
-
-  @Test
   void twoVotersThatAreWanted() throws Exception {
     try (TestVoters voters = TestVoters.of("n1", "n2").with("allow-two-voters", "true")) {
       voters.startAll();
@@ -58,13 +53,6 @@ final class BadInputTest extends RefusedVoters<TestVoters> {
       assertEquals(
           TestVoters.FIRST_VERSION, TestVoters.commit(voters.voter("n1"), "x", 0, "first"));
     }
-  }
-
-  @Test
-  void aVoterWithoutADirectory() throws IOException {
-    Map<String, String> settings = settings("snapshot-after", "4096");
-    settings.remove("log-dir");
-    requireRefusal("n1", settings, "needs a directory", "election.raft.log-dir");
   }
 
   @Test

@@ -27,16 +27,19 @@ public abstract class RefusedVoters<V extends LocalVoters<?>> {
   @SuppressWarnings("NullAway.Init") // JUnit sets it before each test.
   protected Path directory;
 
+  private final String prefix;
   private final String directorySetting;
   private final List<String> files;
 
   /**
    * Creates the tests.
    *
+   * @param provider the name of the store
    * @param directorySetting the name of the setting for the directory of a voter
    * @param files that a voter reads when it starts, below its directory
    */
-  protected RefusedVoters(String directorySetting, List<String> files) {
+  protected RefusedVoters(String provider, String directorySetting, List<String> files) {
+    this.prefix = "election." + provider + ".";
     this.directorySetting = directorySetting;
     this.files = files;
   }
@@ -45,6 +48,21 @@ public abstract class RefusedVoters<V extends LocalVoters<?>> {
   protected abstract V voters(String... ids) throws IOException;
 
   protected abstract ElectionBackend open(String node, Map<String, String> settings);
+
+  @Test
+  public void anIdThatIsNoMember() throws IOException {
+    String problem = "n9 is not in " + prefix + "members";
+    requireRefusal("n1", settings("id", "n9"), problem, "n1=127.0.0.1");
+    requireRefusal("n9", settings("role", "voter"), problem, "role = client");
+  }
+
+  @Test
+  public void aVoterWithoutADirectory() throws IOException {
+    Map<String, String> settings = settings("cluster", "primacy");
+    settings.remove(directorySetting);
+
+    requireRefusal("n1", settings, "needs a directory", prefix + directorySetting);
+  }
 
   @Test
   public void twoVotersWithoutAWitness() throws IOException {
