@@ -2,6 +2,7 @@ package io.primacy.election;
 
 import static java.util.Objects.requireNonNull;
 
+import io.primacy.election.internal.RecoveryTexts;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -62,6 +63,11 @@ public record SessionView(
   public SessionView(
       State state, long incarnation, Duration remaining, Renewals renewals, String detail) {
     this(state, incarnation, remaining, renewals, detail, Optional.empty());
+  }
+
+  /** Whether the {@link #refusal} is only that the store must be recovered first. */
+  public boolean awaitsRecovery() {
+    return refusal.filter(RecoveryTexts::isRecovery).isPresent();
   }
 
   /** The states of a session. */

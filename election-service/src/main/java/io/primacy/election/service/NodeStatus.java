@@ -81,7 +81,8 @@ public final class NodeStatus {
   /**
    * What an operator must correct before this node can lead: it has failed, another process runs as
    * the same node, or the store has refused this process since its start. Report the application as
-   * unhealthy then.
+   * unhealthy then. A store that needs a recovery is only a {@link #warning}, because the instances
+   * that replace lost ones must get traffic.
    */
   public Optional<String> problem() {
     return failure().or(() -> problem(session()));
@@ -92,7 +93,7 @@ public final class NodeStatus {
         session.state() == SessionView.State.OPENING && session.incarnation() == 0;
     return session.state() == SessionView.State.REFUSED
         ? Optional.of(session.detail())
-        : session.refusal().filter(why -> neverWorked);
+        : session.refusal().filter(why -> neverWorked && !session.awaitsRecovery());
   }
 
   /**

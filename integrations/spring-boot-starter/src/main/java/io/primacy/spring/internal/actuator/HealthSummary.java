@@ -7,7 +7,8 @@ import java.util.Map;
 
 /**
  * The health of this instance. It is down only if an operator must correct something. An instance
- * that does not lead, or whose database is unavailable, can still serve requests.
+ * that does not lead, or whose database is unavailable or needs a recovery, can still serve
+ * requests.
  */
 public record HealthSummary(boolean up, Map<String, Object> details) {
 
