@@ -119,7 +119,7 @@ final class PostgresRecoverySql implements RecoverySql {
       return Optional.empty();
     }
     return Optional.of(
-        ("This role may not raise the versions. Run 'primacy accept' as the owner of the"
+        ("This role may not raise the versions. Run 'primacy accept --reason old-server-stopped' as the owner of the"
                     + " schema, or ask an administrator to run this in the database:\nGRANT UPDATE ON"
                     + " SEQUENCE %s.version TO %s;")
                 .formatted(database.schema(), database.user())

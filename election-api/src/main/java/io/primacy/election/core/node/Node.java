@@ -120,6 +120,7 @@ public final class Node implements Elections, NodeScope {
                 of ->
                     new Recovery(
                         of,
+                        config.provider().name(),
                         context,
                         run,
                         environment::nonce,

@@ -11,6 +11,7 @@ import io.primacy.election.core.rules.SuspectRecords;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.StoreClient;
 import io.primacy.election.core.store.StoreFailures;
+import io.primacy.election.internal.RecoveryTexts;
 import io.primacy.election.spi.StoreRecovery;
 import io.primacy.election.spi.StoreRecovery.Inspection;
 import java.lang.System.Logger;
@@ -43,6 +44,7 @@ final class Recovery implements StoreClient.Diagnosis {
   private static final int MOST_WAITS = 4;
 
   private final StoreRecovery store;
+  private final String storeName;
   private final CoreContext context;
   private final String run;
   private final LongSupplier nonces;
@@ -86,12 +88,14 @@ final class Recovery implements StoreClient.Diagnosis {
    */
   Recovery(
       StoreRecovery store,
+      String storeName,
       CoreContext context,
       String run,
       LongSupplier nonces,
       boolean isNode,
       Predicate<Map<String, StoreState>> concernsMove) {
     this.store = store;
+    this.storeName = storeName;
     this.context = context;
     this.run = run;
     this.nonces = nonces;
@@ -201,7 +205,9 @@ final class Recovery implements StoreClient.Diagnosis {
       return;
     }
     description =
-        Optional.of(RecoveryMessages.describe(rules, cause.orElseThrow(), next, quiet.renewing()));
+        Optional.of(
+            RecoveryMessages.describe(
+                storeName, rules, cause.orElseThrow(), next, quiet.renewing()));
     answerAll();
     if (isNode || asked != null) {
       execute(next, inspection);
@@ -297,7 +303,7 @@ final class Recovery implements StoreClient.Diagnosis {
   private void failed(String why) {
     call++;
     answerLimit.set(Timer.NEVER);
-    String text = "The recovery of the store cannot continue at present: " + why;
+    String text = RecoveryTexts.INTERRUPTED + ": " + why;
     description = Optional.of(text);
     answerAll();
     if (++failures > Operations.CALL_TIMEOUTS_PER_CHANGE) {

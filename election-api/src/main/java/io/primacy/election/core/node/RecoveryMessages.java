@@ -4,6 +4,7 @@ import io.primacy.election.core.record.RecoveryProgress;
 import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.rules.RecoveryRules;
 import io.primacy.election.core.rules.RecoveryRules.Decision;
+import io.primacy.election.internal.RecoveryTexts;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.stream.Collectors;
@@ -14,30 +15,42 @@ final class RecoveryMessages {
   private static final int MOST_NAMES = 20;
 
   private static final String ACCEPT =
-      "make sure that the previous server is stopped or read-only, and run 'primacy accept'.";
+      "make sure that the previous server is stopped or read-only, and run 'primacy accept --reason old-server-stopped'.";
+
+  /* A copy looks exactly like a failover, but its "previous server" is production. */
+  private static final String COPY =
+      " If this is only a copy for staging, tests or development, leave the original running, and"
+          + " run 'primacy accept --reason copy' on the copy";
 
   private RecoveryMessages() {}
 
   /**
    * Describes the state of the recovery in a few sentences.
    *
+   * @param store its name in the settings
    * @param renewing the sessions that were renewed during the wait
    */
   static String describe(
-      RecoveryRules rules, String cause, Decision next, Collection<String> renewing) {
+      String store, RecoveryRules rules, String cause, Decision next, Collection<String> renewing) {
     return rules.found().title()
         + " may lack commits that Primacy relies on: "
         + rules.progress().map(RecoveryProgress::cause).orElse(cause)
-        + ". No node leads until the store is recovered. "
-        + step(rules, next, renewing);
+        + ". "
+        + RecoveryTexts.NO_LEADER
+        + ". "
+        + step(store, rules, next, renewing);
   }
 
-  private static String step(RecoveryRules rules, Decision next, Collection<String> renewing) {
+  private static String step(
+      String store, RecoveryRules rules, Decision next, Collection<String> renewing) {
     if (next instanceof Decision.Blocked blocked) {
-      return obstacle(rules, blocked);
+      return obstacle(store, rules, blocked);
     }
     if (!(next instanceof Decision.Wait wait)) {
-      return "A running node does that automatically if it is safe; without one, run 'primacy accept'.";
+      return "A running node does that automatically if it is safe; without one, "
+          + ACCEPT
+          + COPY
+          + ".";
     }
     String waiting =
         "The recovery is under way, because %s. It waits %s for the last lease to run out."
@@ -52,33 +65,41 @@ final class RecoveryMessages {
             + ". If that goes on, restart these nodes: they have not noticed the recovery.";
   }
 
-  private static String obstacle(RecoveryRules rules, Decision.Blocked blocked) {
+  private static String obstacle(String store, RecoveryRules rules, Decision.Blocked blocked) {
+    String forCopy = COPY + ", or set election." + store + ".recovery = always for its nodes.";
     return switch (blocked.obstacle()) {
       case RIVALS ->
           "That cannot happen while another server accepts writes: stop "
               + String.join(", ", blocked.names())
-              + " or make it read-only.";
+              + " or make it read-only. If it is an unrelated server, remove it from the URL.";
+      // Nothing was written, so a command may see no sign of a loss, and neither would a new node.
       case MAY_BE_REPLICA ->
-          "This server already accepted writes alongside the primary, so it may still be a replica,"
-              + " or a former primary. Bring the primary back. If this server has replaced it, "
-              + ACCEPT;
-      case MANUAL -> "The setting recovery is manual, so " + ACCEPT;
+          "This server may still be a replica, or a former primary. Bring the primary back. If"
+              + " this server has replaced it, as in a rollback, make sure that the other one is"
+              + " stopped or read-only, and run 'primacy accept --force --reason other-server-stopped'. Do not start or restart"
+              + " nodes before that: they could grant old tokens again.";
+      case MANUAL -> "The setting recovery is manual, so " + ACCEPT + forCopy;
       case MOVE ->
           "Elections are moving between this store and another one, or have left this one, so the"
               + " lost commits may belong to the move. Stop all nodes of these elections, "
               + ACCEPT
-              + " Then complete the move with 'primacy move --force' before you start them.";
+              + " Then complete the move with 'primacy move --force --reason recovered' before you start them."
+              + " If this is only a copy for staging, tests or development, leave the original"
+              + " running, drop Primacy's tables in the copy, and start without election.move-from.";
       case MISSING_NODES ->
           "The previous server could still be serving "
               + nodes(blocked.names())
               + ", which did not check in here. The recovery continues when they do, or when that"
-              + " server is seen to be read-only. Otherwise, "
-              + ACCEPT;
+              + " server is seen to be read-only. A node that crashed or restarted never checks in; then "
+              + ACCEPT
+              + forCopy;
       case OLD_NODES ->
           "An earlier release of Primacy, which would not wait for the recovery, runs as "
               + nodes(blocked.names())
               + ". Stop these nodes, "
-              + ACCEPT;
+              + ACCEPT
+              + COPY
+              + ".";
       case MISSING_PERMISSION -> rules.found().missingPermission().orElseThrow();
       case NO_TOKENS_LEFT ->
           "The next fencing token would exceed 2^53. Check the clock of the server, which shows "

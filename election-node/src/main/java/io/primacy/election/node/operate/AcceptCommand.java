@@ -17,9 +17,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "accept",
     description = {
-      "Let elections continue after a failover or a restore of the store.",
+      "Let elections continue after a failover, a restore or a copy of the store.",
       "First make sure that the previous server is stopped or read-only: otherwise two nodes may"
-          + " lead. The command waits for the longest lease, raises all tokens, and deletes nothing."
+          + " lead. Only a copy for staging or tests may run beside its original."
+          + " The command waits for the longest lease, raises all tokens, and deletes nothing."
     },
     mixinStandardHelpOptions = true)
 public final class AcceptCommand implements Callable<Integer> {
@@ -31,7 +32,7 @@ public final class AcceptCommand implements Callable<Integer> {
       names = "--force",
       description =
           "Recover even if the store shows no sign of lost writes, as after a restore while no node"
-              + " ran. All leaderships end.")
+              + " ran, or a rollback to a former primary. All leaderships end.")
   private boolean force;
 
   @Override
@@ -44,8 +45,9 @@ public final class AcceptCommand implements Callable<Integer> {
               operator.withRetries(() -> operator.operations().pendingRecovery()));
       if (state.isEmpty() && !force) {
         options.print(
-            "The store shows no sign of lost writes, so nothing was changed. If you have restored"
-                + " it while no node ran, add --force.",
+            "The store shows no sign of lost writes, so nothing was changed. This command"
+                + " cannot see a restore in place, or a rollback to a former primary. After those, or if a node's log"
+                + " still asks for a recovery, add --force before you start or restart any node.",
             Json.object().put("what", "accept").put("done", false));
         return ExitCode.OK;
       }
@@ -53,9 +55,9 @@ public final class AcceptCommand implements Callable<Integer> {
           options,
           state.orElse("The store shows no sign of lost writes. All leaderships will end.")
               + System.lineSeparator()
-              + "If the previous server still accepts writes from a node, two nodes may lead.");
+              + "If the previous server still accepts writes from a node of this service, two nodes may lead.");
       options.printProgress("Waiting until the longest lease has run out ...");
-      operator.awaitRecovery(operator.operations().accept(actor, force && state.isEmpty()));
+      operator.awaitRecovery(operator.operations().accept(actor, force));
       options.print(
           "The store is recovered. Elections continue, with tokens above all earlier ones.",
           Json.object().put("what", "accept").put("done", true));
