@@ -7,9 +7,11 @@ import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.jdbc.MysqlDurability;
 import java.sql.SQLException;
+import java.util.function.Supplier;
 
 /** The SQL and the error codes of MySQL and MariaDB. */
-record MysqlDialect(BackendContext context, MysqlDurability durability)
+record MysqlDialect(
+    BackendContext context, MysqlDurability durability, Supplier<String> failoverAdvice)
     implements Dialect<MysqlConnection> {
 
   @Override
@@ -19,7 +21,7 @@ record MysqlDialect(BackendContext context, MysqlDurability durability)
           "MySQL has not finished an earlier write. It is probably waiting for a replica:"
               + " check SHOW PROCESSLIST.");
     }
-    return new MysqlRecordSql(database, durability, context.environment().nonce());
+    return new MysqlRecordSql(database, durability, failoverAdvice, context.environment().nonce());
   }
 
   @Override

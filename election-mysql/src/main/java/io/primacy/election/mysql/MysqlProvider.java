@@ -1,6 +1,7 @@
 package io.primacy.election.mysql;
 
 import io.primacy.election.jdbc.Connector;
+import io.primacy.election.jdbc.FailoverAdvice;
 import io.primacy.election.jdbc.LoginSettings;
 import io.primacy.election.jdbc.Primary;
 import io.primacy.election.jdbc.SqlProvider;
@@ -124,7 +125,8 @@ public final class MysqlProvider implements ElectionProvider, SqlProvider {
         new Connector<>(
             context,
             primary.get(),
-            new MysqlDialect(context, durability),
+            new MysqlDialect(
+                context, durability, () -> FailoverAdvice.of(name(), context, primary.get())),
             new StoreStatus(MysqlErrors.TITLE));
     return new BlockingBackend(context, MysqlErrors.TITLE, settings.get(POLL), connector)
         .recoveredBy(connector.recovery(primary.get()));

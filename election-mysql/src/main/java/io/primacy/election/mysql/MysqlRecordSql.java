@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Reads and writes records on one connection.
@@ -37,14 +38,20 @@ final class MysqlRecordSql implements RecordSql {
 
   private final MysqlConnection database;
   private final MysqlDurability durability;
+  private final Supplier<String> failoverAdvice;
   private long writer; // Identifies a statement that changes records.
 
   /**
    * @param writer a random number
    */
-  MysqlRecordSql(MysqlConnection database, MysqlDurability durability, long writer) {
+  MysqlRecordSql(
+      MysqlConnection database,
+      MysqlDurability durability,
+      Supplier<String> failoverAdvice,
+      long writer) {
     this.database = database;
     this.durability = durability;
+    this.failoverAdvice = failoverAdvice;
     this.writer = writer;
   }
 
@@ -243,7 +250,7 @@ final class MysqlRecordSql implements RecordSql {
 
   @Override
   public List<String> warnings() throws SQLException {
-    return MysqlServerChecks.warnings(database, database.login(), durability);
+    return MysqlServerChecks.warnings(database, database.login(), durability, failoverAdvice.get());
   }
 
   @Override

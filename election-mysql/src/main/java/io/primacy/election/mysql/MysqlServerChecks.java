@@ -66,7 +66,8 @@ final class MysqlServerChecks {
 
   /** Warns if a failover can lose commits, or if the connection does not verify the server. */
   static List<String> warnings(
-      MysqlConnection database, JdbcLogin login, MysqlDurability durability) throws SQLException {
+      MysqlConnection database, JdbcLogin login, MysqlDurability durability, String failoverAdvice)
+      throws SQLException {
     List<String> found = new ArrayList<>();
     Map<String, String> variables = database.variables();
     assumedStorage(variables, durability).ifPresent(found::add);
@@ -74,8 +75,9 @@ final class MysqlServerChecks {
       found.add(
           "MySQL has replicas, and a failover can lose the last commits, even with"
               + " semi-synchronous replication, which silently becomes asynchronous after a"
-              + " timeout. So nodes must recover the store after a failover, which takes one"
-              + " lease and can need 'primacy accept'. Group Replication avoids that.");
+              + " timeout. "
+              + failoverAdvice
+              + " Group Replication does that.");
     }
     boolean isEncrypted =
         database.pairs("SHOW SESSION STATUS LIKE 'Ssl_cipher'").values().stream()

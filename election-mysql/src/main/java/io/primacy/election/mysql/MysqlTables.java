@@ -10,6 +10,14 @@ import java.sql.SQLException;
  */
 final class MysqlTables {
 
+  private static final String ADD_ROW =
+      "INSERT INTO primacy_server SELECT 1, 1, '' FROM DUAL WHERE NOT EXISTS (SELECT 1 FROM"
+          + " primacy_server)";
+
+  private static final String COUNT =
+      "SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = DATABASE()"
+          + " AND table_name IN ('primacy_record', 'primacy_server')";
+
   private static final String[] CREATE = {
     "CREATE TABLE IF NOT EXISTS primacy_record (path VARCHAR(362) CHARACTER SET ascii COLLATE"
         + " ascii_bin NOT NULL PRIMARY KEY, origin BIGINT NOT NULL AUTO_INCREMENT, writes BIGINT"
@@ -17,8 +25,7 @@ final class MysqlTables {
         + " (origin)) ENGINE = InnoDB",
     "CREATE TABLE IF NOT EXISTS primacy_server (id INT NOT NULL PRIMARY KEY, format INT NOT NULL,"
         + " history VARCHAR(64) CHARACTER SET ascii COLLATE ascii_bin NOT NULL) ENGINE = InnoDB",
-    "INSERT INTO primacy_server SELECT 1, 1, '' FROM DUAL WHERE NOT EXISTS (SELECT 1 FROM"
-        + " primacy_server)"
+    ADD_ROW
   };
 
   private static final String GRANT =
@@ -33,7 +40,8 @@ final class MysqlTables {
    * @throws BackendException if the user may not do so
    */
   static void create(MysqlConnection database) throws SQLException {
-    for (String statement : CREATE) {
+    // A dump without data has created the tables, and this user may lack the CREATE privilege.
+    for (String statement : database.number(COUNT) == 2 ? new String[] {ADD_ROW} : CREATE) {
       try {
         database.execute(statement);
       } catch (SQLException e) {

@@ -1,5 +1,6 @@
 package io.primacy.election.postgres;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -26,7 +27,7 @@ final class ApplicationSchema {
           "\\bsearch_path\\s*(?:=|\\bto\\b)\\s*(?:\"([^\"]+)\"|'([^']+)'|([^\"',;\\s]+))"
               + "|\\bset\\s+schema\\s+'([^']+)'",
           Pattern.CASE_INSENSITIVE);
-  private static final String USER = "$user";
+  static final String USER = "$user";
 
   private ApplicationSchema() {}
 
@@ -54,12 +55,7 @@ final class ApplicationSchema {
    */
   static Set<String> possible(String searchPath, String user, @Nullable String current) {
     Set<String> possible = new TreeSet<>();
-    Matcher element = ELEMENT.matcher(searchPath);
-    while (element.find()) {
-      String name =
-          element.group(1) == null
-              ? element.group(2).toLowerCase(Locale.ROOT)
-              : element.group(1).replace("\"\"", "\"");
+    for (String name : elements(searchPath)) {
       if (!name.equals(USER)) {
         possible.add(name);
         return possible;
@@ -70,5 +66,18 @@ final class ApplicationSchema {
       }
     }
     return Set.of(); // There is no schema yet.
+  }
+
+  /** The names in a search path, without their quotes. */
+  static List<String> elements(String searchPath) {
+    return ELEMENT
+        .matcher(searchPath)
+        .results()
+        .map(
+            element ->
+                element.group(1) == null
+                    ? element.group(2).toLowerCase(Locale.ROOT)
+                    : element.group(1).replace("\"\"", "\""))
+        .toList();
   }
 }

@@ -173,7 +173,7 @@ final class ChangeFeed {
       requests.abortIfLost(fresh);
       CompletableFuture<List<String>> check = durabilityChecks.poll();
       if (check != null) {
-        check.complete(PostgresProblems.durability(fresh, source.isManaged()));
+        check.complete(PostgresProblems.durability(fresh, source));
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.primacy.election.postgres;
 
+import io.primacy.election.jdbc.FailoverAdvice;
 import io.primacy.election.jdbc.Primary;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.jdbc.ConnectionName;
@@ -44,6 +45,10 @@ final class ConnectionSource {
     Duration limit = context.callTimeout();
     return new Primary<>(
         new PostgresServerSql(name, purpose, schema, isManaged, limit), login, limit);
+  }
+
+  String failoverAdvice() {
+    return FailoverAdvice.of("postgres", context, primary("requests"));
   }
 
   PostgresConnection open(String purpose) throws SQLException {

@@ -1,6 +1,5 @@
 package io.primacy.election.postgres;
 
-import io.primacy.election.jdbc.Dialect;
 import io.primacy.election.jdbc.HistorySql;
 import io.primacy.election.jdbc.RecoverySql;
 import io.primacy.election.jdbc.ServerState;
@@ -71,7 +70,8 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
   @Override
   public Optional<ServerState> find() throws SQLException {
     try {
-      return Optional.of(read());
+      Optional<State> state = state();
+      return state.isEmpty() ? Optional.empty() : Optional.of(read(state.get()));
     } catch (SQLException e) {
       if (!UNDEFINED_TABLE.equals(e.getSQLState())) {
         throw e;
@@ -83,7 +83,7 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
   @Override
   public ServerState create() throws SQLException {
     PostgresTables.create(database);
-    return read();
+    return read(state().orElseThrow(() -> PostgresTables.wrongRowCount(database)));
   }
 
   @Override
@@ -91,8 +91,7 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
     PostgresTables.requireOwner(database);
   }
 
-  private ServerState read() throws SQLException {
-    State state = state();
+  private ServerState read(State state) throws SQLException {
     ServerState.requireFormat(PostgresProblems.TITLE, state.format);
     last = state;
     lacksKey = ServerKey.isMissing(database);
@@ -160,7 +159,7 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
     }
   }
 
-  private State state() throws SQLException {
+  private Optional<State> state() throws SQLException {
     // Not every managed service supports these functions.
     String server = isManaged ? "SELECT 0::bigint, 0::bigint" : SYSTEM_AND_TIMELINE;
     List<State> states = new ArrayList<>();
@@ -183,13 +182,10 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
                     row.getBoolean(7),
                     row.getLong(8),
                     row.getLong(9))));
-    if (states.size() != 1) {
-      throw BackendException.refused(
-          "The table %1$s.server in PostgreSQL must have one row. Execute: DELETE FROM %1$s.server; INSERT INTO %1$s.server VALUES (1, 0, 0, false);"
-                  .formatted(database.schema())
-              + Dialect.END_OF_SQL);
+    if (states.size() > 1) {
+      throw PostgresTables.wrongRowCount(database);
     }
-    return states.get(0);
+    return states.stream().findFirst();
   }
 
   @Override

@@ -113,13 +113,10 @@ final class PostgresProblems {
     };
   }
 
-  /**
-   * Finds server settings under which a failure can lose or block commits.
-   *
-   * @param isManaged whether the underlying storage replicates commits
-   */
-  static List<String> durability(PostgresConnection database, boolean isManaged)
+  /** Finds settings under which a failure can lose or block commits, or tables get hidden. */
+  static List<String> durability(PostgresConnection database, ConnectionSource source)
       throws SQLException {
+    boolean isManaged = source.isManaged();
     List<String> found = new ArrayList<>();
     ServerSettings server = ServerSettings.read(database);
 
@@ -139,7 +136,7 @@ final class PostgresProblems {
               + " synchronous_commit = on.");
     }
     if (!isManaged) {
-      replication(names, server.standbys()).ifPresent(found::add);
+      replication(names, server.standbys(), source.failoverAdvice()).ifPresent(found::add);
       version(names, server.version()).ifPresent(found::add);
     }
     // Standbys do not matter if the storage replicates commits.
@@ -148,6 +145,7 @@ final class PostgresProblems {
     if (ServerKey.isMissing(database)) {
       found.add(ServerKey.problem(database.schema()));
     }
+    SearchPath.read(database).problem().ifPresent(found::add);
     return found;
   }
 
@@ -157,14 +155,15 @@ final class PostgresProblems {
    * @param names the setting synchronous_standby_names
    * @param connected the number of standbys, synchronous or not
    */
-  static Optional<String> replication(String names, int connected) {
+  static Optional<String> replication(String names, int connected, String failoverAdvice) {
     if (names.isBlank()) {
       return connected == 0
           ? Optional.empty()
           : Optional.of(
               "PostgreSQL has standbys, and commits do not wait for any: a failover can lose the"
-                  + " last commits, so nodes must recover the store after it, which takes one"
-                  + " lease and can need 'primacy accept'. "
+                  + " last commits. "
+                  + failoverAdvice
+                  + " "
                   + ANY_OF_TWO);
     }
     StandbyNames standbys = StandbyNames.parse(names);

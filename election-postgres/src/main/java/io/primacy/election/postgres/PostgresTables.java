@@ -2,7 +2,10 @@ package io.primacy.election.postgres;
 
 import io.primacy.election.jdbc.Dialect;
 import io.primacy.election.spi.BackendException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.sql.SQLException;
+import java.util.Optional;
 
 /**
  * This store's tables, and the privileges that a role needs to use them. If a privilege is missing,
@@ -36,6 +39,8 @@ final class PostgresTables {
     }
   }
 
+  private static final Logger LOG = System.getLogger(PostgresTables.class.getName());
+
   private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
   /*
@@ -54,6 +59,19 @@ final class PostgresTables {
       INSERT INTO %1$s.server SELECT 1, 0, 0, false WHERE NOT EXISTS (SELECT FROM %1$s.server);
       """;
 
+  /*
+   * A dump without data, or a test that truncates all tables, leaves the table server empty. If the
+   * tables were never used, they are a new store. Otherwise, a leader may still be at work, so they
+   * get the mark of a recovery.
+   */
+  private static final String ADD_ROW =
+      "INSERT INTO %1$s.server SELECT 1, CASE WHEN is_called OR EXISTS (SELECT FROM %1$s.record)"
+          + (" THEN " + PostgresRecoverySql.MARK + " ELSE 0 END, 0, false FROM %1$s.version")
+          + " WHERE NOT EXISTS (SELECT FROM %1$s.server);";
+
+  /* Without a primary key, two nodes could each add a row. This lock lets readers pass. */
+  private static final String LOCK = "LOCK TABLE %1$s.server IN SHARE ROW EXCLUSIVE MODE; ";
+
   private static final String CREATE_SCHEMA = "CREATE SCHEMA IF NOT EXISTS %1$s;\n";
 
   /*
@@ -61,7 +79,8 @@ final class PostgresTables {
    */
   private static final String SCHEMA = " FROM pg_namespace n WHERE nspname = btrim('%1$s', '\"')";
   private static final String EXIST =
-      "SELECT (SELECT count(*) FROM pg_class WHERE relnamespace = n.oid AND relname = 'server')"
+      "SELECT (SELECT (count(*) = 3)::int FROM pg_class WHERE relnamespace = n.oid AND relname IN"
+          + " ('server', 'record', 'version'))"
           + SCHEMA;
   private static final String OWNER = "SELECT quote_ident(pg_get_userbyid(nspowner))" + SCHEMA;
   private static final String MAY_CREATE =
@@ -72,17 +91,22 @@ final class PostgresTables {
   private PostgresTables() {}
 
   /**
-   * Creates the tables.
+   * Creates the tables, or the row that the table {@code server} lacks.
    *
    * @throws BackendException if the role may not do so
    */
   static void create(PostgresConnection database) throws SQLException {
+    if (database.number(EXIST) > 0) {
+      addRow(database);
+      return;
+    }
     String schema = database.schema();
+    Optional<String> protection = SearchPath.read(database).remedy();
     // A role that owns its schema may still lack the privilege to create schemas, and then even
     // CREATE SCHEMA IF NOT EXISTS fails.
     String sql = (database.text(OWNER).isEmpty() ? CREATE_SCHEMA : "") + CREATE;
     try {
-      database.execute(sql.formatted(schema));
+      database.execute(sql.formatted(schema) + protection.orElse(""));
     } catch (SQLException e) {
       if (database.number(EXIST) > 0) {
         return; // Another node was faster.
@@ -96,16 +120,67 @@ final class PostgresTables {
               + forAdministrator(database, Use.WRITE),
           e);
     }
+    protection.ifPresent(
+        statement ->
+            LOG.log(
+                Level.WARNING,
+                "The schema {0} has the name of the role, so new tables there would hide those of"
+                    + " the application. To prevent that, Primacy has run: {1} Connections that"
+                    + " are already open keep their search_path, so do not create tables on them.",
+                schema,
+                statement));
+  }
+
+  private static void addRow(PostgresConnection database) throws SQLException {
+    if (hasRows(database, "server")) {
+      return; // Another node was faster.
+    }
+    try {
+      database.execute((LOCK + ADD_ROW).formatted(database.schema()));
+    } catch (SQLException e) {
+      if (!INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
+        throw e;
+      }
+      throw BackendException.refused(lacksRow(database), e);
+    }
+  }
+
+  private static boolean hasRows(PostgresConnection database, String table) throws SQLException {
+    return database.number("SELECT 1 FROM %s." + table + " LIMIT 1") > 0;
+  }
+
+  private static String lacksRow(PostgresConnection database) {
+    return ("The table %1$s.server in PostgreSQL is empty, as after a dump without data. Start a"
+            + " node whose role may insert its row, or ask an administrator to run this in the"
+            + " database:\n"
+            + ADD_ROW
+            + Dialect.END_OF_SQL)
+        .formatted(database.schema());
+  }
+
+  /** The refusal for a table {@code server} that does not have exactly one row. */
+  static BackendException wrongRowCount(PostgresConnection database) {
+    return BackendException.refused(
+        ("The table %1$s.server in PostgreSQL must have one row. Was a dump loaded into existing"
+                + " tables? Ask an administrator to run this in the database:\n"
+                + "TRUNCATE %1$s.server; "
+                + ADD_ROW
+                + Dialect.END_OF_SQL)
+            .formatted(database.schema()));
   }
 
   /**
-   * Returns normally if this role may create the missing tables, as a node's role usually may. In
-   * that case, there are simply no elections yet.
+   * Returns normally if this role may create the missing tables, as a node's role usually may, or
+   * if they are empty. In that case, there are simply no elections yet.
    *
    * @throws BackendException otherwise
    */
   static void requireOwner(PostgresConnection database) throws SQLException {
-    if (database.number(MAY_CREATE) == 0) {
+    if (database.number(EXIST) > 0) {
+      if (hasRows(database, "record") && !hasRows(database, "server")) {
+        throw BackendException.refused(lacksRow(database));
+      }
+    } else if (database.number(MAY_CREATE) == 0) {
       throw BackendException.refused(
           "PostgreSQL does not contain Primacy's tables yet. Start a node whose role may"
               + " create them, or ask an administrator to run this in the database:\n"
@@ -126,6 +201,7 @@ final class PostgresTables {
     return (exist || owner.isEmpty()
             ? sql.strip()
             : "SET ROLE " + owner + ";\n" + sql + "RESET ROLE;")
+        + SearchPath.read(database).remedy().map(remedy -> "\n" + remedy).orElse("")
         + Dialect.END_OF_SQL;
   }
 

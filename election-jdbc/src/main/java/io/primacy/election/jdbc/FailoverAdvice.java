@@ -1,0 +1,47 @@
+package io.primacy.election.jdbc;
+
+import io.primacy.election.spi.BackendContext;
+import io.primacy.election.spi.StoreRecovery.Policy;
+
+/** Says in advance when a failover to an asynchronous replica will need a person. */
+public final class FailoverAdvice {
+
+  private static final String ACCEPT = "'primacy accept --reason old-server-stopped'.";
+
+  private FailoverAdvice() {}
+
+  /**
+   * Complete sentences, to which a store adds how to replicate synchronously.
+   *
+   * @param store its name in the settings
+   */
+  public static String of(String store, BackendContext context, Primary<?> primary) {
+    return "Nodes must then recover the store, which takes one lease. "
+        + switch (context.settings().get(Policy.SETTING)) {
+          case ALWAYS -> "To avoid the wait, replicate synchronously.";
+          case MANUAL ->
+              "The setting recovery is manual, so nobody leads until you run "
+                  + ACCEPT
+                  + " To lose no commits, replicate synchronously.";
+          case WHEN_SAFE -> whenSafe(store, primary.listed().size());
+        };
+  }
+
+  private static String whenSafe(String store, int hosts) {
+    String situation =
+        hosts == 1
+            ? "Behind one address they cannot see the old primary, so if any instance is lost or"
+                + " restarted during a failover or switchover, nobody leads until you run "
+                + ACCEPT
+                + " You can list all hosts in the URL, which helps once the old primary is"
+                + " back as a replica; "
+            : "If an instance is lost or restarted during the failover, nobody leads until the old"
+                + " primary is back as a replica, or you run "
+                + ACCEPT
+                + " You can ";
+    return situation
+        + "set election.%s.recovery = always, if the old primary is certain to be fenced; or"
+            .formatted(store)
+        + " replicate synchronously.";
+  }
+}
