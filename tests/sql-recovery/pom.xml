@@ -32,6 +32,11 @@
     </dependency>
     <dependency>
       <groupId>io.primacy</groupId>
+      <artifactId>primacy-election-service</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.primacy</groupId>
       <artifactId>primacy-tck</artifactId>
       <scope>test</scope>
     </dependency>
