@@ -135,7 +135,7 @@ class RunbooksTest {
     sql("SELECT pg_reload_conf()");
     awaitLeaderAfter("a switchover", begun);
 
-    List<String> restore = commands("Restore a backup of the database");
+    List<String> restore = commands("recovery.md", "Restore a backup");
     String before = sql("SELECT last_value FROM primacy.version");
     begun = System.nanoTime();
     execute(restore.get(0));
@@ -215,7 +215,11 @@ class RunbooksTest {
 
   /** The commands of a runbook, one text for each step. */
   private static List<String> commands(String runbook) throws IOException {
-    String page = Files.readString(Path.of("..", "..", "docs", "operate", "runbooks.md"));
+    return commands("runbooks.md", runbook);
+  }
+
+  private static List<String> commands(String file, String runbook) throws IOException {
+    String page = Files.readString(Path.of("..", "..", "docs", "operate", file));
     String[] parts = page.split("\n## " + runbook + "\n", 2);
     assertEquals(2, parts.length, runbook);
     List<String> commands = new ArrayList<>();
