@@ -46,6 +46,11 @@ public final class RecordClient<T> extends RecordReader {
 
     /** Called after the methods above: decide what to do next. */
     void decide();
+
+    /** The record may have changed. A listener that returns false must read it later itself. */
+    default boolean readsAfterHint() {
+      return true;
+    }
   }
 
   private final RecordFormat<T> format;
@@ -301,6 +306,11 @@ public final class RecordClient<T> extends RecordReader {
   @Override
   boolean isKnown(long version) {
     return version == latest && content.isPresent() && !unreadable;
+  }
+
+  @Override
+  boolean readsAfterHint() {
+    return listener.readsAfterHint();
   }
 
   private void pause() {

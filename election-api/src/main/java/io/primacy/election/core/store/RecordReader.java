@@ -55,6 +55,11 @@ public abstract class RecordReader {
   /** Whether the content of a version is known, so that it is not read. */
   abstract boolean isKnown(long version);
 
+  /** Whether a hint of a version that is not known causes a read now. */
+  boolean readsAfterHint() {
+    return true;
+  }
+
   abstract void found(Optional<StoredRecord> record);
 
   /** Any thread may call this. Hints are merged until the event loop handles them. */
@@ -150,7 +155,7 @@ public abstract class RecordReader {
     }
     long version = pendingHint;
     pendingHint = NO_HINT;
-    if (!isKnown(version)) {
+    if (!isKnown(version) && (!callers.isEmpty() || readsAfterHint())) {
       read();
     }
   }

@@ -34,7 +34,7 @@ public final class RecordUpdate<T> {
    * No record has this version. A write that expects it has no effect and returns the present
    * record, even if the server lags behind.
    */
-  private static final long NO_VERSION = Line.LARGEST_COUNT;
+  public static final long NO_VERSION = Line.LARGEST_COUNT;
 
   public interface Change<T> {
 
