@@ -20,7 +20,8 @@ import java.util.concurrent.locks.Lock;
  *
  * <p>A lock lasts until it is released, or until its node loses its session. It belongs to no
  * thread and is not reentrant: a second request for the same key waits, even in the same process.
- * Requests never deadlock over their keys, and those that wait for a key are served in order.
+ * Requests never deadlock over their keys, and if several ask for the same free keys, one of them
+ * wins. Nodes that wait for a key take turns, and each node serves its own requests in order.
  *
  * <p>A process can freeze while it holds a lock, and resume after another node has taken it. Only
  * the resource can reject its writes then: use {@code LockFence} of {@code fence-jdbc}, or send the

@@ -41,6 +41,7 @@ final class LockMutants {
                     .tryLockAsync(keys, "", wait)
                     .thenApply(lock -> lock.map(LockMutants::heldUntilClosed))),
         locking("polls for a lock instead of waiting in line", LockMutants::poll),
+        locking("lets requests without a wait refuse each other", LockMutants::tryEachKey),
         new Mutant(
             "never lets a distant node take its turn",
             time ->
@@ -112,6 +113,28 @@ final class LockMutants {
                 lock.isPresent() || wait.compareTo(attempt) <= 0
                     ? CompletableFuture.completedStage(lock)
                     : poll(node, set, keys, wait.minus(attempt)));
+  }
+
+  /** Tries the keys independently first, so two requests can each take one and both give up. */
+  private static CompletionStage<Optional<HeldLock>> tryEachKey(
+      Elections node, String set, Set<String> keys, Duration wait) {
+    Locks locks = node.locks(set);
+    if (!wait.isZero()) {
+      return locks.tryLockAsync(keys, "", wait);
+    }
+    var tries =
+        keys.stream()
+            .map(key -> locks.tryLockAsync(Set.of(key), "", wait).toCompletableFuture())
+            .toList();
+    return CompletableFuture.allOf(tries.toArray(CompletableFuture<?>[]::new))
+        .thenCompose(
+            done -> {
+              List<HeldLock> held = tries.stream().flatMap(one -> one.join().stream()).toList();
+              held.forEach(HeldLock::close);
+              return held.size() == keys.size()
+                  ? locks.tryLockAsync(keys, "", wait)
+                  : CompletableFuture.completedStage(Optional.empty());
+            });
   }
 
   /** Gives no hint of the record in which a node asks for its turn. */

@@ -34,18 +34,21 @@ class LockLoadTest {
   private final SimulatedStore store = SimulatedStore.in(time);
   private final EventLoop timers = time.newLoop("connection");
   private final Map<RecordKey, Integer> sizes = new HashMap<>();
-  private final Elections node =
-      Elections.open(
-          ElectionsConfig.builder()
-              .node("n1")
-              .lease(LEASE)
-              .provider(new TestProvider(context -> new OneConnection(store.open(context))))
-              .build(),
-          time);
+  private final Elections node = open("n1");
   private Duration writeTime = Duration.ZERO;
   private long lockCalls;
   private long requested;
   private long released;
+
+  private Elections open(String name) {
+    return Elections.open(
+        ElectionsConfig.builder()
+            .node(name)
+            .lease(LEASE)
+            .provider(new TestProvider(context -> new OneConnection(store.open(context))))
+            .build(),
+        time);
+  }
 
   /** Executes one write after the other, as an SQL store can, and counts what locks cost. */
   private final class OneConnection implements ElectionBackend {
@@ -116,11 +119,65 @@ class LockLoadTest {
     lockCalls = 0;
     lockNewKeys(1, 1_100);
 
-    // Each bucket that it has used is read once more, in case it has been deleted meanwhile.
-    assertThat(lockCalls).isBetween(200L, 200L + 64);
+    assertThat(lockCalls).isEqualTo(200);
     lockCalls = 0;
     time.advance(LEASE.multipliedBy(10));
     assertThat(lockCalls).isZero();
+  }
+
+  private Optional<HeldLock> tryLock(Elections on, String key) {
+    var request =
+        on.locks("coins").tryLockAsync(Set.of(key), "flow", Duration.ZERO).toCompletableFuture();
+    assertThat(time.runUntil(request::isDone, LEASE)).isTrue();
+    return request.join();
+  }
+
+  @Test
+  void holdingLocksCostsNoCalls() {
+    Elections other = open("n2");
+    Elections bystander = open("n3");
+    for (int i = 0; i < 200; i++) {
+      assertThat(tryLock(i % 2 == 0 ? node : other, "coin-" + i)).isPresent();
+      tryLock(bystander, "note-" + i).orElseThrow().close();
+    }
+    time.advance(LEASE);
+
+    lockCalls = 0;
+    time.advance(LEASE.multipliedBy(10));
+    assertThat(lockCalls).isZero();
+  }
+
+  @Test
+  void aRefusalWithoutAWaitCostsOneCall() {
+    assertThat(tryLock(open("n2"), "coin")).isPresent();
+    assertThat(tryLock(node, "coin")).isEmpty();
+    time.advance(LEASE);
+
+    lockCalls = 0;
+    assertThat(tryLock(node, "coin")).isEmpty();
+    assertThat(lockCalls).isOne();
+  }
+
+  @Test
+  void aLongQueueMovesOnWithoutEveryWaiterReadingEveryChange() {
+    long nodes = 30;
+    writeTime = ofMillis(1);
+    for (long i = 0; i < nodes; i++) {
+      keepLocking(open("waiter-" + i).locks("coins"));
+    }
+    assertThat(time.runUntil(() -> released == 2 * nodes, LEASE)).isTrue();
+
+    lockCalls = 0;
+    assertThat(time.runUntil(() -> released == 4 * nodes, ofSeconds(1))).isTrue();
+    assertThat(lockCalls / (2 * nodes)).as("calls for each lock").isLessThan(20);
+  }
+
+  private void keepLocking(Locks locks) {
+    locks
+        .tryLockAsync(Set.of("hot"), "flow", LEASE)
+        .thenCompose(lock -> lock.orElseThrow().release())
+        .thenRun(() -> released++)
+        .thenRun(() -> keepLocking(locks));
   }
 
   @ParameterizedTest

@@ -334,6 +334,67 @@ class LocksTest {
   }
 
   @Test
+  void anIdleHolderNoticesADeletedOrOverwrittenBucket() {
+    HeldLock deleted = lock(n1, "a");
+    HeldLock overwritten = lock(n2, "b");
+    time.advance(LEASE.multipliedBy(5));
+
+    store.deleteRecord("default", LockRecord.key("coins", LockRecord.bucketOf("a")));
+    RecordKey bucket = LockRecord.key("coins", LockRecord.bucketOf("b"));
+    ElectionBackend tool = store.open(n1.config().backendContext(time));
+    result(
+        tool.write(
+            bucket, result(tool.read(bucket)).orElseThrow().version(), LockRecord.EMPTY.encode()));
+    time.advance(LEASE.dividedBy(4));
+
+    assertThat(List.of(deleted, overwritten)).noneMatch(HeldLock::isHeld);
+  }
+
+  @Test
+  void aRefusalBecauseOfADeadHolderIsLoggedOnceWithAWaitThatSucceeds() {
+    lock(n1, "a");
+    store.disconnect("n1");
+    time.advance(LEASE.multipliedBy(3));
+
+    try (LogCapture log = LogCapture.of(Level.WARNING, "io.primacy.election.core.locks")) {
+      assertThat(result(request(n2, ofSeconds(4), "a"))).isEmpty();
+      assertThat(result(request(n2, ZERO, "a"))).isEmpty();
+      assertThat(log.messages())
+          .singleElement()
+          .asString()
+          .contains(
+              "'coins'", "node n1", "probably crashed", "a wait of 7 s", "13 s in a new process");
+    }
+    assertThat(result(request(n2, ofSeconds(7), "a"))).isPresent();
+  }
+
+  @Test
+  void aRefusalRightAfterACrashNamesTheWaitToo() {
+    lock(n1, "a");
+    store.disconnect("n1");
+
+    try (LogCapture log = LogCapture.of(Level.INFO, "io.primacy.election.core.locks")) {
+      assertThat(result(request(n2, ZERO, "a"))).isEmpty();
+      assertThat(log.messages())
+          .singleElement()
+          .asString()
+          .contains("If it has crashed", "a wait of 11 s");
+    }
+    time.advance(ofSeconds(11));
+    assertThat(result(request(n2, ZERO, "a"))).isPresent();
+  }
+
+  @Test
+  void aRefusalBecauseOfALivingHolderIsNotLogged() {
+    lock(n1, "a");
+
+    try (LogCapture log = LogCapture.of(Level.INFO, "io.primacy.election.core.locks")) {
+      assertThat(result(request(n2, LEASE, "a"))).isEmpty();
+      assertThat(log.messages()).isEmpty();
+    }
+  }
+
+  @Test
   void aDamagedBucketEndsItsLocksAndStaysUntilItIsRepaired() {
     HeldLock lock = lock(n1, "a");
     RecordKey bucket = LockRecord.key("coins", LockRecord.bucketOf("a"));

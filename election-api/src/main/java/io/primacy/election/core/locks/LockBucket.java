@@ -1,5 +1,7 @@
 package io.primacy.election.core.locks;
 
+import static java.util.Objects.requireNonNull;
+
 import io.primacy.election.core.locks.LockHost.OwnSession;
 import io.primacy.election.core.locks.LockRequest.Obstacle;
 import io.primacy.election.core.loop.Timer;
@@ -15,6 +17,7 @@ import io.primacy.election.core.rules.LockRules.Wish;
 import io.primacy.election.core.rules.Peer.Status;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.RecordClient;
+import io.primacy.election.core.store.RecordUpdate;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,8 +27,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,12 +42,16 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
    * A request in this bucket.
    *
    * @param answers how often the store had shown the record when the request came
+   * @param writes how many writes had been sent by then
    */
-  private record Entry(LockRequest request, Wish wish, long answers) {}
+  private record Entry(LockRequest request, Wish wish, long answers, long writes) {}
 
   private record Leaving(long request, Runnable done) {}
 
-  private record Write(LockRecord content, WriteWindow.Slot slot) {}
+  /**
+   * @param isProbe whether it cannot succeed, and is sent only to learn the present record
+   */
+  private record Write(LockRecord content, WriteWindow.Slot slot, boolean isProbe) {}
 
   private static final Status UNSEEN = new Status.Unseen();
 
@@ -53,20 +60,20 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
   private final CoreContext context;
   private final LockTurns turns;
   private final RecordClient<LockRecord> record;
-  private final LockHost.SessionWatch sessions;
+  private final BucketWatch watch;
   private final Runnable decision = this::decide;
-  private final Timer review;
   private final Timer retry;
   private final Map<LockRequest, Entry> entries = new LinkedHashMap<>();
-  private final Set<String> watched = new TreeSet<>();
   private List<Leaving> leaving = new ArrayList<>();
   private LockRecord content = LockRecord.EMPTY;
   private long version; // 0 until the store shows another: the first write is also the first read.
   private long answers;
   private OptionalLong uncertain = OptionalLong.empty(); // Expected by a write without an outcome.
   private @Nullable Write write;
+  private long writes;
+  private long lastAnsweredWrite;
+  private boolean isOutcomeUnknown; // Of the last write.
   private int conflicts; // In a row.
-  private boolean hasWaited; // Since the last review.
   private boolean isDue;
   private boolean isClosed;
 
@@ -77,8 +84,7 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
     this.turns = turns;
     this.record =
         new RecordClient<>(LockRecord.key(set, number), LockRecord.FORMAT, context, false, this);
-    this.sessions = scope.host().newWatch(this::decideSoon);
-    this.review = context.timer(this::review);
+    this.watch = new BucketWatch(record, scope, this::decideSoon);
     this.retry = context.timer(decision);
   }
 
@@ -87,7 +93,7 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
   }
 
   void add(LockRequest request, Wish wish) {
-    entries.put(request, new Entry(request, wish, answers));
+    entries.put(request, new Entry(request, wish, answers, writes));
     decideSoon();
   }
 
@@ -95,6 +101,18 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
   void remove(LockRequest request, Runnable done) {
     leaving.add(new Leaving(entries.remove(request).wish().request(), done));
     decideSoon();
+  }
+
+  /** The sessions that have the first claims on the keys of a request. */
+  List<Holder> holdersOfKeys(LockRequest request) {
+    Set<String> keys = new HashSet<>(requireNonNull(entries.get(request)).wish().keys());
+    List<Holder> holders = new ArrayList<>();
+    for (Claim claim : content.claims()) {
+      if (keys.remove(claim.key())) {
+        holders.add(claim.holder());
+      }
+    }
+    return holders;
   }
 
   /** Decides after the tasks that are waiting already, so that their changes share one write. */
@@ -108,9 +126,8 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
   void close() {
     isClosed = true;
     record.close();
-    review.set(Timer.NEVER);
     retry.set(Timer.NEVER);
-    sessions.watch(Set.of());
+    watch.close();
   }
 
   // ---- What the store shows
@@ -120,11 +137,16 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
     answers++;
     version = newVersion;
     content = found.orElse(LockRecord.EMPTY);
-    uncertain.ifPresent(this::outcomeUnknown);
+    uncertain.ifPresent(this::updateUncertainty);
   }
 
   @Override
   public void outcomeUnknown(long expectedVersion) {
+    isOutcomeUnknown = true;
+    updateUncertainty(expectedVersion);
+  }
+
+  private void updateUncertainty(long expectedVersion) {
     boolean isOpen = scope.safety().mayTakeEffect(expectedVersion, version);
     uncertain = isOpen ? OptionalLong.of(expectedVersion) : OptionalLong.empty();
   }
@@ -132,6 +154,11 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
   @Override
   public void unreadable() {
     answers++;
+  }
+
+  @Override
+  public boolean readsAfterHint() {
+    return !isClosed && watch.readsAfterHint();
   }
 
   // ---- Decisions
@@ -151,13 +178,18 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
       return;
     }
     Optional<Claimant> me = scope.session().claimant();
-    if (!record.isWriting() && uncertain.isEmpty()) {
+    if (isSettled()) {
       Set<Long> stored = storedRequests(session.get().holder());
       confirmLeaving(request -> !stored.contains(request));
     }
     if (me.isPresent() && !isClosed) {
       execute(me.get(), session.get());
     }
+  }
+
+  /** Whether no write of this node can still change the record. */
+  private boolean isSettled() {
+    return !record.isWriting() && uncertain.isEmpty();
   }
 
   /** A new request first makes it look again, because the record may have been repaired. */
@@ -176,25 +208,35 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
     Set<Holder> gone = new HashSet<>(statuses.keySet());
     gone.removeIf(holder -> !scope.safety().isGone(statuses.getOrDefault(holder, UNSEEN)));
     List<Entry> present = List.copyOf(entries.values());
+    Set<Long> timedOut =
+        present.stream()
+            .filter(entry -> entry.request().hasTimedOut())
+            .map(entry -> entry.wish().request())
+            .collect(Collectors.toSet());
     Decision next =
         new LockRules(scope.safety(), content, version, me, gone)
-            .decide(present.stream().map(Entry::wish).toList());
+            .decide(present.stream().map(Entry::wish).toList(), timedOut);
+    boolean needsProbe = false;
     for (Entry entry : present) {
       Place place = next.places().get(entry.wish().request());
       if (place != null && entry.equals(entries.get(entry.request()))) {
         report(entry, place, statuses, session);
+        needsProbe |= place instanceof Place.Blocked && mayBeStale(entry);
       }
     }
     // If a request has come or gone meanwhile, this decision is outdated and another one is due.
     if (!isDue && !record.isWriting()) {
-      writeIfNeeded(next.next());
+      writeIfNeeded(next.next(), needsProbe);
     }
     if (!me.mayClaim() && !entries.isEmpty()) {
       retry.atLatest(context.now() + context.retryNanos());
     }
-    if (!content.claims().isEmpty() || record.isFollowed() || !watched.isEmpty()) {
-      review.atLatest(context.now() + context.renewNanos());
-    }
+    watch.update(statuses.keySet(), !entries.isEmpty(), next.sessionsAhead());
+  }
+
+  /** A read can be stale, so only the answer to a later write may refuse a request. */
+  private boolean mayBeStale(Entry entry) {
+    return lastAnsweredWrite <= entry.writes();
   }
 
   /** The same proof as for a leader: only its session record shows that a holder is gone. */
@@ -210,6 +252,10 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
           if (!scope.safety().isGone(status)) {
             scope.host().pursue(holder, status);
           }
+          if (status instanceof Status.PossiblyLeading orphan && !orphan.renewalPostpones()) {
+            // Its session record was deleted, so no watch reports the end.
+            retry.atLatest(orphan.until());
+          }
         });
     return statuses;
   }
@@ -221,33 +267,33 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
     } else if (request.wasFirstIn(number)) {
       request.claimVanished();
     } else if (place instanceof Place.Behind behind) {
-      request.mustWait(waitFor(behind.holders(), statuses));
+      watch.watchSessions(behind.holders());
+      request.mustWait(
+          number, anyIsAlive(behind.holders(), statuses) ? Obstacle.QUEUE : Obstacle.STORE);
+    } else if (place instanceof Place.Blocked blocked) {
+      if (isSettled() && !mayBeStale(entry)) {
+        watch.watchSessions(blocked.holders());
+        request.mustWait(
+            number,
+            anyIsAlive(blocked.holders(), statuses) ? Obstacle.OTHER_REQUEST : Obstacle.STORE);
+      }
     } else if (place instanceof Place.BehindOwn) {
-      request.mustWait(Obstacle.OTHER_REQUEST);
+      request.mustWait(number, Obstacle.OTHER_REQUEST);
     } else if (place instanceof Place.NoRoom) {
-      waitFor(statuses.keySet(), statuses);
+      watch.watchSessions(statuses.keySet());
       if (entry.answers() == answers) {
         record.read(); // What this node saw last may be long out of date.
       }
       boolean isCertain = entry.answers() < answers && !statuses.containsValue(UNSEEN);
-      request.mustWait(isCertain ? Obstacle.FULL_BUCKET : Obstacle.STORE);
+      request.mustWait(number, isCertain ? Obstacle.FULL_BUCKET : Obstacle.STORE);
     } else {
-      request.isUnwritten();
+      request.isUnwritten(number);
     }
   }
 
-  /** Watches the record and these sessions. One that may have ended is no obstacle yet. */
-  private Obstacle waitFor(Set<Holder> holders, Map<Holder, Status> statuses) {
-    hasWaited = true;
-    if (!record.isFollowed()) {
-      record.follow();
-    }
-    if (watched.addAll(holders.stream().map(Holder::node).toList())) {
-      sessions.watch(watched);
-    }
-    return holders.stream().map(statuses::get).anyMatch(Status.PossiblyLeading.class::isInstance)
-        ? Obstacle.OTHER_REQUEST
-        : Obstacle.STORE;
+  /** Report contention only after reading the holder's session and finding it unexpired. */
+  private static boolean anyIsAlive(Set<Holder> holders, Map<Holder, Status> statuses) {
+    return holders.stream().map(statuses::get).anyMatch(Status.PossiblyLeading.class::isInstance);
   }
 
   private Set<Long> storedRequests(Holder me) {
@@ -278,45 +324,46 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
    * After an unknown outcome, it writes even if nothing has changed, until it sees another version.
    * Otherwise the earlier write could add claims later, which nobody would remove.
    */
-  private void writeIfNeeded(LockRecord next) {
+  private void writeIfNeeded(LockRecord next, boolean needsProbe) {
     boolean mustCreate = version == 0 && !entries.isEmpty();
-    if (next.equals(content) && uncertain.isEmpty() && !mustCreate) {
+    boolean isUnchanged = next.equals(content) && uncertain.isEmpty() && !mustCreate;
+    if (isUnchanged) {
       conflicts = 0;
-      return;
+      if (!needsProbe) {
+        return;
+      }
     }
     long ready = record.readyAt();
-    long turn = turns.readyAt(number, conflicts);
+    long turn = isUnchanged ? ready : turns.readyAt(number, conflicts);
     ready = turn - ready > 0 ? turn : ready;
     if (ready - context.now() > 0) {
       retry.set(ready);
       return;
     }
-    Optional<WriteWindow.Slot> slot =
-        scope.window().take(decision, LockPace.weight(next.claims().size()));
-    if (slot.isPresent()) {
-      write = new Write(next, slot.get());
-      record.write(version, next);
-    }
+    scope
+        .window()
+        .take(decision, LockPace.weight(next.claims().size()))
+        .ifPresent(
+            slot -> send(new Write(isUnchanged ? LockRecord.EMPTY : next, slot, isUnchanged)));
+  }
+
+  private void send(Write next) {
+    write = next;
+    writes++;
+    isOutcomeUnknown = false;
+    record.write(next.isProbe() ? RecordUpdate.NO_VERSION : version, next.content());
   }
 
   private void endWrite(Write ended) {
     write = null;
     scope.window().give(ended.slot());
-    if (uncertain.isEmpty() && !isClosed) {
+    if (!isOutcomeUnknown) {
+      lastAnsweredWrite = writes;
+      watch.writeAnswered();
+    }
+    if (uncertain.isEmpty() && !isClosed && !ended.isProbe()) {
       conflicts = ended.content().equals(content) ? 0 : conflicts + 1;
       turns.wrote(number, conflicts, context.now() - ended.slot().sentAt());
     }
-  }
-
-  /** Finds a deleted record, and the claims of dead nodes on keys that nobody is waiting for. */
-  private void review() {
-    watched.clear();
-    content.claims().forEach(claim -> watched.add(claim.holder().node()));
-    sessions.watch(watched);
-    if (!hasWaited) {
-      record.unfollow();
-    }
-    hasWaited = false;
-    record.read();
   }
 }

@@ -41,6 +41,9 @@ public interface LockHost {
   /** What is known about a session. Only while there is an {@link #ownSession}. */
   Peer.Status status(Holder holder);
 
+  /** What this process has observed of a watched node. */
+  Peer peer(String node);
+
   /** Closes a watched session that has expired, or arranges to look again when it will have. */
   void pursue(Holder holder, Peer.Status status);
 

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.primacy.election.ElectionException;
 import io.primacy.election.core.locks.LockHost.OwnSession;
 import io.primacy.election.core.loop.Timer;
+import io.primacy.election.core.rules.LockPace;
 import io.primacy.election.core.rules.LockRules.Wish;
 import io.primacy.election.core.store.CoreContext;
 import java.util.ArrayList;
@@ -18,9 +19,10 @@ import org.jspecify.annotations.Nullable;
  * One request for a lock, from its first claim until the last one is removed. Created on any
  * thread, and confined to the event loop afterwards.
  *
- * <p>It first claims its keys in all buckets at once. If it would have to wait, it withdraws them,
- * and passes the buckets one by one in ascending order. So it never waits while it has a claim in a
- * higher bucket, and requests cannot deadlock.
+ * <p>Its lowest bucket decides between requests for the same keys. With a short wait, it claims the
+ * other buckets only once it is first there; with a long one, it claims all at once. If it must
+ * wait in a bucket, it withdraws from all higher ones, and later passes them one by one. So it
+ * never waits while it has a claim in a higher bucket, and requests cannot deadlock.
  */
 final class LockRequest {
 
@@ -36,6 +38,9 @@ final class LockRequest {
   /** What a request is waiting for. */
   enum Obstacle {
     STORE,
+    /** Its claims are behind those of a session that has not expired. */
+    QUEUE,
+    /** It has no claims in the bucket, because another request holds or wants a key. */
     OTHER_REQUEST,
     FULL_BUCKET
   }
@@ -47,14 +52,16 @@ final class LockRequest {
   private final List<Integer> order;
   private final String owner;
   private final long requestedAt;
+  private final long waitNanos;
   private final long deadline;
   private final Timer timer;
-  private final List<LockBucket> entered = new ArrayList<>();
+  private final List<LockBucket> entered = new ArrayList<>(); // The first ones of the order.
   private final Map<Integer, Long> tokens = new HashMap<>(); // Of the buckets where it is first.
   private final Map<String, Long> lost = new HashMap<>();
   private final List<Runnable> whenEnded = new ArrayList<>(1);
   private Phase phase = Phase.NEW;
   private Obstacle obstacle = Obstacle.STORE;
+  private boolean isWaitOver;
   private long attempt;
   private int unconfirmed; // Buckets that may still contain claims which it has withdrawn.
   private @Nullable Reply reply;
@@ -69,6 +76,7 @@ final class LockRequest {
     this.order = scope.safety().order(keys.keySet(), owner);
     this.owner = owner;
     this.requestedAt = context.time().wallMillis();
+    this.waitNanos = waitNanos;
     this.deadline = context.now() + waitNanos;
     this.timer = context.timer(this::due);
   }
@@ -76,17 +84,30 @@ final class LockRequest {
   void start(Reply caller) {
     reply = caller;
     set.tally().started(this);
-    timer.set(limit());
-    begin(order.size() > 1 ? Phase.ALL_AT_ONCE : Phase.IN_ORDER);
+    isWaitOver = waitNanos == 0;
+    timer.set(isWaitOver ? limit() : deadline);
+    newAttempt(Phase.ALL_AT_ONCE);
+    if (LockPace.claimsAllAtOnce(context.timing(), waitNanos)) {
+      enterMore();
+    } else {
+      enterNext();
+    }
   }
 
-  private void begin(Phase how) {
-    leaveBuckets();
+  /** Applies to the buckets that it enters from now on. */
+  private void newAttempt(Phase how) {
     attempt = scope.safety().nextAttempt(attempt, set.unusedAttempt());
     phase = how;
+  }
+
+  private void enterMore() {
     do {
       enterNext();
-    } while (how == Phase.ALL_AT_ONCE && entered.size() < order.size());
+    } while (phase == Phase.ALL_AT_ONCE && entered.size() < order.size());
+  }
+
+  private LockBucket lastBucket() {
+    return entered.get(entered.size() - 1);
   }
 
   private void enterNext() {
@@ -99,6 +120,10 @@ final class LockRequest {
 
   private boolean isWaiting() {
     return phase == Phase.ALL_AT_ONCE || phase == Phase.IN_ORDER;
+  }
+
+  boolean hasTimedOut() {
+    return isWaitOver && isWaiting();
   }
 
   boolean holdsKeys() {
@@ -118,8 +143,10 @@ final class LockRequest {
     lostThere.forEach((node, generation) -> lost.merge(node, generation, Math::max));
     if (tokens.size() == order.size()) {
       grant(session);
-    } else if (phase == Phase.IN_ORDER) {
-      enterNext();
+    } else if (tokens.size() == entered.size()) {
+      enterMore();
+    } else {
+      isUnwritten(bucket);
     }
   }
 
@@ -140,19 +167,23 @@ final class LockRequest {
   }
 
   /** It cannot have the keys of a bucket now. */
-  void mustWait(Obstacle found) {
-    if (phase == Phase.ALL_AT_ONCE) {
-      begin(Phase.IN_ORDER);
-      return;
+  void mustWait(int bucket, Obstacle found) {
+    int kept = order.indexOf(bucket) + 1;
+    if (kept < entered.size()) {
+      leaveBuckets(kept);
+      newAttempt(Phase.IN_ORDER);
     }
     obstacle = found;
-    if (found != Obstacle.STORE) {
+    if (found == Obstacle.OTHER_REQUEST || found == Obstacle.FULL_BUCKET) {
       timer.atLatest(deadline);
     }
   }
 
-  void isUnwritten() {
-    obstacle = Obstacle.STORE;
+  /** Nothing but the store holds it up in this bucket. Any other obstacle is in its last one. */
+  void isUnwritten(int bucket) {
+    if (bucket == order.get(entered.size() - 1)) {
+      obstacle = Obstacle.STORE;
+    }
   }
 
   /** Somebody has deleted or overwritten a bucket in which it was first. */
@@ -181,17 +212,26 @@ final class LockRequest {
     if (!isWaiting()) {
       reply().refuse(); // The store has not confirmed the withdrawal, which goes on.
     } else if (obstacle == Obstacle.OTHER_REQUEST) {
-      // The caller learns of it afterwards, so that it never finds its own claims in the way.
-      withdraw(reply()::refuse);
-      timer.set(limit());
+      refuse();
     } else if (obstacle == Obstacle.FULL_BUCKET) {
-      failIfWaiting(LockMessages.full(entered.get(entered.size() - 1).key()));
-    } else if (context.now() - limit() >= 0) {
+      failIfWaiting(LockMessages.full(lastBucket().key()));
+    } else if (context.now() - limit() < 0) {
+      isWaitOver = true; // Its buckets now either grant the keys or take it out of the queue.
+      entered.forEach(LockBucket::decideSoon);
+      timer.set(limit());
+    } else if (obstacle == Obstacle.QUEUE) {
+      refuse();
+    } else {
       failIfWaiting(
           LockMessages.notConfirmed("a request for a lock of '" + set.name() + "'", scope));
-    } else {
-      timer.set(limit());
     }
+  }
+
+  private void refuse() {
+    lastBucket().holdersOfKeys(this).forEach(set.deadHolders()::refusedBy);
+    // The caller learns of it afterwards, so that it never finds its own claims in the way.
+    withdraw(reply()::refuse);
+    timer.set(limit());
   }
 
   // ---- Its end
@@ -208,7 +248,10 @@ final class LockRequest {
 
   void restartIfWaiting() {
     if (isWaiting() && scope.safety().startsOver()) {
-      begin(Phase.IN_ORDER);
+      leaveBuckets(0);
+      lost.clear();
+      newAttempt(Phase.IN_ORDER);
+      enterNext();
     }
   }
 
@@ -248,16 +291,17 @@ final class LockRequest {
       phase = Phase.WITHDRAWING;
       set.tally().ended(this);
       timer.set(Timer.NEVER);
-      leaveBuckets();
+      leaveBuckets(0);
     }
   }
 
-  private void leaveBuckets() {
-    unconfirmed += entered.size();
-    entered.forEach(bucket -> bucket.remove(this, this::leftBucket));
-    entered.clear();
-    tokens.clear();
-    lost.clear();
+  /** Withdraws from all buckets except so many of the lowest. */
+  private void leaveBuckets(int kept) {
+    List<LockBucket> higher = entered.subList(kept, entered.size());
+    unconfirmed += higher.size();
+    higher.forEach(bucket -> bucket.remove(this, this::leftBucket));
+    higher.clear();
+    order.subList(kept, order.size()).forEach(tokens::remove);
   }
 
   private void leftBucket() {

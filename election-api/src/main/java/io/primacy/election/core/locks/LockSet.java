@@ -28,6 +28,7 @@ final class LockSet implements Locks {
   private final LockScope scope;
   private final LockTurns turns;
   private final LockTally tally;
+  private final DeadHolderLog deadHolders;
   private final ThreadLocks threadLocks = new ThreadLocks(this);
   private final Semaphore room = new Semaphore(MOST_REQUESTS);
   private final Map<Integer, LockBucket> buckets = new TreeMap<>();
@@ -39,6 +40,7 @@ final class LockSet implements Locks {
     this.scope = scope;
     this.turns = new LockTurns(name, scope.context());
     this.tally = new LockTally(name, scope.context()::now);
+    this.deadHolders = new DeadHolderLog(name, scope);
   }
 
   // ---- For all threads
@@ -150,6 +152,10 @@ final class LockSet implements Locks {
       scope.host().wantSession();
     }
     turns.follow();
+  }
+
+  DeadHolderLog deadHolders() {
+    return deadHolders;
   }
 
   long unusedAttempt() {

@@ -6,6 +6,7 @@ import io.primacy.election.core.locks.LockHost;
 import io.primacy.election.core.locks.NodeLocks;
 import io.primacy.election.core.record.ElectionRecord.Holder;
 import io.primacy.election.core.rules.ElectionRules;
+import io.primacy.election.core.rules.Peer;
 import io.primacy.election.core.rules.Peer.Status;
 import io.primacy.election.core.store.CoreContext;
 import java.util.Optional;
@@ -81,6 +82,11 @@ final class NodeLockHost implements LockHost, NodeScope.Part {
   public Status status(Holder holder) {
     ElectionRules rules = node.rules();
     return rules.self().map(self -> rules.status(holder, self)).orElseGet(Status.Unseen::new);
+  }
+
+  @Override
+  public Peer peer(String name) {
+    return node.peers().peer(name);
   }
 
   @Override

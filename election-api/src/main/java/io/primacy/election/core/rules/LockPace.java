@@ -4,9 +4,9 @@ import io.primacy.election.Timing;
 import java.util.OptionalLong;
 
 /**
- * Decides how fast a node writes the records of locks. They share the store, and often one
- * connection, with the renewals of its session and with other nodes. Pure functions. Exclusion does
- * not depend on them.
+ * Decides how fast a node writes and reads the records of locks. They share the store, and often
+ * one connection, with the renewals of its session and with other nodes. Pure functions. Exclusion
+ * does not depend on them.
  *
  * @param leaseNanos the present lease, which can be shorter than the configured one
  */
@@ -24,6 +24,29 @@ public record LockPace(Timing timing, long leaseNanos) {
   private static final int CONFLICTS = 8;
 
   private static final int MOST_DOUBLINGS = 8;
+
+  private static final long READ_DELAY_NANOS = 20_000_000;
+
+  /**
+   * How many hints a waiter can ignore. Each session ahead of it must write once before its turn
+   * comes. A quarter is kept in reserve, because one hint can stand for several writes.
+   */
+  public static int skippableHints(int sessionsAhead) {
+    return Math.max(0, sessionsAhead - 1) * 3 / 4;
+  }
+
+  /** How long a waiter can ignore a hint, which may have been the last one before its turn. */
+  public static long readDelayNanos(int sessionsAhead) {
+    return skippableHints(sessionsAhead) * READ_DELAY_NANOS;
+  }
+
+  /**
+   * Whether a request claims all its buckets in one round trip. Two such requests can block each
+   * other for a moment, so each must have the time to let the other one back off.
+   */
+  public static boolean claimsAllAtOnce(Timing timing, long waitNanos) {
+    return waitNanos >= timing.callTimeout().toNanos();
+  }
 
   /** How much of the window a write takes. A large record counts as several small ones. */
   public static int weight(int claims) {

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Decides what one bucket of a set of locks should contain, and where each request of this node
@@ -59,6 +60,9 @@ public record LockRules(
     /** It has claims, behind those of these sessions. */
     record Behind(Set<Holder> holders) implements Place {}
 
+    /** Its wait is over, so it does not queue behind the claims of these sessions. */
+    record Blocked(Set<Holder> holders) implements Place {}
+
     /** An earlier request of this node wants one of its keys. */
     record BehindOwn() implements Place {}
 
@@ -75,16 +79,31 @@ public record LockRules(
    * @param next what the record should contain
    * @param places in the present record, by the number of the request
    */
-  public record Decision(LockRecord next, Map<Long, Place> places) {}
+  public record Decision(LockRecord next, Map<Long, Place> places) {
+
+    /** How many sessions must leave before any waiter of this node can advance; 0 if none waits. */
+    public int sessionsAhead() {
+      return places.values().stream()
+          .filter(place -> place instanceof Place.Behind || place instanceof Place.NoRoom)
+          .mapToInt(place -> place instanceof Place.Behind behind ? behind.holders().size() : 1)
+          .min()
+          .orElse(0);
+    }
+  }
 
   /**
    * Removes the claims that this node no longer wants and those of sessions that are gone, and
    * appends new ones. Their token is the version that the write replaces. A node has at most one
    * claim for each key, so one write never gives out the same token twice for a key.
    *
+   * <p>A request whose wait is over keeps or gets claims only if they are first. So it leaves the
+   * queue only by a write that finds it behind another claim, and a claim that reaches the front is
+   * always granted. Otherwise, requests could keep refusing each other while nobody holds the key.
+   *
    * @param wishes of this node, the oldest first
+   * @param timedOut the requests whose wait is over
    */
-  public Decision decide(Collection<Wish> wishes) {
+  public Decision decide(Collection<Wish> wishes, Set<Long> timedOut) {
     Set<Long> wanted = new HashSet<>();
     wishes.forEach(wish -> wanted.add(wish.request()));
     List<Claim> claims = new ArrayList<>();
@@ -97,9 +116,17 @@ public record LockRules(
         addLost(lost, claim);
       }
     }
-    Map<Long, Place> places = placesOfClaims();
+    Map<Long, Place> places = placesOf(record.claims());
     places.keySet().retainAll(wanted);
-    append(wishes, claims, places);
+    if (!timedOut.isEmpty()) {
+      Map<Long, Place> remaining = placesOf(claims);
+      claims.removeIf(
+          claim ->
+              isOwn(claim)
+                  && timedOut.contains(claim.request())
+                  && remaining.get(claim.request()) instanceof Place.Behind);
+    }
+    append(wishes, timedOut, claims, places);
     // A missing record is first created empty, to learn a version above all earlier tokens.
     return new Decision(
         version == 0 ? LockRecord.EMPTY : new LockRecord(claims, lost, record.others()), places);
@@ -118,12 +145,12 @@ public record LockRules(
     }
   }
 
-  /** The places of this node's requests that have claims in the record. */
-  private Map<Long, Place> placesOfClaims() {
+  /** The places of this node's requests that have some of these claims. */
+  private Map<Long, Place> placesOf(List<Claim> claims) {
     Map<String, List<Holder>> queues = new HashMap<>();
     Map<Long, Set<Holder>> ahead = new HashMap<>();
     Map<Long, Place> places = new HashMap<>();
-    for (Claim claim : record.claims()) {
+    for (Claim claim : claims) {
       List<Holder> queue = queues.computeIfAbsent(claim.key(), key -> new ArrayList<>(1));
       if (isOwn(claim)) {
         Set<Holder> holders = ahead.computeIfAbsent(claim.request(), request -> new HashSet<>());
@@ -138,7 +165,8 @@ public record LockRules(
   }
 
   /** Appends the claims of the wishes without a place, and gives each of them one. */
-  private void append(Collection<Wish> wishes, List<Claim> claims, Map<Long, Place> places) {
+  private void append(
+      Collection<Wish> wishes, Set<Long> timedOut, List<Claim> claims, Map<Long, Place> places) {
     Set<String> taken = new HashSet<>();
     claims.stream().filter(this::isOwn).forEach(claim -> taken.add(claim.key()));
     int bytes = -1; // Counted only if there is something to append.
@@ -146,8 +174,13 @@ public record LockRules(
       if (places.containsKey(wish.request())) {
         continue;
       }
+      Set<Holder> blockers =
+          timedOut.contains(wish.request()) ? claimantsOf(wish, claims) : Set.of();
       if (wish.keys().stream().anyMatch(taken::contains)) {
         places.put(wish.request(), new Place.BehindOwn());
+      } else if (!blockers.isEmpty()) {
+        places.put(wish.request(), new Place.Blocked(blockers));
+        continue; // It is about to be refused, and must not keep later requests from its keys.
       } else if (!me.mayClaim()) {
         places.put(wish.request(), new Place.Unwritten());
       } else {
@@ -163,6 +196,13 @@ public record LockRules(
       }
       taken.addAll(wish.keys());
     }
+  }
+
+  private static Set<Holder> claimantsOf(Wish wish, List<Claim> claims) {
+    return claims.stream()
+        .filter(claim -> wish.keys().contains(claim.key()))
+        .map(Claim::holder)
+        .collect(Collectors.toSet());
   }
 
   private int foreignBytes() {

@@ -29,7 +29,7 @@ class LockRulesTest {
   }
 
   private static Decision decide(LockRecord record, Set<Holder> gone, List<Wish> wishes) {
-    return new LockRules(LockSafety.CHECKS, record, 50, ME, gone).decide(wishes);
+    return new LockRules(LockSafety.CHECKS, record, 50, ME, gone).decide(wishes, Set.of());
   }
 
   @Test
@@ -71,6 +71,32 @@ class LockRulesTest {
             entry(5L, new Place.BehindOwn()),
             entry(6L, new Place.BehindOwn()),
             entry(7L, new Place.Unwritten()));
+  }
+
+  @Test
+  void aRequestWhoseWaitIsOverHasOnlyClaimsThatAreFirst() {
+    Holder alive = new Holder("n2", 20, 5000);
+    Holder dead = new Holder("n3", 30, 5000);
+    List<Wish> wishes =
+        List.of(wish(1, "a", "b"), wish(2, "c"), wish(3, "d"), wish(4, "e", "f"), wish(5, "f"));
+    List<LockRecord.Claim> claims = new ArrayList<>(wish(1, "b", "e").claims(alive, 20, 40));
+    claims.addAll(wish(1, "c").claims(dead, 30, 41));
+    wishes.subList(0, 3).forEach(own -> claims.addAll(own.claims(ME.holder(), 11, 42)));
+
+    Decision decision =
+        new LockRules(
+                LockSafety.CHECKS,
+                new LockRecord(claims, Map.of(), List.of()),
+                50,
+                ME,
+                Set.of(dead))
+            .decide(wishes, Set.of(1L, 2L, 3L, 4L, 5L));
+
+    assertThat(decision.next().claims())
+        .extracting(claim -> claim.holder().node() + ":" + claim.key())
+        .containsExactly("n2:b", "n2:e", "n1:c", "n1:d", "n1:f");
+    assertThat(decision.places())
+        .contains(entry(3L, new Place.First(42)), entry(4L, new Place.Blocked(Set.of(alive))));
   }
 
   @Test

@@ -30,6 +30,7 @@ public class LockingRules {
   private static final String KEY = "coin-1";
   private static final Duration FOREVER = Duration.ofDays(1);
   private static final int GRANTS = 3;
+  private static final int RACES = 20;
 
   private static CompletableFuture<Optional<HeldLock>> request(
       TestNode node, Duration wait, String... keys) {
@@ -215,5 +216,22 @@ public class LockingRules {
     contest.enter(distant);
     contest.awaitGrants(distant);
     contest.end();
+  }
+
+  @Rule("LOCK-6")
+  final void aRaceForFreeKeysHasOneWinner(TckCluster cluster) {
+    List<TestNode> nodes =
+        List.of(cluster.startNode("a"), cluster.startNode("b"), cluster.startNode("c"));
+    nodes.forEach(node -> lock(cluster, node, KEY).close()); // Opens their sessions.
+    for (int race = 0; race < RACES; race++) {
+      String[] keys = {"payer-" + race, "payee-" + race};
+      var requests = nodes.stream().map(node -> request(node, Duration.ZERO, keys)).toList();
+      List<HeldLock> winners = new ArrayList<>();
+      for (var request : requests) {
+        cluster.result("a request without a wait is answered", request).ifPresent(winners::add);
+      }
+      winners.forEach(HeldLock::close);
+      assertEquals(1, winners.size(), "The number of nodes that locked " + List.of(keys));
+    }
   }
 }

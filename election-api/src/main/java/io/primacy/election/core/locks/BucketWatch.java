@@ -1,0 +1,161 @@
+package io.primacy.election.core.locks;
+
+import io.primacy.election.core.loop.Timer;
+import io.primacy.election.core.record.ElectionRecord.Holder;
+import io.primacy.election.core.record.LockRecord;
+import io.primacy.election.core.rules.LockPace;
+import io.primacy.election.core.store.CoreContext;
+import io.primacy.election.core.store.RecordClient;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Watches one bucket and the sessions that it names, with as few reads as possible. Confined to the
+ * event loop.
+ *
+ * <p>A waiter near the front of a queue reads every change, and one further back only some. Without
+ * a waiter, the node needs to notice only an overwritten record and the claims of dead nodes. It
+ * then reads at most once per renewal interval, and not at all while nothing changes.
+ */
+final class BucketWatch {
+
+  /** For a record that changes more often between two reviews, polling is cheaper than a watch. */
+  private static final int BUSY_HINTS = 8;
+
+  private final RecordClient<LockRecord> record;
+  private final CoreContext context;
+  private final LockHost.SessionWatch sessions;
+  private final Runnable decideSoon;
+  private final Timer review;
+  private final Timer postponedRead;
+  private Set<String> watchedNodes = new TreeSet<>();
+  private Set<Holder> claimants = Set.of();
+  private boolean hasRequests;
+  private int sessionsAhead;
+  private int skippedHints; // Since the last read.
+  private boolean hasWaited; // Since the last review.
+  private boolean hasWritten; // Since the last review.
+  private long reviewedAt;
+
+  BucketWatch(RecordClient<LockRecord> record, LockScope scope, Runnable decideSoon) {
+    this.record = record;
+    this.context = scope.context();
+    this.sessions = scope.host().newWatch(decideSoon);
+    this.decideSoon = decideSoon;
+    this.review = context.timer(this::review);
+    this.postponedRead = context.timer(this::read);
+    this.reviewedAt = context.now();
+  }
+
+  /** A request depends on these sessions, so they cannot wait for the next review. */
+  void watchSessions(Set<Holder> holders) {
+    if (watchedNodes.addAll(holders.stream().map(Holder::node).toList())) {
+      sessions.watch(watchedNodes);
+    }
+  }
+
+  /**
+   * Called after each decision.
+   *
+   * @param claimants the other sessions that have claims in the record
+   * @param sessionsAhead of this node's foremost waiter; 0 if none waits for another node
+   */
+  void update(Set<Holder> claimants, boolean hasRequests, int sessionsAhead) {
+    this.claimants = claimants;
+    this.hasRequests = hasRequests;
+    this.sessionsAhead = sessionsAhead;
+    if (sessionsAhead > 0) {
+      hasWaited = true;
+      if (!record.isFollowed()) {
+        follow();
+      } else if (skippedHints > 0) {
+        postponeRead(); // A hint that was skipped earlier may matter now.
+      }
+    }
+    if (isNeeded() || record.isFollowed() || !watchedNodes.isEmpty()) {
+      review.atLatest(context.now() + context.renewNanos());
+    }
+  }
+
+  /** The answer to a write has shown the record, including all changes that were skipped. */
+  void writeAnswered() {
+    hasWritten = true;
+    caughtUp();
+  }
+
+  /** Whether to read the record now, after a hint. If not, this arranges a later read. */
+  boolean readsAfterHint() {
+    // A holder that had to wait reads, too, so that its release does not conflict.
+    boolean isContended = sessionsAhead > 0 || (hasWaited && hasRequests);
+    if (isContended && skippedHints >= LockPace.skippableHints(sessionsAhead)) {
+      caughtUp();
+      return true;
+    }
+    skippedHints++;
+    if (isContended) {
+      postponeRead();
+    } else {
+      review.atLatest(reviewedAt + context.renewNanos());
+      if (skippedHints > BUSY_HINTS) {
+        record.unfollow();
+      }
+    }
+    return false;
+  }
+
+  void close() {
+    review.set(Timer.NEVER);
+    postponedRead.set(Timer.NEVER);
+    sessions.watch(Set.of());
+  }
+
+  private boolean isNeeded() {
+    return hasRequests || !claimants.isEmpty();
+  }
+
+  private void review() {
+    reviewedAt = context.now();
+    watchClaimants();
+    if (!hasRequests && hasWritten) {
+      review.set(reviewedAt + context.renewNanos()); // Its own writes keep the node up to date.
+    } else if (!isNeeded()) {
+      record.unfollow();
+    } else if (!record.isFollowed()) {
+      follow();
+    } else if (skippedHints > 0 || sessionsAhead > 0) {
+      read();
+    }
+    hasWaited = false;
+    hasWritten = false;
+  }
+
+  /** Finds the claims of dead nodes even on keys that nobody is waiting for. */
+  private void watchClaimants() {
+    Set<String> nodes = new TreeSet<>();
+    claimants.forEach(holder -> nodes.add(holder.node()));
+    if (!nodes.equals(watchedNodes)) {
+      watchedNodes = nodes;
+      sessions.watch(nodes);
+      decideSoon.run();
+    }
+  }
+
+  private void postponeRead() {
+    postponedRead.atLatest(context.now() + LockPace.readDelayNanos(sessionsAhead));
+  }
+
+  private void follow() {
+    caughtUp();
+    record.follow();
+  }
+
+  private void read() {
+    caughtUp();
+    record.read();
+  }
+
+  private void caughtUp() {
+    skippedHints = 0;
+    postponedRead.set(Timer.NEVER);
+  }
+}

@@ -1,0 +1,97 @@
+package io.primacy.election.core.locks;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import io.primacy.election.core.loop.Timer;
+import io.primacy.election.core.record.ElectionRecord.Holder;
+import io.primacy.election.core.record.SessionRecord;
+import io.primacy.election.core.rules.Peer;
+import io.primacy.election.core.store.CoreContext;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/**
+ * Explains a refusal whose cause may be a crashed holder. A short-lived program would otherwise
+ * find such a key busy forever, without a clue. Confined to the event loop.
+ */
+final class DeadHolderLog {
+
+  private static final Logger LOG = System.getLogger(DeadHolderLog.class.getName());
+
+  private static final int MOST_REMEMBERED = 1_000;
+
+  /**
+   * @param silentVersion the version at which the session record has stalled; 0 if it has not
+   */
+  private record Notice(Holder holder, long silentVersion) {}
+
+  private final String set;
+  private final LockHost host;
+  private final CoreContext context;
+  private final Set<Notice> logged = new LinkedHashSet<>();
+
+  DeadHolderLog(String set, LockScope scope) {
+    this.set = set;
+    this.host = scope.host();
+    this.context = scope.context();
+  }
+
+  /** Logs nothing about a session that is known to be alive, and nothing twice. */
+  void refusedBy(Holder holder) {
+    Peer peer = host.peer(holder.node());
+    if (!peer.seen()
+        || !(host.status(holder) instanceof Peer.Status.PossiblyLeading unexpired)
+        || unexpired.until() == Timer.NEVER) {
+      return;
+    }
+    long lease = peer.session().map(SessionRecord::leaseMillis).orElse(holder.leaseMillis());
+    long silent = silentMillis(peer);
+    boolean isOverdue = silent > lease / 2;
+    if ((!isOverdue && peer.renewals() > 0)
+        || !isNew(new Notice(holder, isOverdue ? peer.version() : 0))) {
+      return;
+    }
+    long now = context.now();
+    LOG.log(
+        isOverdue ? Level.WARNING : Level.INFO,
+        ("A lock of '%s' was refused because node %s holds one of its keys. %s once another node"
+                + " has watched its session for a whole lease: a wait of %d s would succeed now, or"
+                + " %d s in a new process.")
+            .formatted(
+                set,
+                holder.node(),
+                isOverdue
+                    ? "It has not renewed its session for %d s, and has probably crashed. Its keys are free"
+                        .formatted(Math.round(silent / 1000.0))
+                    : "If it has crashed, its keys are free",
+                secondsAbove(unexpired.until() - now),
+                // A new process spends the beginning of its wait on opening its own session.
+                secondsAbove(
+                    context.expiresAt(now, lease)
+                        - now
+                        + context.timing().callTimeout().toNanos())));
+  }
+
+  /** Until this node has seen a renewal, only the wall clock can tell. That is enough for a log. */
+  private long silentMillis(Peer peer) {
+    long watched = NANOSECONDS.toMillis(context.now() - peer.versionSince());
+    if (peer.renewals() > 0 || peer.session().isEmpty()) {
+      return watched;
+    }
+    long wall = context.time().wallMillis();
+    return Math.max(watched, wall - peer.session().get().writtenAt().orElse(wall));
+  }
+
+  private boolean isNew(Notice notice) {
+    if (logged.size() > MOST_REMEMBERED) {
+      logged.remove(logged.iterator().next());
+    }
+    return logged.add(notice);
+  }
+
+  private static long secondsAbove(long nanos) {
+    return NANOSECONDS.toSeconds(nanos) + 1;
+  }
+}
