@@ -3,17 +3,17 @@ package io.primacy.election.core.locks;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.core.locks.LockHost.OwnSession;
-import io.primacy.election.core.locks.LockRequest.Obstacle;
+import io.primacy.election.core.locks.LockRequest.WaitReason;
 import io.primacy.election.core.loop.Timer;
 import io.primacy.election.core.record.ElectionRecord.Holder;
 import io.primacy.election.core.record.LockRecord;
 import io.primacy.election.core.record.LockRecord.Claim;
 import io.primacy.election.core.rules.LockPace;
 import io.primacy.election.core.rules.LockRules;
+import io.primacy.election.core.rules.LockRules.ClaimRequest;
 import io.primacy.election.core.rules.LockRules.Claimant;
 import io.primacy.election.core.rules.LockRules.Decision;
-import io.primacy.election.core.rules.LockRules.Place;
-import io.primacy.election.core.rules.LockRules.Wish;
+import io.primacy.election.core.rules.LockRules.QueuePosition;
 import io.primacy.election.core.rules.Peer.Status;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.RecordClient;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes one bucket in the store agree with the requests of this node, as {@link LockRules} decide.
- * One write is under way at a time, and the next one contains everything that has changed in the
+ * One write is in flight at a time, and the next one contains everything that has changed in the
  * meantime. Confined to the event loop.
  */
 final class LockBucket implements RecordClient.Listener<LockRecord> {
@@ -44,9 +44,9 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
    * @param answers how often the store had shown the record when the request came
    * @param writes how many writes had been sent by then
    */
-  private record Entry(LockRequest request, Wish wish, long answers, long writes) {}
+  private record Entry(LockRequest request, ClaimRequest claimRequest, long answers, long writes) {}
 
-  private record Leaving(long request, Runnable done) {}
+  private record Withdrawal(long request, Runnable done) {}
 
   /**
    * @param isProbe whether it cannot succeed, and is sent only to learn the present record
@@ -64,11 +64,12 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
   private final Runnable decision = this::decide;
   private final Timer retry;
   private final Map<LockRequest, Entry> entries = new LinkedHashMap<>();
-  private List<Leaving> leaving = new ArrayList<>();
+  private List<Withdrawal> withdrawals = new ArrayList<>();
   private LockRecord content = LockRecord.EMPTY;
   private long version; // 0 until the store shows another: the first write is also the first read.
   private long answers;
-  private OptionalLong uncertain = OptionalLong.empty(); // Expected by a write without an outcome.
+  private OptionalLong inDoubtVersion =
+      OptionalLong.empty(); // Expected by a write without an outcome.
   private @Nullable Write write;
   private long writes;
   private long lastAnsweredWrite;
@@ -92,20 +93,20 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
     return record.key();
   }
 
-  void add(LockRequest request, Wish wish) {
-    entries.put(request, new Entry(request, wish, answers, writes));
+  void add(LockRequest request, ClaimRequest claimRequest) {
+    entries.put(request, new Entry(request, claimRequest, answers, writes));
     decideSoon();
   }
 
   /** Calls back later, when the record has no claim of the request and cannot get one. */
   void remove(LockRequest request, Runnable done) {
-    leaving.add(new Leaving(entries.remove(request).wish().request(), done));
+    withdrawals.add(new Withdrawal(entries.remove(request).claimRequest().id(), done));
     decideSoon();
   }
 
   /** The sessions that have the first claims on the keys of a request. */
   List<Holder> holdersOfKeys(LockRequest request) {
-    Set<String> keys = new HashSet<>(requireNonNull(entries.get(request)).wish().keys());
+    Set<String> keys = new HashSet<>(requireNonNull(entries.get(request)).claimRequest().keys());
     List<Holder> holders = new ArrayList<>();
     for (Claim claim : content.claims()) {
       if (keys.remove(claim.key())) {
@@ -137,18 +138,18 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
     answers++;
     version = newVersion;
     content = found.orElse(LockRecord.EMPTY);
-    uncertain.ifPresent(this::updateUncertainty);
+    inDoubtVersion.ifPresent(this::updateInDoubt);
   }
 
   @Override
   public void outcomeUnknown(long expectedVersion) {
     isOutcomeUnknown = true;
-    updateUncertainty(expectedVersion);
+    updateInDoubt(expectedVersion);
   }
 
-  private void updateUncertainty(long expectedVersion) {
+  private void updateInDoubt(long expectedVersion) {
     boolean isOpen = scope.safety().mayTakeEffect(expectedVersion, version);
-    uncertain = isOpen ? OptionalLong.of(expectedVersion) : OptionalLong.empty();
+    inDoubtVersion = isOpen ? OptionalLong.of(expectedVersion) : OptionalLong.empty();
   }
 
   @Override
@@ -174,13 +175,13 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
     }
     Optional<OwnSession> session = scope.host().ownSession();
     if (isClosed || session.isEmpty() || !record.isReadable()) {
-      confirmLeaving(request -> true); // This node can do nothing more about their claims.
+      confirmWithdrawals(request -> true); // This node can do nothing more about their claims.
       return;
     }
     Optional<Claimant> me = scope.session().claimant();
     if (isSettled()) {
       Set<Long> stored = storedRequests(session.get().holder());
-      confirmLeaving(request -> !stored.contains(request));
+      confirmWithdrawals(request -> !stored.contains(request));
     }
     if (me.isPresent() && !isClosed) {
       execute(me.get(), session.get());
@@ -189,14 +190,14 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
 
   /** Whether no write of this node can still change the record. */
   private boolean isSettled() {
-    return !record.isWriting() && uncertain.isEmpty();
+    return !record.isWriting() && inDoubtVersion.isEmpty();
   }
 
   /** A new request first makes it look again, because the record may have been repaired. */
   private void endRequestsOfDamagedRecord() {
     for (Entry entry : List.copyOf(entries.values())) {
       if (entry.answers() < answers) {
-        entry.request().bucketIsDamaged(LockMessages.damaged(key()));
+        entry.request().onBucketDamaged(LockMessages.damaged(key()));
       } else {
         record.read();
       }
@@ -204,24 +205,24 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
   }
 
   private void execute(Claimant me, OwnSession session) {
-    Map<Holder, Status> statuses = pursueOtherSessions(me);
+    Map<Holder, Status> statuses = checkOtherSessions(me);
     Set<Holder> gone = new HashSet<>(statuses.keySet());
     gone.removeIf(holder -> !scope.safety().isGone(statuses.getOrDefault(holder, UNSEEN)));
     List<Entry> present = List.copyOf(entries.values());
     Set<Long> timedOut =
         present.stream()
             .filter(entry -> entry.request().hasTimedOut())
-            .map(entry -> entry.wish().request())
+            .map(entry -> entry.claimRequest().id())
             .collect(Collectors.toSet());
     Decision next =
         new LockRules(scope.safety(), content, version, me, gone)
-            .decide(present.stream().map(Entry::wish).toList(), timedOut);
+            .decide(present.stream().map(Entry::claimRequest).toList(), timedOut);
     boolean needsProbe = false;
     for (Entry entry : present) {
-      Place place = next.places().get(entry.wish().request());
-      if (place != null && entry.equals(entries.get(entry.request()))) {
-        report(entry, place, statuses, session);
-        needsProbe |= place instanceof Place.Blocked && mayBeStale(entry);
+      QueuePosition position = next.positions().get(entry.claimRequest().id());
+      if (position != null && entry.equals(entries.get(entry.request()))) {
+        report(entry, position, statuses, session);
+        needsProbe |= position instanceof QueuePosition.Blocked && mayBeStale(entry);
       }
     }
     // If a request has come or gone meanwhile, this decision is outdated and another one is due.
@@ -240,7 +241,7 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
   }
 
   /** The same proof as for a leader: only its session record shows that a holder is gone. */
-  private Map<Holder, Status> pursueOtherSessions(Claimant me) {
+  private Map<Holder, Status> checkOtherSessions(Claimant me) {
     Map<Holder, Status> statuses = new LinkedHashMap<>();
     for (Claim claim : content.claims()) {
       if (!claim.holder().equals(me.holder())) {
@@ -250,7 +251,7 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
     statuses.forEach(
         (holder, status) -> {
           if (!scope.safety().isGone(status)) {
-            scope.host().pursue(holder, status);
+            scope.host().closeIfExpired(holder, status);
           }
           if (status instanceof Status.PossiblyLeading orphan && !orphan.renewalPostpones()) {
             // Its session record was deleted, so no watch reports the end.
@@ -260,34 +261,35 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
     return statuses;
   }
 
-  private void report(Entry entry, Place place, Map<Holder, Status> statuses, OwnSession session) {
+  private void report(
+      Entry entry, QueuePosition position, Map<Holder, Status> statuses, OwnSession session) {
     LockRequest request = entry.request();
-    if (place instanceof Place.First first) {
-      request.isFirst(number, first.token(), content.lost(), session);
+    if (position instanceof QueuePosition.First first) {
+      request.onFirstInQueue(number, first.token(), content.lost(), session);
     } else if (request.wasFirstIn(number)) {
-      request.claimVanished();
-    } else if (place instanceof Place.Behind behind) {
+      request.onClaimLost();
+    } else if (position instanceof QueuePosition.Behind behind) {
       watch.watchSessions(behind.holders());
-      request.mustWait(
-          number, anyIsAlive(behind.holders(), statuses) ? Obstacle.QUEUE : Obstacle.STORE);
-    } else if (place instanceof Place.Blocked blocked) {
+      request.onBlocked(
+          number, anyIsAlive(behind.holders(), statuses) ? WaitReason.QUEUE : WaitReason.STORE);
+    } else if (position instanceof QueuePosition.Blocked blocked) {
       if (isSettled() && !mayBeStale(entry)) {
         watch.watchSessions(blocked.holders());
-        request.mustWait(
+        request.onBlocked(
             number,
-            anyIsAlive(blocked.holders(), statuses) ? Obstacle.OTHER_REQUEST : Obstacle.STORE);
+            anyIsAlive(blocked.holders(), statuses) ? WaitReason.OTHER_REQUEST : WaitReason.STORE);
       }
-    } else if (place instanceof Place.BehindOwn) {
-      request.mustWait(number, Obstacle.OTHER_REQUEST);
-    } else if (place instanceof Place.NoRoom) {
+    } else if (position instanceof QueuePosition.BehindOwn) {
+      request.onBlocked(number, WaitReason.OTHER_REQUEST);
+    } else if (position instanceof QueuePosition.BucketFull) {
       watch.watchSessions(statuses.keySet());
       if (entry.answers() == answers) {
         record.read(); // What this node saw last may be long out of date.
       }
       boolean isCertain = entry.answers() < answers && !statuses.containsValue(UNSEEN);
-      request.mustWait(number, isCertain ? Obstacle.FULL_BUCKET : Obstacle.STORE);
+      request.onBlocked(number, isCertain ? WaitReason.FULL_BUCKET : WaitReason.STORE);
     } else {
-      request.isUnwritten(number);
+      request.onWritePending(number);
     }
   }
 
@@ -298,7 +300,7 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
 
   private Set<Long> storedRequests(Holder me) {
     Set<Long> stored = new HashSet<>();
-    if (!leaving.isEmpty()) {
+    if (!withdrawals.isEmpty()) {
       content.claims().stream()
           .filter(claim -> claim.holder().equals(me))
           .forEach(claim -> stored.add(claim.request()));
@@ -306,14 +308,14 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
     return stored;
   }
 
-  private void confirmLeaving(LongPredicate hasLeft) {
-    List<Leaving> all = leaving;
-    leaving = new ArrayList<>();
-    for (Leaving one : all) {
+  private void confirmWithdrawals(LongPredicate hasLeft) {
+    List<Withdrawal> all = withdrawals;
+    withdrawals = new ArrayList<>();
+    for (Withdrawal one : all) {
       if (hasLeft.test(one.request())) {
         one.done().run();
       } else {
-        leaving.add(one);
+        withdrawals.add(one);
       }
     }
   }
@@ -326,7 +328,7 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
    */
   private void writeIfNeeded(LockRecord next, boolean needsProbe) {
     boolean mustCreate = version == 0 && !entries.isEmpty();
-    boolean isUnchanged = next.equals(content) && uncertain.isEmpty() && !mustCreate;
+    boolean isUnchanged = next.equals(content) && inDoubtVersion.isEmpty() && !mustCreate;
     if (isUnchanged) {
       conflicts = 0;
       if (!needsProbe) {
@@ -342,7 +344,7 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
     }
     scope
         .window()
-        .take(decision, LockPace.weight(next.claims().size()))
+        .tryAcquire(decision, LockPace.weight(next.claims().size()))
         .ifPresent(
             slot -> send(new Write(isUnchanged ? LockRecord.EMPTY : next, slot, isUnchanged)));
   }
@@ -356,14 +358,14 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
 
   private void endWrite(Write ended) {
     write = null;
-    scope.window().give(ended.slot());
+    scope.window().release(ended.slot());
     if (!isOutcomeUnknown) {
       lastAnsweredWrite = writes;
       watch.writeAnswered();
     }
-    if (uncertain.isEmpty() && !isClosed && !ended.isProbe()) {
+    if (inDoubtVersion.isEmpty() && !isClosed && !ended.isProbe()) {
       conflicts = ended.content().equals(content) ? 0 : conflicts + 1;
-      turns.wrote(number, conflicts, context.now() - ended.slot().sentAt());
+      turns.onWriteEnded(number, conflicts, context.now() - ended.slot().sentAt());
     }
   }
 }

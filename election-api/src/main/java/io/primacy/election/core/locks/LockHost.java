@@ -45,7 +45,7 @@ public interface LockHost {
   Peer peer(String node);
 
   /** Closes a watched session that has expired, or arranges to look again when it will have. */
-  void pursue(Holder holder, Peer.Status status);
+  void closeIfExpired(Holder holder, Peer.Status status);
 
   /** No request is left. */
   void becameIdle();

@@ -9,7 +9,7 @@ import io.primacy.election.core.record.Line;
 import io.primacy.election.core.record.LockRecord;
 import io.primacy.election.core.record.TurnRecord;
 import io.primacy.election.core.rules.LockRules;
-import io.primacy.election.core.rules.LockRules.Wish;
+import io.primacy.election.core.rules.LockRules.ClaimRequest;
 import io.primacy.election.spi.Excerpt;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -88,8 +88,8 @@ final class LockLimits {
       return;
     }
     long largest = Line.LARGEST_COUNT;
-    Wish wish = new Wish(largest, keys, owner, largest);
-    int bytes = LockRecord.bytes(wish.claims(LARGEST_HOLDER, largest, largest));
+    ClaimRequest claimRequest = new ClaimRequest(largest, keys, owner, largest);
+    int bytes = LockRecord.bytes(claimRequest.claims(LARGEST_HOLDER, largest, largest));
     if (bytes > LockRules.CLAIM_BYTES) {
       throw new IllegalArgumentException(
           ("A request for a lock is too large: %d of its keys share one record, where they can take"

@@ -6,7 +6,7 @@ import io.primacy.election.ElectionException;
 import io.primacy.election.core.locks.LockHost.OwnSession;
 import io.primacy.election.core.loop.Timer;
 import io.primacy.election.core.rules.LockPace;
-import io.primacy.election.core.rules.LockRules.Wish;
+import io.primacy.election.core.rules.LockRules.ClaimRequest;
 import io.primacy.election.core.store.CoreContext;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,7 +36,7 @@ final class LockRequest {
   }
 
   /** What a request is waiting for. */
-  enum Obstacle {
+  enum WaitReason {
     STORE,
     /** Its claims are behind those of a session that has not expired. */
     QUEUE,
@@ -60,7 +60,7 @@ final class LockRequest {
   private final Map<String, Long> lost = new HashMap<>();
   private final List<Runnable> whenEnded = new ArrayList<>(1);
   private Phase phase = Phase.NEW;
-  private Obstacle obstacle = Obstacle.STORE;
+  private WaitReason waitReason = WaitReason.STORE;
   private boolean isWaitOver;
   private long attempt;
   private int unconfirmed; // Buckets that may still contain claims which it has withdrawn.
@@ -83,7 +83,7 @@ final class LockRequest {
 
   void start(Reply caller) {
     reply = caller;
-    set.tally().started(this);
+    set.statistics().started(this);
     isWaitOver = waitNanos == 0;
     timer.set(isWaitOver ? limit() : deadline);
     newAttempt(Phase.ALL_AT_ONCE);
@@ -111,11 +111,12 @@ final class LockRequest {
   }
 
   private void enterNext() {
-    obstacle = Obstacle.STORE;
+    waitReason = WaitReason.STORE;
     int number = order.get(entered.size());
     LockBucket bucket = set.bucket(number);
     entered.add(bucket);
-    bucket.add(this, new Wish(attempt, requireNonNull(keys.get(number)), owner, requestedAt));
+    bucket.add(
+        this, new ClaimRequest(attempt, requireNonNull(keys.get(number)), owner, requestedAt));
   }
 
   private boolean isWaiting() {
@@ -136,7 +137,7 @@ final class LockRequest {
     return tokens.containsKey(bucket);
   }
 
-  void isFirst(int bucket, long token, Map<String, Long> lostThere, OwnSession session) {
+  void onFirstInQueue(int bucket, long token, Map<String, Long> lostThere, OwnSession session) {
     if (tokens.putIfAbsent(bucket, token) != null) {
       return;
     }
@@ -146,13 +147,13 @@ final class LockRequest {
     } else if (tokens.size() == entered.size()) {
       enterMore();
     } else {
-      isUnwritten(bucket);
+      onWritePending(bucket);
     }
   }
 
   private void grant(OwnSession session) {
     phase = Phase.GRANTED;
-    set.tally().granted(this);
+    set.statistics().granted(this);
     timer.set(Timer.NEVER);
     Map<String, Long> byKey = new LinkedHashMap<>();
     keys.forEach((bucket, ofBucket) -> ofBucket.forEach(key -> byKey.put(key, tokens.get(bucket))));
@@ -167,36 +168,36 @@ final class LockRequest {
   }
 
   /** It cannot have the keys of a bucket now. */
-  void mustWait(int bucket, Obstacle found) {
+  void onBlocked(int bucket, WaitReason found) {
     int kept = order.indexOf(bucket) + 1;
     if (kept < entered.size()) {
       leaveBuckets(kept);
       newAttempt(Phase.IN_ORDER);
     }
-    obstacle = found;
-    if (found == Obstacle.OTHER_REQUEST || found == Obstacle.FULL_BUCKET) {
+    waitReason = found;
+    if (found == WaitReason.OTHER_REQUEST || found == WaitReason.FULL_BUCKET) {
       timer.atLatest(deadline);
     }
   }
 
-  /** Nothing but the store holds it up in this bucket. Any other obstacle is in its last one. */
-  void isUnwritten(int bucket) {
+  /** Nothing but the store holds it up in this bucket. Contention is always in its last one. */
+  void onWritePending(int bucket) {
     if (bucket == order.get(entered.size() - 1)) {
-      obstacle = Obstacle.STORE;
+      waitReason = WaitReason.STORE;
     }
   }
 
   /** Somebody has deleted or overwritten a bucket in which it was first. */
-  void claimVanished() {
+  void onClaimLost() {
     if (lock != null) {
       scope.session().giveUp(lock.holder().generation());
     }
     lose();
   }
 
-  void bucketIsDamaged(ElectionException why) {
+  void onBucketDamaged(ElectionException why) {
     if (holdsKeys()) {
-      claimVanished();
+      onClaimLost();
     } else {
       failIfWaiting(why);
     }
@@ -211,15 +212,15 @@ final class LockRequest {
   private void due() {
     if (!isWaiting()) {
       reply().refuse(); // The store has not confirmed the withdrawal, which goes on.
-    } else if (obstacle == Obstacle.OTHER_REQUEST) {
+    } else if (waitReason == WaitReason.OTHER_REQUEST) {
       refuse();
-    } else if (obstacle == Obstacle.FULL_BUCKET) {
+    } else if (waitReason == WaitReason.FULL_BUCKET) {
       failIfWaiting(LockMessages.full(lastBucket().key()));
     } else if (context.now() - limit() < 0) {
       isWaitOver = true; // Its buckets now either grant the keys or take it out of the queue.
       entered.forEach(LockBucket::decideSoon);
       timer.set(limit());
-    } else if (obstacle == Obstacle.QUEUE) {
+    } else if (waitReason == WaitReason.QUEUE) {
       refuse();
     } else {
       failIfWaiting(
@@ -289,7 +290,7 @@ final class LockRequest {
     whenEnded.add(done);
     if (phase != Phase.WITHDRAWING) {
       phase = Phase.WITHDRAWING;
-      set.tally().ended(this);
+      set.statistics().ended(this);
       timer.set(Timer.NEVER);
       leaveBuckets(0);
     }

@@ -33,7 +33,8 @@ final class LockSession {
   private final Runnable nextGeneration;
   private final Timer retry;
   private long generation; // 0 until a request needs this session.
-  private long inquiry; // Counts the reads of the floor, so that an earlier session's is ignored.
+  private long
+      floorReadId; // Counts the reads of the floor, so that an earlier session's is ignored.
   private OptionalLong floor = OptionalLong.empty();
   private Optional<String> problem = Optional.empty();
 
@@ -89,7 +90,7 @@ final class LockSession {
   /** The session has ended. */
   void forget() {
     generation = 0;
-    inquiry++;
+    floorReadId++;
     floor = OptionalLong.empty();
     problem = Optional.empty();
     retry.set(Timer.NEVER);
@@ -109,14 +110,14 @@ final class LockSession {
       retry.set(context.now() + context.retryNanos());
       return;
     }
-    long number = ++inquiry;
+    long number = ++floorReadId;
     RecordUpdate.start(
         RecoveryRecord.KEY,
         RecoveryRecord.FORMAT,
         context,
         present -> Optional.empty(),
         found -> {
-          if (number == inquiry) {
+          if (number == floorReadId) {
             floor = OptionalLong.of(safety.floor(found.content()));
             problem = Optional.empty();
             ready.run();
@@ -126,7 +127,7 @@ final class LockSession {
   }
 
   private void failed(long number, ElectionException why) {
-    if (number == inquiry) {
+    if (number == floorReadId) {
       problem = Optional.ofNullable(why.getMessage());
       retry.set(context.now() + context.renewNanos());
     }

@@ -27,7 +27,7 @@ final class LockSet implements Locks {
   private final String name;
   private final LockScope scope;
   private final LockTurns turns;
-  private final LockTally tally;
+  private final LockStatistics statistics;
   private final DeadHolderLog deadHolders;
   private final ThreadLocks threadLocks = new ThreadLocks(this);
   private final Semaphore room = new Semaphore(MOST_REQUESTS);
@@ -39,14 +39,14 @@ final class LockSet implements Locks {
     this.name = name;
     this.scope = scope;
     this.turns = new LockTurns(name, scope.context());
-    this.tally = new LockTally(name, scope.context()::now);
+    this.statistics = new LockStatistics(name, scope.context()::now);
     this.deadHolders = new DeadHolderLog(name, scope);
   }
 
   // ---- For all threads
 
-  LockTally tally() {
-    return tally;
+  LockStatistics statistics() {
+    return statistics;
   }
 
   @Override

@@ -23,8 +23,9 @@ final class LockTurns implements RecordClient.Listener<TurnRecord> {
 
   private final CoreContext context;
   private final RecordClient<TurnRecord> record;
-  private final Map<Integer, Long> quietUntil = new HashMap<>(); // By bucket.
-  private final Map<Integer, TurnRecord> unheard = new HashMap<>(); // Own requests, by bucket.
+  private final Map<Integer, Long> pausedUntil = new HashMap<>(); // By bucket.
+  private final Map<Integer, TurnRecord> pendingPauseRequests =
+      new HashMap<>(); // Own requests, by bucket.
   private long version = UNSEEN;
   private long runBegan;
   private long lastRequest; // Of any node.
@@ -43,15 +44,17 @@ final class LockTurns implements RecordClient.Listener<TurnRecord> {
   }
 
   /** A write of a bucket has ended, after this many conflicts in a row. */
-  void wrote(int bucket, int conflicts, long roundTripNanos) {
+  void onWriteEnded(int bucket, int conflicts, long roundTripNanos) {
     if (!LockPace.isStarving(conflicts)) {
-      unheard.remove(bucket);
+      pendingPauseRequests.remove(bucket);
       return;
     }
     LockPace.turnNanos(conflicts, roundTripNanos)
         .ifPresent(
-            pause -> unheard.put(bucket, new TurnRecord(bucket, NANOSECONDS.toMicros(pause))));
-    TurnRecord request = unheard.get(bucket);
+            pause ->
+                pendingPauseRequests.put(
+                    bucket, new TurnRecord(bucket, NANOSECONDS.toMicros(pause))));
+    TurnRecord request = pendingPauseRequests.get(bucket);
     long now = context.now();
     if (request != null
         && version != UNSEEN
@@ -65,7 +68,7 @@ final class LockTurns implements RecordClient.Listener<TurnRecord> {
   /** When this node may write a bucket. */
   long readyAt(int bucket, int conflicts) {
     long now = context.now();
-    return LockPace.isStarving(conflicts) ? now : quietUntil.getOrDefault(bucket, now);
+    return LockPace.isStarving(conflicts) ? now : pausedUntil.getOrDefault(bucket, now);
   }
 
   void close() {
@@ -91,9 +94,9 @@ final class LockTurns implements RecordClient.Listener<TurnRecord> {
   private void pause(TurnRecord turn) {
     long longest = context.timing().callTimeout().toNanos();
     long nanos = Math.min(MICROSECONDS.toNanos(turn.micros()), longest);
-    unheard.remove((int) turn.bucket(), turn);
+    pendingPauseRequests.remove((int) turn.bucket(), turn);
     // A near node's short pause must not end the long one of a distant node.
-    quietUntil.merge(
+    pausedUntil.merge(
         (int) turn.bucket(), context.now() + nanos, (old, next) -> next - old > 0 ? next : old);
   }
 

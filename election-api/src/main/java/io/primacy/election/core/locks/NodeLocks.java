@@ -82,7 +82,7 @@ public final class NodeLocks {
   /** A failure of the monitoring must not keep the application from locking. */
   private static void announce(LockSet set, Consumer<LockUsage> observer) {
     try {
-      observer.accept(set.tally());
+      observer.accept(set.statistics());
     } catch (RuntimeException e) {
       LOG.log(Level.WARNING, "An observer of locks failed: set=" + set.name(), e);
     }

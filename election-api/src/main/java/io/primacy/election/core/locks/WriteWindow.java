@@ -11,14 +11,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the writes that all buckets of a node have under way, as {@link LockPace} decides, so that
+ * Limits the writes that all buckets of a node have in flight, as {@link LockPace} decides, so that
  * they never crowd out a renewal of the session. Buckets that must wait are served in order.
  * Confined to the event loop.
  */
 final class WriteWindow {
 
-  /** One write that is under way. */
-  record Slot(int weight, int weightUnderWay, long sentAt) {}
+  /** One write that is in flight. */
+  record Slot(int weight, int weightInFlight, long sentAt) {}
 
   private final LockHost host;
   private final CoreContext context;
@@ -39,7 +39,7 @@ final class WriteWindow {
    *
    * @param writer otherwise called when it should try again; the same object each time
    */
-  Optional<Slot> take(Runnable writer, int weight) {
+  Optional<Slot> tryAcquire(Runnable writer, int weight) {
     if (writer.equals(admitted) || (waiting.isEmpty() && used < allowance())) {
       used += weight;
       return Optional.of(new Slot(weight, used, context.now()));
@@ -51,11 +51,11 @@ final class WriteWindow {
   }
 
   /** The write has an outcome, even if that is unknown. */
-  void give(Slot slot) {
+  void release(Slot slot) {
     used -= slot.weight();
     long roundTrip = context.now() - slot.sentAt();
     host.ownSession()
-        .ifPresent(own -> size = pace(own.lease()).window(size, slot.weightUnderWay(), roundTrip));
+        .ifPresent(own -> size = pace(own.lease()).window(size, slot.weightInFlight(), roundTrip));
     if (!waiting.isEmpty()) {
       timer.atLatest(context.now());
     }

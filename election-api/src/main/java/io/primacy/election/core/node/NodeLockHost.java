@@ -90,7 +90,7 @@ final class NodeLockHost implements LockHost, NodeScope.Part {
   }
 
   @Override
-  public void pursue(Holder holder, Status status) {
+  public void closeIfExpired(Holder holder, Status status) {
     if (status instanceof Status.Expired expired) {
       node.peers().closeSession(holder.node(), expired);
     } else if (status instanceof Status.PossiblyLeading alive && alive.renewalPostpones()) {

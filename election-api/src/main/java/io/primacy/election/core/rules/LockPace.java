@@ -12,7 +12,7 @@ import java.util.OptionalLong;
  */
 public record LockPace(Timing timing, long leaseNanos) {
 
-  /** The weight that may be under way before the speed of the store is known. */
+  /** The weight that may be in flight before the speed of the store is known. */
   public static final int FIRST_WINDOW = 1;
 
   /** Enough to write all buckets of a set in one round trip. */
@@ -54,7 +54,7 @@ public record LockPace(Timing timing, long leaseNanos) {
   }
 
   /**
-   * How much may be under way now. Nothing may while a renewal is overdue, or after a slow one. The
+   * How much may be in flight now. Nothing may while a renewal is overdue, or after a slow one. The
    * last renewal also limits the window, because the store may have slowed down since the last
    * lock.
    */
@@ -67,15 +67,15 @@ public record LockPace(Timing timing, long leaseNanos) {
   /**
    * The window after an answer.
    *
-   * @param weightUnderWay when the answered write was sent, including its own
+   * @param weightInFlight when the answered write was sent, including its own
    */
-  public int window(int before, int weightUnderWay, long roundTripNanos) {
-    return Math.min(2 * before, affordable(roundTripNanos / weightUnderWay));
+  public int window(int before, int weightInFlight, long roundTripNanos) {
+    return Math.min(2 * before, affordable(roundTripNanos / weightInFlight));
   }
 
   /**
-   * So few writes that a renewal behind them loses only an eighth of its slack, even if the store
-   * executes one after the other.
+   * Limits the writes in flight, so that they delay a renewal by at most 1/8 of its time budget,
+   * even if the store executes them one by one.
    */
   private int affordable(long writeNanos) {
     return (int) Math.max(1, Math.min(LARGEST_WINDOW, slackNanos() / 8 / Math.max(1, writeNanos)));

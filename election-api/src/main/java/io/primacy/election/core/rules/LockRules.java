@@ -40,52 +40,55 @@ public record LockRules(
    *
    * @param requestedAt on the wall clock, for people
    */
-  public record Wish(long request, List<String> keys, String owner, long requestedAt) {
+  public record ClaimRequest(long id, List<String> keys, String owner, long requestedAt) {
 
     public List<Claim> claims(Holder holder, long generation, long token) {
       return keys.stream()
-          .map(
-              key ->
-                  new Claim(key, holder, generation, request, token, requestedAt, owner, Map.of()))
+          .map(key -> new Claim(key, holder, generation, id, token, requestedAt, owner, Map.of()))
           .toList();
     }
   }
 
   /** Where a request stands in a bucket. */
-  public sealed interface Place {
+  public sealed interface QueuePosition {
 
     /** It has the first claim of each of its keys. */
-    record First(long token) implements Place {}
+    record First(long token) implements QueuePosition {}
 
     /** It has claims, behind those of these sessions. */
-    record Behind(Set<Holder> holders) implements Place {}
+    record Behind(Set<Holder> holders) implements QueuePosition {}
 
     /** Its wait is over, so it does not queue behind the claims of these sessions. */
-    record Blocked(Set<Holder> holders) implements Place {}
+    record Blocked(Set<Holder> holders) implements QueuePosition {}
 
     /** An earlier request of this node wants one of its keys. */
-    record BehindOwn() implements Place {}
+    record BehindOwn() implements QueuePosition {}
 
     /** Its claims do not fit into the record, or those of an earlier request do not. */
-    record NoRoom() implements Place {}
+    record BucketFull() implements QueuePosition {}
 
     /** Its claims are still to be written. */
-    record Unwritten() implements Place {}
+    record WritePending() implements QueuePosition {}
   }
 
   /**
    * The result.
    *
    * @param next what the record should contain
-   * @param places in the present record, by the number of the request
+   * @param positions in the present record, by the number of the request
    */
-  public record Decision(LockRecord next, Map<Long, Place> places) {
+  public record Decision(LockRecord next, Map<Long, QueuePosition> positions) {
 
     /** How many sessions must leave before any waiter of this node can advance; 0 if none waits. */
     public int sessionsAhead() {
-      return places.values().stream()
-          .filter(place -> place instanceof Place.Behind || place instanceof Place.NoRoom)
-          .mapToInt(place -> place instanceof Place.Behind behind ? behind.holders().size() : 1)
+      return positions.values().stream()
+          .filter(
+              position ->
+                  position instanceof QueuePosition.Behind
+                      || position instanceof QueuePosition.BucketFull)
+          .mapToInt(
+              position ->
+                  position instanceof QueuePosition.Behind behind ? behind.holders().size() : 1)
           .min()
           .orElse(0);
     }
@@ -100,12 +103,12 @@ public record LockRules(
    * queue only by a write that finds it behind another claim, and a claim that reaches the front is
    * always granted. Otherwise, requests could keep refusing each other while nobody holds the key.
    *
-   * @param wishes of this node, the oldest first
+   * @param requests of this node, the oldest first
    * @param timedOut the requests whose wait is over
    */
-  public Decision decide(Collection<Wish> wishes, Set<Long> timedOut) {
+  public Decision decide(Collection<ClaimRequest> requests, Set<Long> timedOut) {
     Set<Long> wanted = new HashSet<>();
-    wishes.forEach(wish -> wanted.add(wish.request()));
+    requests.forEach(request -> wanted.add(request.id()));
     List<Claim> claims = new ArrayList<>();
     Map<String, Long> lost = new LinkedHashMap<>(record.lost());
     for (Claim claim : record.claims()) {
@@ -116,20 +119,20 @@ public record LockRules(
         addLost(lost, claim);
       }
     }
-    Map<Long, Place> places = placesOf(record.claims());
-    places.keySet().retainAll(wanted);
+    Map<Long, QueuePosition> positions = positionsOf(record.claims());
+    positions.keySet().retainAll(wanted);
     if (!timedOut.isEmpty()) {
-      Map<Long, Place> remaining = placesOf(claims);
+      Map<Long, QueuePosition> remaining = positionsOf(claims);
       claims.removeIf(
           claim ->
               isOwn(claim)
                   && timedOut.contains(claim.request())
-                  && remaining.get(claim.request()) instanceof Place.Behind);
+                  && remaining.get(claim.request()) instanceof QueuePosition.Behind);
     }
-    append(wishes, timedOut, claims, places);
+    append(requests, timedOut, claims, positions);
     // A missing record is first created empty, to learn a version above all earlier tokens.
     return new Decision(
-        version == 0 ? LockRecord.EMPTY : new LockRecord(claims, lost, record.others()), places);
+        version == 0 ? LockRecord.EMPTY : new LockRecord(claims, lost, record.others()), positions);
   }
 
   private boolean isOwn(Claim claim) {
@@ -145,62 +148,70 @@ public record LockRules(
     }
   }
 
-  /** The places of this node's requests that have some of these claims. */
-  private Map<Long, Place> placesOf(List<Claim> claims) {
+  /** The positions of this node's requests that have some of these claims. */
+  private Map<Long, QueuePosition> positionsOf(List<Claim> claims) {
     Map<String, List<Holder>> queues = new HashMap<>();
     Map<Long, Set<Holder>> ahead = new HashMap<>();
-    Map<Long, Place> places = new HashMap<>();
+    Map<Long, QueuePosition> positions = new HashMap<>();
     for (Claim claim : claims) {
       List<Holder> queue = queues.computeIfAbsent(claim.key(), key -> new ArrayList<>(1));
       if (isOwn(claim)) {
         Set<Holder> holders = ahead.computeIfAbsent(claim.request(), request -> new HashSet<>());
         holders.addAll(queue);
-        places.put(
+        positions.put(
             claim.request(),
-            holders.isEmpty() ? new Place.First(claim.token()) : new Place.Behind(holders));
+            holders.isEmpty()
+                ? new QueuePosition.First(claim.token())
+                : new QueuePosition.Behind(holders));
       }
       queue.add(claim.holder());
     }
-    return places;
+    return positions;
   }
 
-  /** Appends the claims of the wishes without a place, and gives each of them one. */
+  /** Appends the claims of the requests without a position, and gives each of them one. */
   private void append(
-      Collection<Wish> wishes, Set<Long> timedOut, List<Claim> claims, Map<Long, Place> places) {
+      Collection<ClaimRequest> requests,
+      Set<Long> timedOut,
+      List<Claim> claims,
+      Map<Long, QueuePosition> positions) {
     Set<String> taken = new HashSet<>();
     claims.stream().filter(this::isOwn).forEach(claim -> taken.add(claim.key()));
     int bytes = -1; // Counted only if there is something to append.
-    for (Wish wish : wishes) {
-      if (places.containsKey(wish.request())) {
+    for (ClaimRequest request : requests) {
+      if (positions.containsKey(request.id())) {
         continue;
       }
       Set<Holder> blockers =
-          timedOut.contains(wish.request()) ? claimantsOf(wish, claims) : Set.of();
-      if (wish.keys().stream().anyMatch(taken::contains)) {
-        places.put(wish.request(), new Place.BehindOwn());
+          timedOut.contains(request.id()) ? claimantsOf(request, claims) : Set.of();
+      if (request.keys().stream().anyMatch(taken::contains)) {
+        positions.put(request.id(), new QueuePosition.BehindOwn());
       } else if (!blockers.isEmpty()) {
-        places.put(wish.request(), new Place.Blocked(blockers));
+        positions.put(request.id(), new QueuePosition.Blocked(blockers));
         continue; // It is about to be refused, and must not keep later requests from its keys.
       } else if (!me.mayClaim()) {
-        places.put(wish.request(), new Place.Unwritten());
+        positions.put(request.id(), new QueuePosition.WritePending());
       } else {
-        List<Claim> more = wish.claims(me.holder(), me.generation(), version);
+        List<Claim> more = request.claims(me.holder(), me.generation(), version);
         bytes = bytes < 0 ? LockRecord.bytes(claims) + foreignBytes() : bytes;
         // Once it is full it stays so, or small requests could keep a large one out forever.
         bytes += bytes > CLAIM_BYTES ? 0 : LockRecord.bytes(more);
         if (bytes <= CLAIM_BYTES) {
           claims.addAll(more);
         }
-        places.put(
-            wish.request(), bytes <= CLAIM_BYTES ? new Place.Unwritten() : new Place.NoRoom());
+        positions.put(
+            request.id(),
+            bytes <= CLAIM_BYTES
+                ? new QueuePosition.WritePending()
+                : new QueuePosition.BucketFull());
       }
-      taken.addAll(wish.keys());
+      taken.addAll(request.keys());
     }
   }
 
-  private static Set<Holder> claimantsOf(Wish wish, List<Claim> claims) {
+  private static Set<Holder> claimantsOf(ClaimRequest request, List<Claim> claims) {
     return claims.stream()
-        .filter(claim -> wish.keys().contains(claim.key()))
+        .filter(claim -> request.keys().contains(claim.key()))
         .map(Claim::holder)
         .collect(Collectors.toSet());
   }

@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.entry;
 import io.primacy.election.core.record.ElectionRecord.Holder;
 import io.primacy.election.core.record.Line;
 import io.primacy.election.core.record.LockRecord;
+import io.primacy.election.core.rules.LockRules.ClaimRequest;
 import io.primacy.election.core.rules.LockRules.Claimant;
 import io.primacy.election.core.rules.LockRules.Decision;
-import io.primacy.election.core.rules.LockRules.Place;
-import io.primacy.election.core.rules.LockRules.Wish;
+import io.primacy.election.core.rules.LockRules.QueuePosition;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,12 +24,12 @@ class LockRulesTest {
 
   private static final Claimant ME = new Claimant(new Holder("n1", 10, 5000), 11, true);
 
-  private static Wish wish(long request, String... keys) {
-    return new Wish(request, List.of(keys), "flow " + request, 99);
+  private static ClaimRequest request(long request, String... keys) {
+    return new ClaimRequest(request, List.of(keys), "flow " + request, 99);
   }
 
-  private static Decision decide(LockRecord record, Set<Holder> gone, List<Wish> wishes) {
-    return new LockRules(LockSafety.CHECKS, record, 50, ME, gone).decide(wishes, Set.of());
+  private static Decision decide(LockRecord record, Set<Holder> gone, List<ClaimRequest> requests) {
+    return new LockRules(LockSafety.CHECKS, record, 50, ME, gone).decide(requests, Set.of());
   }
 
   @Test
@@ -50,7 +50,12 @@ class LockRulesTest {
         decide(
             LockRecord.decode(stored.getBytes(UTF_8)),
             Set.of(new Holder("n3", 30, 5000)),
-            List.of(wish(3, "e"), wish(4, "b"), wish(5, "e", "f"), wish(6, "f"), wish(7, "c")));
+            List.of(
+                request(3, "e"),
+                request(4, "b"),
+                request(5, "e", "f"),
+                request(6, "f"),
+                request(7, "c")));
 
     assertThat(new String(decision.next().encode(), UTF_8))
         .isEqualTo(
@@ -64,24 +69,29 @@ class LockRulesTest {
             lost node=n1 generation=10
             future x=1
             """);
-    assertThat(decision.places())
+    assertThat(decision.positions())
         .containsOnly(
-            entry(3L, new Place.First(44)),
-            entry(4L, new Place.Behind(Set.of(new Holder("n2", 20, 5000)))),
-            entry(5L, new Place.BehindOwn()),
-            entry(6L, new Place.BehindOwn()),
-            entry(7L, new Place.Unwritten()));
+            entry(3L, new QueuePosition.First(44)),
+            entry(4L, new QueuePosition.Behind(Set.of(new Holder("n2", 20, 5000)))),
+            entry(5L, new QueuePosition.BehindOwn()),
+            entry(6L, new QueuePosition.BehindOwn()),
+            entry(7L, new QueuePosition.WritePending()));
   }
 
   @Test
   void aRequestWhoseWaitIsOverHasOnlyClaimsThatAreFirst() {
     Holder alive = new Holder("n2", 20, 5000);
     Holder dead = new Holder("n3", 30, 5000);
-    List<Wish> wishes =
-        List.of(wish(1, "a", "b"), wish(2, "c"), wish(3, "d"), wish(4, "e", "f"), wish(5, "f"));
-    List<LockRecord.Claim> claims = new ArrayList<>(wish(1, "b", "e").claims(alive, 20, 40));
-    claims.addAll(wish(1, "c").claims(dead, 30, 41));
-    wishes.subList(0, 3).forEach(own -> claims.addAll(own.claims(ME.holder(), 11, 42)));
+    List<ClaimRequest> requests =
+        List.of(
+            request(1, "a", "b"),
+            request(2, "c"),
+            request(3, "d"),
+            request(4, "e", "f"),
+            request(5, "f"));
+    List<LockRecord.Claim> claims = new ArrayList<>(request(1, "b", "e").claims(alive, 20, 40));
+    claims.addAll(request(1, "c").claims(dead, 30, 41));
+    requests.subList(0, 3).forEach(own -> claims.addAll(own.claims(ME.holder(), 11, 42)));
 
     Decision decision =
         new LockRules(
@@ -90,13 +100,15 @@ class LockRulesTest {
                 50,
                 ME,
                 Set.of(dead))
-            .decide(wishes, Set.of(1L, 2L, 3L, 4L, 5L));
+            .decide(requests, Set.of(1L, 2L, 3L, 4L, 5L));
 
     assertThat(decision.next().claims())
         .extracting(claim -> claim.holder().node() + ":" + claim.key())
         .containsExactly("n2:b", "n2:e", "n1:c", "n1:d", "n1:f");
-    assertThat(decision.places())
-        .contains(entry(3L, new Place.First(42)), entry(4L, new Place.Blocked(Set.of(alive))));
+    assertThat(decision.positions())
+        .contains(
+            entry(3L, new QueuePosition.First(42)),
+            entry(4L, new QueuePosition.Blocked(Set.of(alive))));
   }
 
   @Test
@@ -104,18 +116,19 @@ class LockRulesTest {
     List<LockRecord.Claim> dead = new ArrayList<>();
     for (int i = 0; i <= LockRules.MOST_LOST; i++) {
       Holder holder = new Holder("%0120d".formatted(i), Line.LARGEST_COUNT, 5000);
-      dead.addAll(wish(1, "a").claims(holder, Line.LARGEST_COUNT, 1));
+      dead.addAll(request(1, "a").claims(holder, Line.LARGEST_COUNT, 1));
     }
     Set<Holder> gone = dead.stream().map(LockRecord.Claim::holder).collect(Collectors.toSet());
-    List<Wish> wishes = IntStream.range(0, 1000).mapToObj(i -> wish(i, "\u20ac" + i)).toList();
+    List<ClaimRequest> requests =
+        IntStream.range(0, 1000).mapToObj(i -> request(i, "\u20ac" + i)).toList();
 
-    Decision decision = decide(new LockRecord(dead, Map.of(), List.of()), gone, wishes);
+    Decision decision = decide(new LockRecord(dead, Map.of(), List.of()), gone, requests);
 
     assertThat(decision.next().encode().length)
         .isBetween(LockRules.CLAIM_BYTES, StoredRecord.MAX_BYTES);
     assertThat(decision.next().lost())
         .hasSize(LockRules.MOST_LOST)
         .doesNotContainKey(dead.get(0).holder().node());
-    assertThat(decision.places()).containsEntry(999L, new Place.NoRoom());
+    assertThat(decision.positions()).containsEntry(999L, new QueuePosition.BucketFull());
   }
 }

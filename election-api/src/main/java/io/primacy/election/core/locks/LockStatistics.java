@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /** Counts the requests of one set. The event loop reports them, and any thread can read. */
-final class LockTally implements LockUsage {
+final class LockStatistics implements LockUsage {
 
   private final String set;
   private final LongSupplier clock;
@@ -16,7 +16,7 @@ final class LockTally implements LockUsage {
   private final Map<Object, Long> waiting = new LinkedHashMap<>();
   private final Map<Object, Long> holding = new LinkedHashMap<>();
 
-  LockTally(String set, LongSupplier clock) {
+  LockStatistics(String set, LongSupplier clock) {
     this.set = set;
     this.clock = clock;
   }
