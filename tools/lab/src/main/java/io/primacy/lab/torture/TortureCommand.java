@@ -10,7 +10,9 @@ import io.primacy.lab.cluster.ClusterStores;
 import io.primacy.lab.torture.FaultSchedule.Network;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -75,6 +77,14 @@ public final class TortureCommand implements Callable<Integer> {
   private boolean locks;
 
   @Option(
+      names = "--beside",
+      paramLabel = "DIR",
+      description =
+          "Run node n2 from the source tree of an earlier build, as during a rolling upgrade. Its"
+              + " demo must be built for this store.")
+  private @Nullable Path beside;
+
+  @Option(
       names = "--containers",
       description =
           "Run each process in a container, so that it can be disconnected from the network."
@@ -113,6 +123,13 @@ public final class TortureCommand implements Callable<Integer> {
               + backend.name
               + ", whose network faults are injected through proxies instead.");
     }
+    if (containers && beside != null) {
+      throw new ParameterException(
+          command.commandLine(), "--beside does not support --containers: omit one of them.");
+    }
+    Optional<Path> earlier =
+        Optional.ofNullable(beside)
+            .map(tree -> EarlierBuild.require("--beside", tree, store, command));
     Network network =
         containers ? Network.CONTAINERS : store.hasProxies() ? Network.PROXIES : Network.LOOPBACK;
     FaultSchedule schedule =
@@ -126,6 +143,7 @@ public final class TortureCommand implements Callable<Integer> {
     TortureOutput printer =
         output.json() ? new TortureOutput.Lines(out) : new TortureOutput.Text(out, Ansi.AUTO);
     try (Cluster cluster = containers ? Cluster.openInContainers() : Cluster.open()) {
+      cluster.useBuild("n2", earlier);
       Duration length = Duration.ofSeconds(seconds);
       printer.started(store.title(), schedule, length);
       TortureResult result = new Torture(store, schedule, locks, cluster, printer).run(length);

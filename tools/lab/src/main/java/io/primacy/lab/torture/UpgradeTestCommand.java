@@ -22,7 +22,6 @@ import io.primacy.lab.cluster.Operator;
 import io.primacy.lab.cluster.Timeline;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +38,6 @@ import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
@@ -89,26 +87,8 @@ public final class UpgradeTestCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     CommandSpec command = requireNonNull(spec);
-    Path earlier = requireNonNull(from).toAbsolutePath().normalize();
     ClusterStore store = ClusterStores.find(ClusterStores.redundant(), backend.name, command);
-    String build = "Run './primacy demo --backend " + store.provider() + " --help' there";
-    if (!Files.isDirectory(Cluster.librariesOf(earlier))) {
-      throw new ParameterException(
-          command.commandLine(), "--from = " + earlier + ": not built. " + build + ".");
-    }
-    Path node = earlier.resolve("election-node/target");
-    if (Stream.of("dist/backends", "dist-atomix")
-        .noneMatch(stores -> Files.isDirectory(node.resolve(stores).resolve(store.provider())))) {
-      throw new ParameterException(
-          command.commandLine(),
-          "--backend = "
-              + store.provider()
-              + ": the build in "
-              + earlier
-              + " does not have this store. "
-              + build
-              + ", or name a later version.");
-    }
+    Path earlier = EarlierBuild.require("--from", requireNonNull(from), store, command);
     PrintWriter out = command.commandLine().getOut();
     try (Cluster cluster = Cluster.open()) {
       List<Check> checks = new Run(cluster, store, earlier, adaptive, out).checks();
