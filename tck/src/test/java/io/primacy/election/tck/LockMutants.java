@@ -8,7 +8,6 @@ import io.primacy.election.Locks;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
-import io.primacy.election.spi.Registration;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -137,7 +136,7 @@ final class LockMutants {
             });
   }
 
-  /** Gives no hint of the record in which a node asks for its turn. */
+  /** Empties each request for a turn, so that no other node pauses. */
   private static final class NoTurns extends MutantBackend {
 
     NoTurns(ElectionBackend backend, BackendContext context) {
@@ -145,8 +144,8 @@ final class LockMutants {
     }
 
     @Override
-    public Registration watch(RecordKey key, ElectionBackend.Hint hint) {
-      return key.name().endsWith(".turn") ? () -> {} : super.watch(key, hint);
+    public CompletionStage<WriteOutcome> write(RecordKey key, long expectedVersion, byte[] value) {
+      return super.write(key, expectedVersion, key.name().endsWith(".turn") ? new byte[0] : value);
     }
   }
 }
