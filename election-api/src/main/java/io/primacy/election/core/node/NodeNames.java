@@ -1,5 +1,7 @@
 package io.primacy.election.core.node;
 
+import java.util.ArrayList;
+import java.util.List;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.core.loop.Timer;
@@ -21,9 +23,11 @@ import java.util.function.Predicate;
  * on. Confined to the event loop.
  *
  * <p>A name is free if its session is closed, or has not been renewed for its lease. The lowest
- * name with a closed session is used, otherwise the lowest one with an expired session. A new name
- * is used only when this process has seen that all lower ones are renewed. So there are never more
- * session records than the peak number of processes.
+ * name with a closed session is used, otherwise the lowest one with an expired session. Otherwise a new
+ * name is used, so that a crash does not make the next process wait for a lease. That skips
+ * sessions which may be abandoned, because this process has not seen them renewed. If there are
+ * more than {@link #MOST_SKIPPED}, it waits until they are renewed or expire. So even a crash loop
+ * leaves at most that many more session records than the peak number of processes.
  *
  * <p>Two processes can find the same name. The write that opens the session decides: it is
  * conditional on the version that was found, so it succeeds for one of them, and the other searches
@@ -34,11 +38,14 @@ final class NodeNames {
   /** Limits the search if something fills the store with records. */
   private static final int HIGHEST_NUMBER = 9_999;
 
+  private static final int MOST_SKIPPED = 8;
+
   private final String application;
   private final CoreContext context;
   private final BiConsumer<String, Peer> found;
   private final Timer timer;
   private final NavigableMap<Integer, Name> names = new TreeMap<>(); // By number.
+  private final List<SkippedSession> skipped = new ArrayList<>();
   private boolean searching;
   private long answeredAt;
 
@@ -66,14 +73,23 @@ final class NodeNames {
   void close() {
     searching = false;
     timer.set(Timer.NEVER);
+stopWatching();
+}
+
+private void stopWatching() {
+skipped.forEach(SkippedSession::stop);
+skipped.clear();
+}
+
+private RecordKey key(int number) {
+return new RecordKey(SessionRecord.KIND, application + "-" + number);
   }
 
   private void read(int number) {
-    RecordKey key = new RecordKey("sessions", application + "-" + number);
     context
         .store()
         .read(
-            key,
+key(number),
             true,
             answer -> {
               if (searching && answer != null) {
@@ -111,18 +127,24 @@ final class NodeNames {
 
   private void finish(int number) {
     searching = false;
-    found.accept(application + "-" + number, requireNonNull(names.get(number)).session());
+stopWatching();
+names.forEach((other, name) -> {
+  if (other != number && name.mayBeAbandoned()) {
+    skipped.add(new SkippedSession(key(other), name.session(), context));
+  }
+});
+found.accept(key(number).name(), requireNonNull(names.get(number)).session());
   }
 
   /** A closed session is certainly free, so it comes before one that has expired. */
   private Optional<Integer> lowestFree(long now) {
     return lowest(Name::isClosed)
         .or(() -> lowest(name -> name.hasExpired(context, now)))
-        .or(() -> lowest(name -> !name.inUse()).filter(number -> isNew(number)));
+        .or(() -> maySkip() ? lowest(Name::isNew) : Optional.empty());
   }
 
-  private boolean isNew(int number) {
-    return requireNonNull(names.get(number)).session().session().isEmpty();
+  private boolean maySkip() {
+    return names.values().stream().filter(Name::mayBeAbandoned).count() <= MOST_SKIPPED;
   }
 
   private Optional<Integer> lowest(Predicate<Name> condition) {
@@ -157,6 +179,14 @@ final class NodeNames {
       return new Name(
           session.after(version, content, now), content.get().open() && (inUse || renewed));
     }
+
+boolean isNew() {
+return !inUse && session.session().isEmpty();
+}
+
+boolean mayBeAbandoned() {
+return !inUse && session.session().filter(SessionRecord::open).isPresent();
+}
 
     boolean isClosed() {
       return session.session().filter(found -> !found.open()).isPresent();

@@ -138,7 +138,7 @@ public final class StoreClient {
     write(key, expectedVersion, value, WritePurpose.OTHER, urgent, then);
   }
 
-  void write(
+  public void write(
       RecordKey key,
       long expectedVersion,
       byte[] value,

@@ -1,5 +1,6 @@
 package io.primacy.election.core.node;
 
+import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -73,35 +74,77 @@ class NodeNamesTest extends ManualNodeFixture {
     assertThat(text(session(2))).contains("incarnation=4");
   }
 
+  private void openSessions(int count) {
+    IntStream.rangeClosed(1, count).forEach(number -> other(number, "open"));
+  }
+
   @Test
-  void aNewNameIsCreatedWhenAllOthersAreRenewed() {
+  void eightSessionsAreSkippedAtOnceAndClosedAfterAFullLease() {
+    openSessions(8);
+    campaign();
+    pass(100);
+    assertRuns("pay-9");
+    pass(3_900);
+    assertThat(text(session(1))).contains("state=open");
+    pass(1_000);
+    IntStream.rangeClosed(1, 8).forEach(number -> assertThat(text(session(number))).contains("state=closed"));
+  }
+
+  @Test
+  void aSkippedSessionThatIsRenewedStaysOpen() {
     other(1, "open");
-    other(2, "open");
+    campaign();
+    for (int i = 0; i < 5; i++) {
+      pass(3_900);
+      assertThat(text(session(1))).contains("state=open");
+      other(1, "open");
+    }
+    assertRuns("pay-2");
+  }
+
+  @Test
+  void aSkippedSessionIsClosedDespiteALateRenewalAndAnOutage() {
+    other(1, "open");
+    other(2, "closed");
+    campaign();
+    pass(100);
+    other(1, "open");
+    store.silent = true;
+    pass(12_000);
+    store.silent = false;
+    pass(20_000);
+    assertThat(text(session(1))).contains("state=closed");
+  }
+
+  @Test
+  void renewedSessionsDoNotCountAsSkipped() {
+    openSessions(10);
     campaign();
     pass(500);
     other(1, "open");
     pass(1_000);
-    assertEquals(State.OPENING, pod.session().state(), "the second one may be dead");
+    assertEquals(State.OPENING, pod.session().state(), "nine may be dead");
     assertEquals("looking for a free node name", pod.session().detail());
     other(2, "open");
     pass(500);
-    assertRuns("pay-3");
+    assertRuns("pay-11");
   }
 
   @Test
-  void theNameOfADeadProcessIsFreeAfterItsLease() {
-    other(1, "open");
+  void aCrashLoopWaitsForALeaseAndThenFreesAllNames() {
+    openSessions(9);
     campaign();
     pass(3_900);
     assertEquals(State.OPENING, pod.session().state());
     pass(1_000);
     assertRuns("pay-1");
-    assertThat(store.find(session(2))).isEmpty();
+    assertThat(store.find(session(10))).isEmpty();
+    assertThat(text(session(9))).contains("state=closed");
   }
 
   @Test
   void anOutageOfTheStoreProvesNothing() {
-    other(1, "open");
+    openSessions(9);
     campaign();
     pass(1_000);
     store.silent = true;
@@ -111,7 +154,7 @@ class NodeNamesTest extends ManualNodeFixture {
     assertEquals(State.OPENING, pod.session().state(), "the other one had no chance to renew");
     other(1, "open");
     pass(500);
-    assertRuns("pay-2");
+    assertRuns("pay-10");
   }
 
   @Test
@@ -156,7 +199,7 @@ class NodeNamesTest extends ManualNodeFixture {
 
   @Test
   void aSearchEndsWithTheElections() {
-    other(1, "open");
+    openSessions(9);
     campaign();
     pass(100);
     pod.closeAsync();
