@@ -101,6 +101,14 @@ public final class BlockingBackend implements ElectionBackend {
     }
 
     /**
+     * Optional, for a store with a recovery: the open sessions that follow this path, see {@link
+     * SharedSessions#after}.
+     */
+    default Map<String, StoredRecord> openSessionsAfter(String path, int limit) throws Exception {
+      return Map.of();
+    }
+
+    /**
      * Reads the versions of records. The result can contain other records, too. Override this if a
      * query without the values is faster.
      *
@@ -121,6 +129,8 @@ public final class BlockingBackend implements ElectionBackend {
    */
   @SuppressWarnings("ArrayRecordComponent") // Opaque bytes; writes are not compared.
   public record Write(String path, long expectedVersion, byte[] value) {}
+
+  private record Scan(String after, int limit) {}
 
   private static final Logger LOG = System.getLogger(BlockingBackend.class.getName());
 
@@ -151,6 +161,7 @@ public final class BlockingBackend implements ElectionBackend {
   private final Map<CompletableFuture<List<String>>, String> warningCalls = new LinkedHashMap<>();
   private final Map<CompletableFuture<Optional<Set<String>>>, Integer> listings =
       new LinkedHashMap<>();
+  private final Map<CompletableFuture<Map<String, StoredRecord>>, Scan> scans = new LinkedHashMap<>();
 
   private final List<Thread> abandoned = new ArrayList<>(); // Confined to the loop.
   private volatile Worker worker;
@@ -291,13 +302,15 @@ public final class BlockingBackend implements ElectionBackend {
 
   @Override
   public CompletionStage<Optional<StoredRecord>> read(RecordKey key) {
-    return calls.follow(
-        "read " + key,
-        submit(reads, path(key)),
-        Function.identity(),
-        failure -> {
-          throw failure;
-        });
+    return readPath(key.toString(), path(key));
+  }
+
+  CompletionStage<Optional<StoredRecord>> readPath(String name, String path) {
+    return answerOrFail("read " + name, submit(reads, path));
+  }
+
+  private <T> CompletionStage<T> answerOrFail(String request, CompletableFuture<T> answer) {
+    return calls.follow(request, answer, Function.identity(), failure -> { throw failure; });
   }
 
   @Override
@@ -308,22 +321,16 @@ public final class BlockingBackend implements ElectionBackend {
   @Override
   public CompletionStage<WriteOutcome> write(
       RecordKey key, long expectedVersion, byte[] value, WritePurpose purpose) {
-    return calls.follow(
-        "write " + key,
-        submit(writes, new QueuedWrite(path(key), expectedVersion, value, purpose)),
-        Function.identity(),
-        WriteOutcome.Unknown::new);
+    return enqueue(key.toString(), new QueuedWrite(path(key), expectedVersion, value, purpose));
+  }
+
+  CompletionStage<WriteOutcome> enqueue(String name, QueuedWrite write) {
+    return calls.follow("write " + name, submit(writes, write), Function.identity(), WriteOutcome.Unknown::new);
   }
 
   @Override
   public CompletionStage<List<String>> warnings(String node) {
-    return calls.follow(
-        "check the configuration",
-        submit(warningCalls, store),
-        Function.identity(),
-        failure -> {
-          throw failure;
-        });
+return answerOrFail("check the configuration", submit(warningCalls, store));
   }
 
   /**
@@ -342,19 +349,23 @@ public final class BlockingBackend implements ElectionBackend {
     return recovery;
   }
 
+  @Override
+  public Optional<SharedSessions> sharedSessions() {
+    return recovery.map(any -> new BlockingSessions(this));
+  }
+
+  CompletionStage<Map<String, StoredRecord>> openSessionsAfter(String node, int limit) {
+    Scan scan = new Scan(path(new RecordKey("sessions", node)), limit);
+    return answerOrFail("read the open sessions", submit(scans, scan));
+  }
+
   private boolean needsRecovery() {
     return recovery.filter(StoreRecovery::isNeeded).isPresent();
   }
 
   @Override
   public CompletionStage<Optional<Set<String>>> listRecords(int limit) {
-    return calls.follow(
-        "list the records",
-        submit(listings, limit),
-        Function.identity(),
-        failure -> {
-          throw failure;
-        });
+return answerOrFail("list the records", submit(listings, limit));
   }
 
   @Override
@@ -471,6 +482,7 @@ public final class BlockingBackend implements ElectionBackend {
             }
             check(connection);
             list(connection);
+scan(connection);
             isCalling = false;
             reason = "";
             awaitCalls();
@@ -650,6 +662,21 @@ public final class BlockingBackend implements ElectionBackend {
       asked.keySet().forEach(result -> result.complete(paths));
     }
 
+    private void scan(RecordConnection connection) throws Exception {
+      Map<CompletableFuture<Map<String, StoredRecord>>, Scan> asked;
+      synchronized (BlockingBackend.this) {
+        asked = Map.copyOf(scans);
+      }
+      for (var call : asked.entrySet()) {
+        if (slow.isSlow()) {
+          call.getKey().completeExceptionally(new BackendException(named("too slow to spare time between renewals")));
+        } else {
+          begin(List.of(call.getKey()));
+          call.getKey().complete(connection.openSessionsAfter(call.getValue().after, call.getValue().limit));
+        }
+      }
+    }
+
     private void findChanges(RecordConnection connection) throws Exception {
       List<String> watched = watchers.paths();
       seen.keySet().retainAll(Set.copyOf(watched));
@@ -694,7 +721,7 @@ public final class BlockingBackend implements ElectionBackend {
       boolean isIdle;
       synchronized (BlockingBackend.this) {
         isIdle =
-            reads.isEmpty() && writes.isEmpty() && warningCalls.isEmpty() && listings.isEmpty();
+            reads.isEmpty() && writes.isEmpty() && warningCalls.isEmpty() && listings.isEmpty() && scans.isEmpty();
       }
       if (isIdle && isNeeded()) {
         awaitWakeUp(nextComparison);
@@ -713,6 +740,7 @@ public final class BlockingBackend implements ElectionBackend {
           waiting.addAll(reads.keySet());
           waiting.addAll(warningCalls.keySet());
           waiting.addAll(listings.keySet());
+waiting.addAll(scans.keySet());
         }
       }
       waiting.forEach(result -> result.completeExceptionally(failure));

@@ -136,6 +136,11 @@ public interface ElectionBackend extends AutoCloseable {
     return Optional.empty();
   }
 
+  /** Optional, for a store with a {@link #recovery}: lets nodes close dead sessions in advance. */
+  default Optional<SharedSessions> sharedSessions() {
+    return Optional.empty();
+  }
+
   /**
    * Optional: lists the records of all namespaces, so that commands need only the address of the
    * store. No election depends on the result, which may be slightly out of date. Fails as {@link

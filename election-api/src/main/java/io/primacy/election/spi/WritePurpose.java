@@ -15,6 +15,12 @@ public enum WritePurpose {
   /** Closes this node's session, or an expired one, so that another node can take over. */
   CLOSE_SESSION,
 
+  /**
+   * Closes an expired session for which no node is waiting. A store with a {@link StoreRecovery}
+   * must first check that it needs none.
+   */
+  SWEEP_SESSION,
+
   /** Any other write. */
   OTHER
 }

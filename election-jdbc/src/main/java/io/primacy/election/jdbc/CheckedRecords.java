@@ -1,5 +1,6 @@
 package io.primacy.election.jdbc;
 
+import java.util.LinkedHashMap;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.BlockingBackend.RecordConnection;
@@ -126,6 +127,9 @@ final class CheckedRecords implements RecordConnection {
       history.beginWriting();
       isUsable = false; // The read-only check neither created nor claimed the tables.
     }
+    if (purposes.containsValue(WritePurpose.SWEEP_SESSION)) {
+      nextCheck = System.nanoTime() - 1; // Another node may have begun a recovery since the last check.
+    }
     Map<String, Long> committed = new HashMap<>();
     try {
       return explained(() -> hasTables() ? writeChecked(writes, purposes, committed) : Map.of());
@@ -175,6 +179,21 @@ final class CheckedRecords implements RecordConnection {
   @Override
   public Optional<Set<String>> list(int limit) {
     return Optional.of(explained(() -> hasTables() ? records.paths(limit) : Set.of()));
+  }
+
+  /* The history does not see these versions, because that could mean a wait for the standby. */
+  @Override
+  public Map<String, StoredRecord> openSessionsAfter(String path, int limit) {
+    return explained(() -> hasTables() ? ringAfter(path, limit) : Map.of());
+  }
+
+  private Map<String, StoredRecord> ringAfter(String path, int limit) throws SQLException {
+    Map<String, StoredRecord> ring = new LinkedHashMap<>(records.openSessions(path, limit));
+    if (ring.size() < limit) {
+      ring.putAll(records.openSessions("", limit - ring.size()));
+      ring.remove(path);
+    }
+    return ring;
   }
 
   @Override

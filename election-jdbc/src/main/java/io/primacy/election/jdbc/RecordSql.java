@@ -61,6 +61,14 @@ public interface RecordSql extends AutoCloseable {
   /** The paths of the records in all namespaces, up to the limit. */
   Set<String> paths(int limit) throws SQLException;
 
+  /**
+   * The first sessions after a path whose value contains {@link io.primacy.election.spi.SharedSessions#OPEN}, from all
+   * namespaces, in the order of the primary key. Without this, dead sessions can hold up a recovery.
+   */
+  default Map<String, StoredRecord> openSessions(String after, int limit) throws SQLException {
+    return Map.of();
+  }
+
   /** Problems with the configuration of the server. */
   default List<String> warnings() throws SQLException {
     return List.of();

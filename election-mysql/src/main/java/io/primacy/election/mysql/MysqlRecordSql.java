@@ -1,5 +1,7 @@
 package io.primacy.election.mysql;
 
+import java.util.LinkedHashMap;
+import io.primacy.election.spi.SharedSessions;
 import io.primacy.election.core.store.RecordUpdate.Found;
 import io.primacy.election.jdbc.RecordSql;
 import io.primacy.election.jdbc.SqlConnection;
@@ -83,6 +85,13 @@ final class MysqlRecordSql implements RecordSql {
     database.query(
         "SELECT path FROM primacy_record LIMIT " + limit, row -> paths.add(row.getString(1)));
     return paths;
+  }
+
+  @Override
+  public Map<String, StoredRecord> openSessions(String after, int limit) throws SQLException {
+    Map<String, StoredRecord> sessions = new LinkedHashMap<>();
+    database.query("SELECT path, " + VERSION + ", " + VALUE + " FROM primacy_record WHERE path > ? AND path LIKE ? AND INSTR(value, ?) > 0" + " ORDER BY path LIMIT " + limit, row -> sessions.put(row.getString(1), new StoredRecord(row.getLong(2), row.getBytes(3))), after, "%/sessions/%", SharedSessions.OPEN);
+    return sessions;
   }
 
   @Override

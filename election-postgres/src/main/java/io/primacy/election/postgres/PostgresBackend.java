@@ -1,5 +1,6 @@
 package io.primacy.election.postgres;
 
+import io.primacy.election.spi.SharedSessions;
 import io.primacy.election.jdbc.Connector;
 import io.primacy.election.jdbc.StoreStatus;
 import io.primacy.election.spi.BackendContext;
@@ -136,6 +137,11 @@ final class PostgresBackend implements ElectionBackend {
     return refusal.isEmpty()
         ? records.listRecords(limit)
         : ask("list the records", CompletableFuture.failedFuture(refusal.get()));
+  }
+
+  @Override
+  public Optional<SharedSessions> sharedSessions() {
+return records.sharedSessions();
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.primacy.election.postgres;
 
+import java.util.LinkedHashMap;
+import io.primacy.election.spi.SharedSessions;
 import io.primacy.election.core.store.RecordUpdate.Found;
 import io.primacy.election.jdbc.RecordSql;
 import io.primacy.election.spi.BackendException;
@@ -129,6 +131,13 @@ final class PostgresRecordSql implements RecordSql {
     Set<String> paths = new HashSet<>();
     database.query("SELECT path FROM %s.record LIMIT " + limit, row -> paths.add(row.getString(1)));
     return paths;
+  }
+
+  @Override
+  public Map<String, StoredRecord> openSessions(String after, int limit) throws SQLException {
+    Map<String, StoredRecord> sessions = new LinkedHashMap<>();
+    database.query("SELECT path, version, encode(substr(value, 1, " + (StoredRecord.MAX_BYTES + 1) + "), 'base64') FROM %s.record WHERE path > ? AND path LIKE ?" + " AND position(convert_to(?, 'UTF8') IN value) > 0 ORDER BY path LIMIT " + limit, row -> sessions.put(row.getString(1), new StoredRecord(row.getLong(2), FROM_BASE64.decode(row.getString(3)))), after, "%/sessions/%", SharedSessions.OPEN);
+    return sessions;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.primacy.election.core.move;
 
+import io.primacy.election.spi.SharedSessions;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -424,6 +425,12 @@ final class MovingBackend implements MoveAwareBackend {
   @Override
   public CompletionStage<Map<String, Set<String>>> authors(RecordKey key) {
     return backendOf(isInNext(key) ? next : old).authors(key);
+  }
+
+  @Override
+  public Optional<SharedSessions> sharedSessions() {
+// While records move, this node has a place in the ring of neither store.
+return old.state().isAbandoned() && !isComplete.get() ? Optional.empty() : storeInUse().sharedSessions();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.primacy.election.core.move;
 
+import io.primacy.election.spi.SharedSessions;
 import io.primacy.election.StoreStatus;
 import io.primacy.election.VoterGroup;
 import io.primacy.election.VoterStatus;
@@ -134,6 +135,11 @@ final class SettledBackend implements MoveAwareBackend {
   @Override
   public CompletionStage<Map<String, Set<String>>> authors(RecordKey key) {
     return backend.authors(key);
+  }
+
+  @Override
+  public Optional<SharedSessions> sharedSessions() {
+return backend.sharedSessions();
   }
 
   @Override

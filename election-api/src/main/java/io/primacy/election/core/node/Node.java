@@ -65,6 +65,7 @@ public final class Node implements Elections, NodeScope {
   private final NodeLifecycle lifecycle = new NodeLifecycle(this::node);
   private final NodeCalls calls;
   private final Session session;
+  private final SessionSweeper sweeper;
   private final Peers peers;
   private final OtherApplications otherApplications;
   private final PausedElections pausedElections;
@@ -105,6 +106,7 @@ public final class Node implements Elections, NodeScope {
     this.calls = new NodeCalls(lifecycle, context);
     this.elections = new LocalElections(this, lifecycle, context);
     this.shardGroups = new ShardGroups(this, elections, context);
+this.sweeper = new SessionSweeper(backend::sharedSessions, this::nameWhileInSession, context);
     this.session = newSession(environment.process(), leases);
     this.peers = new Peers(context, session::inherit);
     this.otherApplications = new OtherApplications(this::application, peers, context);
@@ -153,7 +155,7 @@ public final class Node implements Elections, NodeScope {
     return new Session(
         config.node(),
         config.takesFreeName(),
-        new ProcessInfo(run, process, this::application, refusedWrites, backend::readyFor),
+        new ProcessInfo(run, process, this::application, refusedWrites, backend::readyFor, sweeper::isWorking),
         pace,
         context.withLoop(loop.urgent()),
         new SessionEvents());
@@ -401,6 +403,10 @@ public final class Node implements Elections, NodeScope {
         context.time().wallMillis());
   }
 
+  private Optional<String> nameWhileInSession() {
+ return session.self().map(any -> session.node());
+  }
+
   private LeaseRules.State leaseState(Interruptions interruptions, long renewalNanos) {
     return new LeaseRules.State(
         !leading.isEmpty(),
@@ -472,6 +478,9 @@ public final class Node implements Elections, NodeScope {
       elections.participations().forEach(participation -> loop.execute(participation::decide));
       locks.decideSoon();
       storeWarnings.startOnce();
+if (context.store().canBeRecovered()) {
+sweeper.sessionOpened();
+}
       if (backend.hasEmbeddedVoters()) {
         voterMonitor.startOnce();
       }

@@ -1,5 +1,6 @@
 package io.primacy.election.core.node;
 
+import java.util.function.BooleanSupplier;
 import io.primacy.election.Application;
 import io.primacy.election.Interruptions;
 import io.primacy.election.NodeView;
@@ -20,13 +21,14 @@ import java.util.function.Supplier;
  * @param name a description of the process for people; empty if there is none
  * @param application the application that it belongs to, if that is known
  * @param movesTo the id of the store to which it is ready to move, if there is one
+ * @param sweeps whether it closes expired sessions, see {@link SessionSweeper}
  */
 record ProcessInfo(
     String run,
     String name,
     Supplier<Optional<Application>> application,
     RefusedWrites refusedWrites,
-    Supplier<Optional<String>> movesTo) {
+    Supplier<Optional<String>> movesTo, BooleanSupplier sweeps) {
 
   /** Adds this information to a record that is about to be written. */
   SessionRecord addTo(SessionRecord record, OptionalLong previousLastWrite) {
@@ -34,7 +36,7 @@ record ProcessInfo(
         .writtenBy(name, application.get())
         .after(previousLastWrite)
         .withRefusedWrites(refusedWrites.most())
-        .readyFor(movesTo.get());
+        .sweeping(sweeps.getAsBoolean()).readyFor(movesTo.get());
   }
 
   /** This node as other nodes see it. Any thread may call this. */

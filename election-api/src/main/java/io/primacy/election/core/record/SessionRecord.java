@@ -88,6 +88,9 @@ public record SessionRecord(
   /** The note with the run of a process that is ready for a move, and the id of the new store. */
   private static final String MOVES_TO = "moves-to";
 
+  /** The note with the run of a process that closes the expired sessions after its own. */
+  private static final String SWEEPS = "sweeps";
+
   /** The word for the first incarnation. It is stored, so it cannot change. */
   private static final String FIRST_INCARNATION = "floor";
 
@@ -164,15 +167,16 @@ public record SessionRecord(
    * @param store its id; empty if there is none
    */
   public SessionRecord readyFor(Optional<String> store) {
-    if (store.isPresent()) {
-      return withNote(MOVES_TO, run + ":" + store.get());
-    }
-    if (!notes.containsKey(MOVES_TO)) {
-      return this;
-    }
-    Map<String, String> kept = new TreeMap<>(notes);
-    kept.remove(MOVES_TO);
-    return withNotes(kept);
+    return store.isPresent() ? withNote(MOVES_TO, run + ":" + store.get()) : withoutNote(MOVES_TO);
+  }
+
+  /** This record, saying whether its process closes the expired sessions that follow it. */
+  public SessionRecord sweeping(boolean sweeps) {
+    return sweeps ? withNote(SWEEPS, run) : withoutNote(SWEEPS);
+  }
+
+  public boolean sweeps() {
+    return run.equals(notes.get(SWEEPS));
   }
 
   /** False for an earlier release, which preserves the note of the process before it. */
@@ -218,6 +222,15 @@ public record SessionRecord(
     Map<String, String> changed = new TreeMap<>(notes);
     changed.put(key, value);
     return withNotes(changed);
+  }
+
+  private SessionRecord withoutNote(String key) {
+    if (!notes.containsKey(key)) {
+      return this;
+    }
+    Map<String, String> kept = new TreeMap<>(notes);
+    kept.remove(key);
+    return withNotes(kept);
   }
 
   private SessionRecord withNotes(Map<String, String> changed) {

@@ -1,5 +1,7 @@
 package io.primacy.election.core.rules;
 
+import java.util.Arrays;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.Candidacy.Failback;
 import io.primacy.election.Directives;
 import io.primacy.election.Timing;
@@ -56,6 +58,19 @@ public class Safety {
   /** When another node may close a session record that has not changed since it was first seen. */
   public long expiresAt(long firstSeen, long leaseMillis, Timing timing) {
     return firstSeen + timing.patience(Duration.ofMillis(leaseMillis)).toNanos();
+  }
+
+  /**
+   * Whether two scans show the same write of a session. A server that has lost writes can use a
+   * version again, but no process writes the same value twice.
+   */
+  public boolean isSameWrite(StoredRecord earlier, StoredRecord later) {
+    return earlier.version() == later.version() && Arrays.equals(earlier.value(), later.value());
+  }
+
+  /** Whether the owner of a session closes the expired sessions that follow it in the ring. */
+  public boolean sweepsOnwards(SessionRecord session, boolean wasSeenRenewed) {
+    return session.sweeps() && wasSeenRenewed;
   }
 
   /** Whether an open session belongs to a process that is known to be dead. */

@@ -1,0 +1,34 @@
+package io.primacy.election.spi;
+
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.Map;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+/** The {@link SharedSessions} of a {@link BlockingBackend}. */
+record BlockingSessions(BlockingBackend backend) implements SharedSessions {
+
+  @Override
+  public CompletionStage<Map<String, StoredRecord>> after(String node, int limit) {
+    return backend.openSessionsAfter(node, limit);
+  }
+
+  /* A scan can show a version that a failover loses and reuses. An ordinary read cannot. */
+  @Override
+  public CompletionStage<Boolean> close(String path, StoredRecord seen, byte[] closed) {
+    QueuedWrite write = new QueuedWrite(path, seen.version(), closed, WritePurpose.SWEEP_SESSION);
+    return backend.readPath(path, path).thenCompose(found ->
+        found.filter(now -> now.version() == seen.version() && Arrays.equals(now.value(), seen.value())).isPresent()
+            ? backend.enqueue(path, write).thenCompose(BlockingSessions::isCommitted)
+            : completedFuture(false));
+  }
+
+  private static CompletionStage<Boolean> isCommitted(WriteOutcome outcome) {
+    return outcome instanceof WriteOutcome.Unknown unknown
+        ? CompletableFuture.failedFuture(unknown.cause())
+        : completedFuture(outcome instanceof WriteOutcome.Committed);
+  }
+}
