@@ -170,8 +170,15 @@ final class MoveMessages {
     return "The move was already complete, but "
         + newStore
         + " no longer knows that, so it has lost writes. Stop all nodes, run 'primacy accept"
-        + " --force' for that store, and run this command again. If that kind of store has no"
-        + " recovery, treat it as lost.";
+        + " --force --reason restored' for that store, and run this command again. If that kind of"
+        + " store has no recovery, treat it as lost.";
+  }
+
+  static String recoveredWithoutTheMove(String newStore) {
+    return "The move had begun, but " + newStore
+        + " has lost its records in a failover or restore. Stop all nodes of this namespace, run"
+        + " 'primacy accept --force --reason move-lost' for that store, then 'primacy move --force',"
+        + " and start the nodes again.";
   }
 
   static String noTokensLeft(long highest) {

@@ -131,7 +131,7 @@ final class MovingBackend implements MoveAwareBackend {
   private CompletableFuture<WriteOutcome> writeInNext(
       Call call, RecordKey key, long expected, byte[] value, WritePurpose purpose) {
     requireNextInUse();
-    return next.write(call, key, expected, value, purpose).thenApply(next::translate);
+    return (expected == 0 ? stores.reservation().requireIntact(call) : Call.DONE).thenCompose(checked -> next.write(call, key, expected, value, purpose)).thenApply(next::translate);
   }
 
   /* The write is sent a second time only after a conflict, which proves that it had no effect. */
@@ -186,6 +186,7 @@ final class MovingBackend implements MoveAwareBackend {
     if (MoveMark.forwardingIn(found).isPresent()) {
       return move(call, key, found);
     }
+readiness.observe(key, found);
     return MoveMark.recordIn(found).isPresent() && context.isNode()
         ? admit(call, key, found)
         : Call.DONE;
@@ -235,6 +236,7 @@ final class MovingBackend implements MoveAwareBackend {
 
   private CompletableFuture<Void> move(Call call, RecordKey key, Optional<StoredRecord> found) {
     return requireUnderWay(call)
+.thenCompose(underWay -> context.isNode() ? stores.reservation().requireIntact(call) : Call.DONE)
         .thenCompose(checked -> stores.transfer().move(call, key, found))
         .thenRun(() -> arrived.add(key));
   }

@@ -1,5 +1,11 @@
 package io.primacy.election.core.move;
 
+import java.util.concurrent.CompletableFuture;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.core.record.SessionRecord;
+import io.primacy.election.core.record.StoreState;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.primacy.election.core.rules.MoveRules.Stage;
 import io.primacy.election.core.store.StoreFailures;
 import java.lang.System.Logger;
@@ -24,6 +30,7 @@ final class Readiness {
   private final MoveContext context;
   private final AtomicBoolean isStarted = new AtomicBoolean();
   private volatile boolean isStopped;
+  private volatile boolean hasUnguardedPeer;
   private volatile @Nullable Boolean isReady; // Null before the first check has ended.
 
   Readiness(StorePair stores) {
@@ -36,6 +43,16 @@ final class Readiness {
     return Boolean.TRUE.equals(isReady) && !isStopped
         ? Optional.of(stores.next().state().id())
         : Optional.empty();
+  }
+
+  /** Looks at a record of the old store for a node that would move without guarding the move. */
+  void observe(RecordKey key, Optional<StoredRecord> found) {
+    StoreState reserved = stores.next().state();
+    if (reserved.isGuarded() && key.kind().equals(SessionRecord.KIND)
+        && found.flatMap(record -> SessionRecord.FORMAT.decoder().tryDecode(record.value()))
+            .filter(session -> session.open() && session.isReadyFor(reserved.id()) && !session.guardsMove()).isPresent()) {
+      hasUnguardedPeer = true;
+    }
   }
 
   void start() {
@@ -55,7 +72,7 @@ final class Readiness {
     context
         .limit()
         .times(REQUESTS)
-        .call(call -> stores.checkNewStore(call, true))
+        .call(this::checkNewStore)
         .thenAccept(
             stage -> {
               if (stage != Stage.PAIRED && stage != Stage.UNDER_WAY && stage != Stage.ARRIVED) {
@@ -67,6 +84,11 @@ final class Readiness {
               report(failure);
               context.loop().schedule(context.backend().lease().dividedBy(2), this::check);
             });
+  }
+
+  private CompletableFuture<Stage> checkNewStore(Call call) {
+    return stores.checkNewStore(call, true).thenCompose(stage -> stage == Stage.PAIRED && hasUnguardedPeer
+        ? stores.reservation().withdrawGuard(call).thenApply(done -> stage) : completedFuture(stage));
   }
 
   private void report(@Nullable Throwable failure) {

@@ -58,8 +58,12 @@ final class SettledBackend implements MoveAwareBackend {
         .limit()
         .write(
             call ->
-                atHome(call, true, () -> store.write(call, key, expectedVersion, value, purpose))
+                recheckBefore(call, expectedVersion).thenCompose(checked -> atHome(call, true, () -> store.write(call, key, expectedVersion, value, purpose)))
                     .thenApply(store::translate));
+  }
+
+  private CompletableFuture<?> recheckBefore(Call call, long expectedVersion) {
+    return expectedVersion == 0 && store.mustRecheck() ? store.reread(call) : Call.DONE;
   }
 
   private <T> CompletableFuture<T> atHome(

@@ -21,6 +21,10 @@ record StorePair(TrackedStore old, TrackedStore next, MoveContext context) {
     return MoveRules.stage(old.state(), next.state(), context.safety());
   }
 
+  Reservation reservation() {
+ return new Reservation(old, next, context);
+  }
+
   RecordTransfer transfer() {
     return new RecordTransfer(old.raw(), next.raw(), context);
   }
@@ -73,7 +77,15 @@ record StorePair(TrackedStore old, TrackedStore next, MoveContext context) {
             found ->
                 stageWith(found) == Stage.UNPAIRED
                     ? reserve(call, writes)
-                    : completedFuture(stageWith(found)));
+                    : completedFuture(stageWith(found)))
+ .thenCompose(stage -> checkReservation(call, stage, writes).thenApply(checked -> stage));
+  }
+
+  private CompletableFuture<Void> checkReservation(Call call, Stage stage, boolean writes) {
+    if (stage == Stage.UNDER_WAY) {
+      return reservation().requireIntact(call);
+    }
+    return stage == Stage.PAIRED && writes ? reservation().renewIfRecovered(call) : Call.DONE;
   }
 
   private CompletableFuture<Stage> reserve(Call call, boolean writes) {
@@ -86,7 +98,7 @@ record StorePair(TrackedStore old, TrackedStore next, MoveContext context) {
                     .thenApply(now -> now.exists() ? stageWith(now) : Stage.NEW_STORE_IS_TAKEN);
               }
               return writes
-                  ? next.change(call, StoreState.reserved(context.newId(), old.state(), oldStore()))
+                  ? next.change(call, StoreState.reserved(context.newId(), old.state(), oldStore()).withGuard(context.isNode() && next.canBeRecovered()))
                       .thenApply(this::stageWith)
                   : completedFuture(Stage.UNPAIRED);
             });

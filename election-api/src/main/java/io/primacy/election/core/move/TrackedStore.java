@@ -80,7 +80,7 @@ final class TrackedStore {
   CompletableFuture<StoreState> load(Call call, boolean forWriting) {
     watchState();
     if (!forWriting && !context.isNode()) {
-      return raw.read(call, StoreState.KEY).thenApply(this::learn);
+      return reread(call);
     }
     return raw.readLatest(call, StoreState.KEY)
         .exceptionallyCompose(
@@ -92,6 +92,19 @@ final class TrackedStore {
               isConfirmed = true;
               return read;
             });
+  }
+
+  boolean canBeRecovered() {
+    return raw.backend().recovery().isPresent();
+  }
+
+  /** Whether {@link #reread} must precede the creation of a record, see {@link Reservation}. */
+  boolean mustRecheck() {
+    return context.safety().mustRecheck(state()) && canBeRecovered();
+  }
+
+  CompletableFuture<StoreState> reread(Call call) {
+    return raw.read(call, StoreState.KEY).thenApply(this::learn);
   }
 
   /** Completes with the state that the store contains at present. */

@@ -91,6 +91,9 @@ public record SessionRecord(
   /** The note with the run of a process that closes the expired sessions after its own. */
   private static final String SWEEPS = "sweeps";
 
+  /** The note with the run of a process that keeps the promise of {@link StoreState#isGuarded}. */
+  private static final String GUARDS_MOVE = "guards-move";
+
   /** The word for the first incarnation. It is stored, so it cannot change. */
   private static final String FIRST_INCARNATION = "floor";
 
@@ -167,7 +170,11 @@ public record SessionRecord(
    * @param store its id; empty if there is none
    */
   public SessionRecord readyFor(Optional<String> store) {
-    return store.isPresent() ? withNote(MOVES_TO, run + ":" + store.get()) : withoutNote(MOVES_TO);
+    return store.isPresent() ? withNote(MOVES_TO, run + ":" + store.get()).withNote(GUARDS_MOVE, run) : withoutNote(MOVES_TO).withoutNote(GUARDS_MOVE);
+  }
+
+  public boolean guardsMove() {
+    return run.equals(notes.get(GUARDS_MOVE));
   }
 
   /** This record, saying whether its process closes the expired sessions that follow it. */

@@ -16,6 +16,8 @@ import io.primacy.election.spi.ElectionBackend.StoredRecord;
  * @param from the id of the store from which the elections came; empty if there is none
  * @param to the id of the store to which they went; empty if there is none
  * @param otherStore describes the other store of the latest move, for people
+ * @param isGuarded whether this is a reservation whose nodes stay out of the store by themselves if it
+ *     loses writes of the move, so that other namespaces need not wait for an operator
  */
 public record StoreState(
     long version,
@@ -26,7 +28,7 @@ public record StoreState(
     long ceiling,
     String from,
     String to,
-    String otherStore) {
+    String otherStore, boolean isGuarded) {
 
   /** The kind of all records that organize a move. They stay in their store. */
   public static final String KIND = "moves";
@@ -37,6 +39,7 @@ public record StoreState(
   public static final StoreState NONE = new StoreState(0, "", Phase.HOME, "", 0, 0, "", "", "");
 
   private static final String WORD = "store";
+  private static final String GUARDED = "guarded";
 
   /** A store passes through the phases in this order, and never returns to an earlier one. */
   public enum Phase {
@@ -48,6 +51,10 @@ public record StoreState(
     LEAVING,
     /** All records are in the next store. */
     LEFT
+  }
+
+  public StoreState(long version, String id, Phase phase, String origin, long base, long ceiling, String from, String to, String otherStore) {
+    this(version, id, phase, origin, base, ceiling, from, to, otherStore, false);
   }
 
   /** The first state of a store that is in use. */
@@ -74,6 +81,14 @@ public record StoreState(
     return phase == Phase.HOME && !from.isEmpty();
   }
 
+  public StoreState withGuard(boolean guarded) {
+    return new StoreState(version, id, phase, origin, base, ceiling, from, to, otherStore, guarded);
+  }
+
+  public StoreState withId(String newId) {
+    return new StoreState(version, newId, phase, origin, base, ceiling, from, to, otherStore, isGuarded);
+  }
+
   public StoreState withCeiling(long higher) {
     return new StoreState(version, id, phase, origin, base, higher, from, to, otherStore);
   }
@@ -92,7 +107,7 @@ public record StoreState(
   }
 
   public byte[] encode() {
-    return new Line.Writer()
+    Line.Writer text = new Line.Writer()
         .line(WORD)
         .put("id", id)
         .put("phase", RecordFormat.word(phase))
@@ -101,8 +116,8 @@ public record StoreState(
         .put("ceiling", ceiling)
         .put("from", from)
         .put("to", to)
-        .put("other", otherStore)
-        .toBytes();
+        .put("other", otherStore);
+return (isGuarded ? text.put(GUARDED, "true") : text).toBytes();
   }
 
   public static StoreState decode(StoredRecord stored) throws UnreadableRecordException {
@@ -118,7 +133,7 @@ public record StoreState(
             values.count("ceiling"),
             values.get("from"),
             values.get("to"),
-            values.get("other"));
+            values.get("other"), "true".equals(line.values().get(GUARDED)));
       }
     }
     throw new UnreadableRecordException("it has no line '" + WORD + "'");

@@ -1,5 +1,9 @@
 package io.primacy.election.core.rules;
 
+import java.util.Collection;
+import io.primacy.election.LastRecovery;
+import io.primacy.election.core.record.RecoveryRecord;
+import java.util.Set;
 import io.primacy.election.core.record.StoreState;
 import io.primacy.election.core.record.StoreState.Phase;
 import java.util.Map;
@@ -95,7 +99,7 @@ public final class MoveRules {
   /**
    * Whether only an operator may recover a store that has lost writes. They can include forwarding
    * marks or copies, and then a record could be written in two stores. A move that another
-   * namespace has completed does not hold up this one.
+   * namespace has completed, or has only prepared, does not hold up this one.
    *
    * @param states of the store, by namespace
    * @param namespace of the process that would recover the store
@@ -103,7 +107,27 @@ public final class MoveRules {
   public static boolean needsOperatorForRecovery(Map<String, StoreState> states, String namespace) {
     return states.getOrDefault(namespace, StoreState.NONE).phase() != Phase.HOME
         || states.values().stream()
-            .map(StoreState::phase)
-            .anyMatch(phase -> phase == Phase.ARRIVING || phase == Phase.LEAVING);
+.anyMatch(state -> holdsUpOthers(state, states.values()));
+  }
+
+  /* Within one store, the same loss can also erase the old namespace's proof that the move began. */
+  private static boolean holdsUpOthers(StoreState state, Collection<StoreState> all) {
+    return switch (state.phase()) {
+      case ARRIVING -> !state.isGuarded() || all.stream().anyMatch(other -> other.id().equals(state.from()));
+      case LEAVING -> true;
+      case HOME, LEFT -> false;
+    };
+  }
+
+  /** Nodes guard only the creation of records, which is enough while the namespace has none. */
+  static StoreState guardedOnlyIfUnused(StoreState state, String namespace, Set<String> paths) {
+    String prefix = namespace + "/";
+    Set<String> own = Set.of(prefix + StoreState.KEY, prefix + RecoveryRecord.KEY);
+    return state.withGuard(state.isGuarded() && paths.stream().filter(path -> path.startsWith(prefix)).allMatch(own::contains));
+  }
+
+  /** Whether an operator has allowed a recovery. Every release words this evidence the same way. */
+  public static boolean wasAccepted(LastRecovery recovery) {
+    return recovery.evidence().contains(" accepted the server: ");
   }
 }

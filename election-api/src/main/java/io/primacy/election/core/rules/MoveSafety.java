@@ -57,4 +57,25 @@ public class MoveSafety {
   public long base(StoreState state) {
     return state.base();
   }
+
+  /**
+   * Whether a process must read the state of a store again before it creates a record there. A
+   * recovery by another namespace can have turned the store back into an empty reservation.
+   */
+  public boolean mustRecheck(StoreState known) {
+    return !known.from().isEmpty();
+  }
+
+  /** Whether the old store proves that the new one cannot have lost a write of the move. */
+  public boolean hasNotBegun(StoreState old) {
+    return !old.isAbandoned();
+  }
+
+  /**
+   * The id of a reservation after a recovery. It is new, so that the copy on the previous server is
+   * no destination, and every process computes the same.
+   */
+  public String idAfterRecovery(StoreState reserved, String namespace, long floor) {
+    return Long.toHexString(floor) + Integer.toHexString(namespace.hashCode());
+  }
 }
