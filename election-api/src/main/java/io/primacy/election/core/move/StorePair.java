@@ -82,10 +82,13 @@ record StorePair(TrackedStore old, TrackedStore next, MoveContext context) {
   }
 
   private CompletableFuture<Void> checkReservation(Call call, Stage stage, boolean writes) {
-    if (stage == Stage.UNDER_WAY) {
-      return reservation().requireIntact(call);
-    }
-    return stage == Stage.PAIRED && writes ? reservation().renewIfRecovered(call) : Call.DONE;
+if (stage != Stage.PAIRED && stage != Stage.UNDER_WAY) {
+return Call.DONE;
+}
+if (writes) {
+return reservation().renewIfRecovered(call);
+}
+return stage == Stage.UNDER_WAY ? reservation().requireIntact(call) : Call.DONE;
   }
 
   private CompletableFuture<Stage> reserve(Call call, boolean writes) {

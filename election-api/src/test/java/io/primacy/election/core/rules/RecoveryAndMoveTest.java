@@ -70,6 +70,30 @@ class RecoveryAndMoveTest {
   }
 
   @Test
+  void aGuardedReservationHoldsUpOnlyItsOwnNamespace() {
+    put("other/moves/store", ARRIVING.withGuard(true).encode());
+    assertThat(decide()).isInstanceOf(Decision.Save.class);
+
+    put("shop/moves/store", ARRIVING.withGuard(true).encode());
+    assertThat(decide()).isEqualTo(new Decision.Blocked(Obstacle.MOVE, List.of()));
+  }
+
+  @Test
+  void aReservationHoldsUpEverybodyIfItIsUnguardedOrUsedOrComesFromTheSameStore() {
+    Decision blocked = new Decision.Blocked(Obstacle.MOVE, List.of());
+    put("other/moves/store", ARRIVING.encode());
+    assertThat(decide()).isEqualTo(blocked);
+
+    put("other/moves/store", ARRIVING.withGuard(true).encode());
+    put("other/elections/ledger", MoveMark.placeholder("1").encode());
+    assertThat(decide()).isEqualTo(blocked);
+
+    records.remove("other/elections/ledger");
+    put("source/moves/store", OLD.encode());
+    assertThat(decide()).isEqualTo(blocked);
+  }
+
+  @Test
   void theBaseIsKeptAndAddedToTheFloor() throws UnreadableRecordException {
     put("shop/moves/store", ARRIVING.home(BASE).encode());
     put("shop/elections/ledger", withEpoch(BASE + 5));

@@ -1,5 +1,8 @@
 package io.primacy.election.core.node;
 
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.SharedSessions;
+import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
@@ -101,13 +104,18 @@ final class ReplicatedDatabase {
     private boolean isNeeded;
     private boolean isClosed;
 
+    String namespace = NAMESPACE;
+
+    /** Empty for a release that does not close the sessions of others. */
+    Optional<SharedSessions> sessions = Optional.of(new SimulatedSessions(this, true));
+
     Client(FaultyMachine machine, Policy policy, Predicate<Server> reaches) {
       this.machine = machine;
       this.policy = policy;
       this.reaches = reaches;
     }
 
-    private <T> CompletionStage<T> send(Supplier<T> request) {
+    <T> CompletionStage<T> send(Supplier<T> request) {
       CompletableFuture<T> answer = new CompletableFuture<>();
       machine.schedule(
           scheduler.delay(LATENCY),
@@ -130,7 +138,7 @@ final class ReplicatedDatabase {
       return server != null && reaches.test(server) && !server.isReadOnly;
     }
 
-    private Server primary() {
+    Server primary() {
       if (!isUsable(connected)) {
         List<Server> usable = all.stream().filter(this::isUsable).toList();
         if (usable.isEmpty()) {
@@ -155,7 +163,7 @@ final class ReplicatedDatabase {
               .anyMatch(each -> each.getValue().version() < known.getOrDefault(each.getKey(), 0L));
     }
 
-    private Server trusted() {
+    Server trusted() {
       Server server = primary();
       isNeeded = isSuspect(server);
       if (isNeeded) {
@@ -167,7 +175,7 @@ final class ReplicatedDatabase {
     }
 
     private Optional<StoredRecord> record(Server server, RecordKey key) {
-      String path = NAMESPACE + "/" + key;
+      String path = namespace + "/" + key;
       Optional<StoredRecord> record = Optional.ofNullable(server.data().records.get(path));
       record.ifPresent(found -> known.put(path, found.version()));
       return record;
@@ -193,7 +201,7 @@ final class ReplicatedDatabase {
       // As in MySQL, a record counts its own writes, so one that was not raised stays low.
       long version = expected == 0 ? data.lastVersion + 1 : expected + 1;
       Map<String, StoredRecord> records = new HashMap<>(data.records);
-      records.put(NAMESPACE + "/" + key, new StoredRecord(version, value));
+      records.put(namespace + "/" + key, new StoredRecord(version, value));
       server.set(data.owner, data.lastVersion + 1, records, data.progress);
       return new WriteOutcome.Committed(record(server, key).orElseThrow().version());
     }
@@ -201,7 +209,7 @@ final class ReplicatedDatabase {
     @Override
     public Registration watch(RecordKey key, Hint hint) {
       boolean[] isOff = new boolean[1];
-      poll(NAMESPACE + "/" + key, hint, isOff, null);
+      poll(namespace + "/" + key, hint, isOff, null);
       return () -> isOff[0] = true;
     }
 
@@ -219,6 +227,11 @@ final class ReplicatedDatabase {
     @Override
     public void close() {
       isClosed = true;
+    }
+
+    @Override
+    public Optional<SharedSessions> sharedSessions() {
+      return sessions;
     }
 
     @Override

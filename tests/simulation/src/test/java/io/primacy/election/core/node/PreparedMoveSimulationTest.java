@@ -1,0 +1,175 @@
+package io.primacy.election.core.node;
+
+import io.primacy.election.Actor;
+import java.util.HashMap;
+import java.util.Map;
+import io.primacy.election.core.rules.MoveSafety;
+import io.primacy.election.core.rules.Safety;
+import io.primacy.election.core.record.SessionRecord;
+import io.primacy.election.core.record.StoreState;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.core.rules.SuspectRecords;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static io.primacy.election.core.node.RecoveryCluster.LEASE;
+import io.primacy.election.core.node.RecoveryCluster.Unsafe;
+import io.primacy.election.core.node.ReplicatedDatabase.Data;
+import io.primacy.election.core.node.ReplicatedDatabase.Server;
+import io.primacy.election.core.node.SharedDatabase.Instance;
+import io.primacy.election.core.node.SharedDatabase.Stores;
+
+/** The database of payments fails over while the shop is about to move into it, or seems to be. */
+@Tag("slow")
+class PreparedMoveSimulationTest {
+
+  private static final long SEEDS = Long.getLong("simulation.seeds", 6);
+  private static final Actor OPERATOR = new Actor("ann", "a test");
+
+  private SharedDatabase shared;
+  private Instance payments;
+  private Instance leader;
+  private Instance standby;
+
+  @Test
+  void bothApplicationsContinueAndTheMoveCanFollow() {
+    afterPreparing(MoveSafety.CHECKS, () -> {
+      failOver(shared.primary.data());
+      assertThat(leader.leads()).isTrue();
+
+      move(false);
+
+      assertThat(SuspectRecords.of(shared.primary.data().records()).recoveries()).doesNotContainKey("shop/recovery/last");
+      leader.machine.kill();
+      shared.runUntil("the next leader", standby::leads);
+    });
+  }
+
+  @Test
+  void aLostMoveStopsOnlyItsNamespaceUntilTheAdviceIsFollowed() {
+    afterPreparing(MoveSafety.CHECKS, () -> {
+      loseTheMove();
+      assertThatThrownBy(() -> move(true)).hasMessageContaining("primacy accept --force");
+      long before = token(leader);
+
+      shared.instances.stream().filter(each -> each != payments).forEach(each -> each.machine.kill());
+      shared.command("shop", Stores.SHARED, store -> store.accept(OPERATOR, true));
+      move(true);
+
+      Instance next = shared.start("shop", "n1", Stores.MOVING);
+      shared.runUntil("a leader of the shop", next::leads);
+      assertThat(token(next)).isGreaterThan(before);
+    });
+  }
+
+  @Test
+  void creatingRecordsWithoutACheckIsDetected() {
+    MoveSafety wrong = new MoveSafety() {
+      @Override
+      public boolean mustRecheck(StoreState known) {
+        return false;
+      }
+    };
+    assertThatThrownBy(() -> afterPreparing(wrong, this::loseTheMove)).isInstanceOf(Unsafe.class);
+  }
+
+  @Test
+  void believingTheRecoveredReservationIsDetected() {
+    MoveSafety wrong = new MoveSafety() {
+      @Override
+      public boolean hasNotBegun(StoreState old) {
+        return true;
+      }
+    };
+    assertThatThrownBy(() -> afterPreparing(wrong, this::loseTheMove)).isInstanceOf(Unsafe.class);
+  }
+
+  private void loseTheMove() {
+    Data replica = shared.primary.data();
+    move(false);
+    shared.start("shop", "n3", Stores.SHARED);
+    shared.run(LEASE);
+    failOver(replica, leader);
+    shared.start("shop", "n4", Stores.MOVING);
+    shared.run(4 * LEASE);
+  }
+
+  @Test
+  void aNodeOnThePreviousServerDoesNotFollowALaterMove() {
+    afterPreparing(MoveSafety.CHECKS, this::moveDuringASplitBrain);
+  }
+
+  @Test
+  void keepingTheIdOfTheReservationIsDetected() {
+    MoveSafety wrong = new MoveSafety() {
+      @Override
+      public String idAfterRecovery(StoreState reserved, String namespace, long floor) {
+        return reserved.id();
+      }
+    };
+    assertThatThrownBy(() -> afterPreparing(wrong, this::moveDuringASplitBrain)).isInstanceOf(Unsafe.class);
+  }
+
+  private void moveDuringASplitBrain() {
+    failOver(shared.primary.data(), standby);
+    move(true);
+    shared.run(5 * LEASE);
+  }
+
+  @Test
+  void aReadyNodeThatDoesNotGuardTheMoveMakesEverybodyWait() {
+    afterPreparing(MoveSafety.CHECKS, () -> {
+      standby.machine.kill();
+      Data old = shared.oldServer().data();
+      Map<String, StoredRecord> records = new HashMap<>(old.records());
+      String path = ReplicatedDatabase.NAMESPACE + "/sessions/n2";
+      SessionRecord session = SuspectRecords.of(records).sessions().get(path).withNote("guards-move", "another-run");
+      records.put(path, new StoredRecord(records.get(path).version() + 1, session.encode()));
+      shared.oldServer().set(old.owner(), old.lastVersion() + 1, records, old.progress());
+      shared.run(3 * LEASE);
+
+      assertThatThrownBy(() -> failOver(shared.primary.data())).hasMessageContaining("without a recovery");
+    });
+  }
+
+  private void afterPreparing(MoveSafety checks, Runnable scenario) {
+    Safety safety = new Safety() {
+      @Override
+      public MoveSafety move() {
+        return checks;
+      }
+    };
+    for (long seed = 1; seed <= SEEDS; seed++) {
+      shared = new SharedDatabase(seed, safety);
+      payments = shared.start("payments", "n1", Stores.SHARED);
+      Instance first = shared.start("shop", "n1", Stores.OLD);
+      shared.runUntil("a leader", first::leads);
+      first.machine.kill();
+      leader = shared.start("shop", "n1", Stores.MOVING);
+      shared.runUntil("a leader with both stores", leader::leads);
+      standby = shared.start("shop", "n2", Stores.MOVING);
+      shared.run(2 * LEASE);
+      scenario.run();
+    }
+  }
+
+  private void failOver(Data replica, Instance... behind) {
+    shared.failOver(replica, behind);
+    shared.run(LEASE + LEASE / 10);
+    shared.runUntil("a recovery", payments::leads);
+    shared.run(2 * LEASE);
+  }
+
+  /* A lost answer makes a node report for a moment that it is not ready. */
+  private void move(boolean force) {
+    if (!force) {
+      shared.runUntil("ready nodes", () -> SuspectRecords.of(shared.oldServer().data().records()).sessions().values().stream().allMatch(SessionRecord::guardsMove));
+    }
+    shared.command("shop", Stores.MOVING, store -> store.move(OPERATOR, force, moved -> {}));
+  }
+
+  private static long token(Instance instance) {
+    return instance.node.election("ledger").leadership().orElseThrow().token().value();
+  }
+}
