@@ -51,6 +51,9 @@ public final class TckCluster extends RuleContext {
     void run() throws Exception;
   }
 
+  /** Lets the node a name itself a-1. Only the HEAL and MEND rules allow for that. */
+  private static final boolean AUTOMATIC_NAMES = Boolean.getBoolean("tck.automaticNames");
+
   private final String namespace;
   private final int slot;
   private final @Nullable LongFaults longFaults;
@@ -208,16 +211,20 @@ public final class TckCluster extends RuleContext {
         new DisconnectableProvider(harness().provider(), loop(), calls());
     ElectionsConfig.Builder config =
         ElectionsConfig.builder()
-            .node(name)
             .namespace(namespace)
             .provider(provider)
             .timing(timing(lease()));
+if (AUTOMATIC_NAMES) {
+config.application(name).identity("tck");
+} else {
+config.node(name);
+}
     harness()
         .settings(name)
         .forEach((key, value) -> config.set("election." + provider.name() + "." + key, value));
     Machine machine = new Machine(harness().environment(), loop());
     Elections elections = harness().open(config.build(), machine);
-    long open = nodes.stream().filter(node -> node.name().equals(name)).count();
+    long open = nodes.stream().filter(node -> node.configuredName().equals(name)).count();
     long run = 1 + open + forgottenRuns.getOrDefault(name, 0L);
     TestNode node = new TestNode(this, name + "#" + run, elections, provider, machine);
     nodes.add(node);
@@ -229,7 +236,7 @@ public final class TckCluster extends RuleContext {
   public void forget(TestNode node) {
     nodes.remove(node);
     history().forget(node.toString());
-    forgottenRuns.merge(node.name(), 1L, Long::sum);
+    forgottenRuns.merge(node.configuredName(), 1L, Long::sum);
   }
 
   /*

@@ -56,6 +56,11 @@ public final class TestNode {
     this.machine = machine;
   }
 
+  /** The name by which the harness and the backend know this node. */
+  public String configuredName() {
+    return elections.config().node();
+  }
+
   /** The node name, which is the same for all its runs. */
   public String name() {
     return elections.node();

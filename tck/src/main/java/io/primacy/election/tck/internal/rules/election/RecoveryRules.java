@@ -1,5 +1,6 @@
 package io.primacy.election.tck.internal.rules.election;
 
+import java.util.function.Function;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -191,7 +192,7 @@ public class RecoveryRules {
       claims = Capability.SURVIVES_OPERATOR_DELETION)
   final void everyCandidateCanLeadAfterTheElectionRecordWasDeleted(TckCluster cluster)
       throws Exception {
-    deleteAndRequire(cluster, new RecordKey("elections", TestNode.LEDGER));
+    deleteAndRequire(cluster, leader -> new RecordKey("elections", TestNode.LEDGER));
   }
 
   @Rule(
@@ -200,7 +201,7 @@ public class RecoveryRules {
       claims = Capability.SURVIVES_OPERATOR_DELETION)
   final void everyCandidateCanLeadAfterTheSessionRecordOfTheLeaderWasDeleted(TckCluster cluster)
       throws Exception {
-    deleteAndRequire(cluster, new RecordKey("sessions", cluster.nameOf("a")));
+    deleteAndRequire(cluster, leader -> new RecordKey("sessions", leader.name()));
   }
 
   @Rule("MEND-10")
@@ -262,7 +263,7 @@ public class RecoveryRules {
     List<TestNode> nodes = cluster.threeCandidates();
     TestNode old = cluster.awaitLeader();
     Leadership leadership = cluster.awaitLeader(old);
-    Outage outage = cluster.disturbNode(old.name(), fault);
+    Outage outage = cluster.disturbNode(old.configuredName(), fault);
     cluster.awaitLeaderOtherThan(old);
     assertFalse(
         leadership.isHeld(),
@@ -277,7 +278,7 @@ public class RecoveryRules {
       throws Exception {
     List<Outage> outages = new ArrayList<>();
     for (TestNode node : nodes) {
-      outages.add(cluster.disturbNode(node.name(), fault));
+      outages.add(cluster.disturbNode(node.configuredName(), fault));
     }
     cluster.pass(cluster.lease().multipliedBy(2));
     for (Leadership leadership : lasting) {
@@ -290,12 +291,13 @@ public class RecoveryRules {
     cluster.requireEveryCandidateCanLead(nodes);
   }
 
-  private static void deleteAndRequire(TckCluster cluster, RecordKey key) throws Exception {
+  private static void deleteAndRequire(TckCluster cluster, Function<TestNode, RecordKey> record) throws Exception {
     TestNode a = cluster.startNode("a");
     a.campaign();
     Leadership old = cluster.awaitLeader(a);
     List<TestNode> nodes = List.of(a, cluster.startNode("b"), cluster.startNode("c"));
     nodes.subList(1, nodes.size()).forEach(TestNode::campaign);
+RecordKey key = record.apply(a);
 
     cluster.deleteRecord(key);
 
