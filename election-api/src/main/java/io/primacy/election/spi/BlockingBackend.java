@@ -161,7 +161,8 @@ public final class BlockingBackend implements ElectionBackend {
   private final Map<CompletableFuture<List<String>>, String> warningCalls = new LinkedHashMap<>();
   private final Map<CompletableFuture<Optional<Set<String>>>, Integer> listings =
       new LinkedHashMap<>();
-  private final Map<CompletableFuture<Map<String, StoredRecord>>, Scan> scans = new LinkedHashMap<>();
+  private final Map<CompletableFuture<Map<String, StoredRecord>>, Scan> scans =
+      new LinkedHashMap<>();
 
   private final List<Thread> abandoned = new ArrayList<>(); // Confined to the loop.
   private volatile Worker worker;
@@ -310,7 +311,13 @@ public final class BlockingBackend implements ElectionBackend {
   }
 
   private <T> CompletionStage<T> answerOrFail(String request, CompletableFuture<T> answer) {
-    return calls.follow(request, answer, Function.identity(), failure -> { throw failure; });
+    return calls.follow(
+        request,
+        answer,
+        Function.identity(),
+        failure -> {
+          throw failure;
+        });
   }
 
   @Override
@@ -325,12 +332,13 @@ public final class BlockingBackend implements ElectionBackend {
   }
 
   CompletionStage<WriteOutcome> enqueue(String name, QueuedWrite write) {
-    return calls.follow("write " + name, submit(writes, write), Function.identity(), WriteOutcome.Unknown::new);
+    return calls.follow(
+        "write " + name, submit(writes, write), Function.identity(), WriteOutcome.Unknown::new);
   }
 
   @Override
   public CompletionStage<List<String>> warnings(String node) {
-return answerOrFail("check the configuration", submit(warningCalls, store));
+    return answerOrFail("check the configuration", submit(warningCalls, store));
   }
 
   /**
@@ -365,7 +373,7 @@ return answerOrFail("check the configuration", submit(warningCalls, store));
 
   @Override
   public CompletionStage<Optional<Set<String>>> listRecords(int limit) {
-return answerOrFail("list the records", submit(listings, limit));
+    return answerOrFail("list the records", submit(listings, limit));
   }
 
   @Override
@@ -482,7 +490,7 @@ return answerOrFail("list the records", submit(listings, limit));
             }
             check(connection);
             list(connection);
-scan(connection);
+            scan(connection);
             isCalling = false;
             reason = "";
             awaitCalls();
@@ -669,10 +677,13 @@ scan(connection);
       }
       for (var call : asked.entrySet()) {
         if (slow.isSlow()) {
-          call.getKey().completeExceptionally(new BackendException(named("too slow to spare time between renewals")));
+          call.getKey()
+              .completeExceptionally(
+                  new BackendException(named("too slow to spare time between renewals")));
         } else {
           begin(List.of(call.getKey()));
-          call.getKey().complete(connection.openSessionsAfter(call.getValue().after, call.getValue().limit));
+          call.getKey()
+              .complete(connection.openSessionsAfter(call.getValue().after, call.getValue().limit));
         }
       }
     }
@@ -721,7 +732,11 @@ scan(connection);
       boolean isIdle;
       synchronized (BlockingBackend.this) {
         isIdle =
-            reads.isEmpty() && writes.isEmpty() && warningCalls.isEmpty() && listings.isEmpty() && scans.isEmpty();
+            reads.isEmpty()
+                && writes.isEmpty()
+                && warningCalls.isEmpty()
+                && listings.isEmpty()
+                && scans.isEmpty();
       }
       if (isIdle && isNeeded()) {
         awaitWakeUp(nextComparison);
@@ -740,7 +755,7 @@ scan(connection);
           waiting.addAll(reads.keySet());
           waiting.addAll(warningCalls.keySet());
           waiting.addAll(listings.keySet());
-waiting.addAll(scans.keySet());
+          waiting.addAll(scans.keySet());
         }
       }
       waiting.forEach(result -> result.completeExceptionally(failure));

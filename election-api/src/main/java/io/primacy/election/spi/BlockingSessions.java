@@ -1,12 +1,13 @@
 package io.primacy.election.spi;
 
-import java.util.Arrays;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.Map;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
-import static java.util.concurrent.CompletableFuture.completedFuture;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /** The {@link SharedSessions} of a {@link BlockingBackend}. */
 record BlockingSessions(BlockingBackend backend) implements SharedSessions {
@@ -20,10 +21,18 @@ record BlockingSessions(BlockingBackend backend) implements SharedSessions {
   @Override
   public CompletionStage<Boolean> close(String path, StoredRecord seen, byte[] closed) {
     QueuedWrite write = new QueuedWrite(path, seen.version(), closed, WritePurpose.SWEEP_SESSION);
-    return backend.readPath(path, path).thenCompose(found ->
-        found.filter(now -> now.version() == seen.version() && Arrays.equals(now.value(), seen.value())).isPresent()
-            ? backend.enqueue(path, write).thenCompose(BlockingSessions::isCommitted)
-            : completedFuture(false));
+    return backend
+        .readPath(path, path)
+        .thenCompose(
+            found ->
+                found
+                        .filter(
+                            now ->
+                                now.version() == seen.version()
+                                    && Arrays.equals(now.value(), seen.value()))
+                        .isPresent()
+                    ? backend.enqueue(path, write).thenCompose(BlockingSessions::isCommitted)
+                    : completedFuture(false));
   }
 
   private static CompletionStage<Boolean> isCommitted(WriteOutcome outcome) {

@@ -1,15 +1,15 @@
 package io.primacy.election.spi;
 
-import java.util.concurrent.CompletionStage;
-import java.util.Map;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
 
 /**
  * The sessions of all namespaces in a store. A {@linkplain StoreRecovery recovery} waits for every
  * open one, so nodes close those that have expired, whichever application they belong to.
  *
- * <p>Both methods return at once, and fail as {@link ElectionBackend#read} does. A path has the form
- * {@code NAMESPACE/sessions/NODE}.
+ * <p>Both methods return at once, and fail as {@link ElectionBackend#read} does. A path has the
+ * form {@code NAMESPACE/sessions/NODE}.
  */
 public interface SharedSessions {
 

@@ -1,6 +1,5 @@
 package io.primacy.election.jdbc;
 
-import java.util.LinkedHashMap;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.BlockingBackend.RecordConnection;
@@ -11,6 +10,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -128,7 +128,8 @@ final class CheckedRecords implements RecordConnection {
       isUsable = false; // The read-only check neither created nor claimed the tables.
     }
     if (purposes.containsValue(WritePurpose.SWEEP_SESSION)) {
-      nextCheck = System.nanoTime() - 1; // Another node may have begun a recovery since the last check.
+      nextCheck =
+          System.nanoTime() - 1; // Another node may have begun a recovery since the last check.
     }
     Map<String, Long> committed = new HashMap<>();
     try {

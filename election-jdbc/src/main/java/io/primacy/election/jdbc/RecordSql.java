@@ -62,8 +62,9 @@ public interface RecordSql extends AutoCloseable {
   Set<String> paths(int limit) throws SQLException;
 
   /**
-   * The first sessions after a path whose value contains {@link io.primacy.election.spi.SharedSessions#OPEN}, from all
-   * namespaces, in the order of the primary key. Without this, dead sessions can hold up a recovery.
+   * The first sessions after a path whose value contains {@link
+   * io.primacy.election.spi.SharedSessions#OPEN}, from all namespaces, in the order of the primary
+   * key. Without this, dead sessions can hold up a recovery.
    */
   default Map<String, StoredRecord> openSessions(String after, int limit) throws SQLException {
     return Map.of();

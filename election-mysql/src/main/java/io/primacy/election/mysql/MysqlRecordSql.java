@@ -1,19 +1,19 @@
 package io.primacy.election.mysql;
 
-import java.util.LinkedHashMap;
-import io.primacy.election.spi.SharedSessions;
 import io.primacy.election.core.store.RecordUpdate.Found;
 import io.primacy.election.jdbc.RecordSql;
 import io.primacy.election.jdbc.SqlConnection;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.BlockingBackend.Write;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.SharedSessions;
 import io.primacy.election.spi.jdbc.MysqlDurability;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -90,7 +90,18 @@ final class MysqlRecordSql implements RecordSql {
   @Override
   public Map<String, StoredRecord> openSessions(String after, int limit) throws SQLException {
     Map<String, StoredRecord> sessions = new LinkedHashMap<>();
-    database.query("SELECT path, " + VERSION + ", " + VALUE + " FROM primacy_record WHERE path > ? AND path LIKE ? AND INSTR(value, ?) > 0" + " ORDER BY path LIMIT " + limit, row -> sessions.put(row.getString(1), new StoredRecord(row.getLong(2), row.getBytes(3))), after, "%/sessions/%", SharedSessions.OPEN);
+    database.query(
+        "SELECT path, "
+            + VERSION
+            + ", "
+            + VALUE
+            + " FROM primacy_record WHERE path > ? AND path LIKE ? AND INSTR(value, ?) > 0"
+            + " ORDER BY path LIMIT "
+            + limit,
+        row -> sessions.put(row.getString(1), new StoredRecord(row.getLong(2), row.getBytes(3))),
+        after,
+        "%/sessions/%",
+        SharedSessions.OPEN);
     return sessions;
   }
 

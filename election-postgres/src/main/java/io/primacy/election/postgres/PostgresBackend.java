@@ -1,6 +1,5 @@
 package io.primacy.election.postgres;
 
-import io.primacy.election.spi.SharedSessions;
 import io.primacy.election.jdbc.Connector;
 import io.primacy.election.jdbc.StoreStatus;
 import io.primacy.election.spi.BackendContext;
@@ -14,6 +13,7 @@ import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.Registration;
+import io.primacy.election.spi.SharedSessions;
 import io.primacy.election.spi.StoreRecovery;
 import io.primacy.election.spi.Watchers;
 import io.primacy.election.spi.WritePurpose;
@@ -141,7 +141,7 @@ final class PostgresBackend implements ElectionBackend {
 
   @Override
   public Optional<SharedSessions> sharedSessions() {
-return records.sharedSessions();
+    return records.sharedSessions();
   }
 
   @Override

@@ -1,12 +1,11 @@
 package io.primacy.election.postgres;
 
-import java.util.LinkedHashMap;
-import io.primacy.election.spi.SharedSessions;
 import io.primacy.election.core.store.RecordUpdate.Found;
 import io.primacy.election.jdbc.RecordSql;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.BlockingBackend.Write;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.SharedSessions;
 import io.primacy.election.spi.WritePurpose;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -16,6 +15,7 @@ import java.util.Base64;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -136,7 +136,19 @@ final class PostgresRecordSql implements RecordSql {
   @Override
   public Map<String, StoredRecord> openSessions(String after, int limit) throws SQLException {
     Map<String, StoredRecord> sessions = new LinkedHashMap<>();
-    database.query("SELECT path, version, encode(substr(value, 1, " + (StoredRecord.MAX_BYTES + 1) + "), 'base64') FROM %s.record WHERE path > ? AND path LIKE ?" + " AND position(convert_to(?, 'UTF8') IN value) > 0 ORDER BY path LIMIT " + limit, row -> sessions.put(row.getString(1), new StoredRecord(row.getLong(2), FROM_BASE64.decode(row.getString(3)))), after, "%/sessions/%", SharedSessions.OPEN);
+    database.query(
+        "SELECT path, version, encode(substr(value, 1, "
+            + (StoredRecord.MAX_BYTES + 1)
+            + "), 'base64') FROM %s.record WHERE path > ? AND path LIKE ?"
+            + " AND position(convert_to(?, 'UTF8') IN value) > 0 ORDER BY path LIMIT "
+            + limit,
+        row ->
+            sessions.put(
+                row.getString(1),
+                new StoredRecord(row.getLong(2), FROM_BASE64.decode(row.getString(3)))),
+        after,
+        "%/sessions/%",
+        SharedSessions.OPEN);
     return sessions;
   }
 

@@ -227,7 +227,8 @@ class MoveTest {
   @Test
   void recordsThatTheNewStoreHasLostAreCopiedAgainFromTheirMarks() {
     loseLedgerAndEndOfMoveInNewStore();
-    assertThatThrownBy(() -> move(true)).hasMessageContaining("run 'primacy accept --force --reason restored'");
+    assertThatThrownBy(() -> move(true))
+        .hasMessageContaining("run 'primacy accept --force --reason restored'");
     next.put(RecoveryRecord.KEY, RECOVERED);
 
     move(false);

@@ -1,21 +1,22 @@
 package io.primacy.recovery;
 
+import static io.primacy.recovery.Cluster.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.primacy.election.ElectionsConfig;
+import io.primacy.election.core.record.SessionRecord;
+import io.primacy.election.spi.ElectionBackend;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.Environment;
+import io.primacy.election.spi.SharedSessions;
 import io.primacy.mysql.MysqlServer;
 import io.primacy.postgres.PostgresServer;
 import java.time.Duration;
-import io.primacy.election.spi.ElectionBackend;
-import io.primacy.election.ElectionsConfig;
-import io.primacy.election.spi.Environment;
 import java.util.List;
 import java.util.Map;
-import io.primacy.election.spi.ElectionBackend.RecordKey;
-import io.primacy.election.core.record.SessionRecord;
-import io.primacy.election.spi.SharedSessions;
-import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import org.junit.jupiter.api.Tag;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static io.primacy.recovery.Cluster.get;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -29,7 +30,10 @@ class DeadSessionsTest {
   @ParameterizedTest
   @ValueSource(strings = {"postgres", "mysql"})
   void sessionsFormARingAndAreClosedUnlessARecoveryHasBegun(String store) throws Exception {
-    try (Server server = store.equals("postgres") ? new Postgres(PostgresServer.start()) : new Mysql(MysqlServer.start());
+    try (Server server =
+            store.equals("postgres")
+                ? new Postgres(PostgresServer.start())
+                : new Mysql(MysqlServer.start());
         ElectionBackend payments = open(server, "payments");
         ElectionBackend reports = open(server, "reports")) {
       for (ElectionBackend each : List.of(payments, reports)) {
@@ -44,21 +48,34 @@ class DeadSessionsTest {
 
       Map<String, StoredRecord> ring = get(sessions.after("n2", 10));
       assertThat(ring.keySet()).containsExactly(first, second, "payments/sessions/n1");
-      assertThat(get(sessions.close(first, new StoredRecord(ring.get(first).version(), CLOSED), CLOSED))).as("the same version of another write").isFalse();
+      assertThat(
+              get(
+                  sessions.close(
+                      first, new StoredRecord(ring.get(first).version(), CLOSED), CLOSED)))
+          .as("the same version of another write")
+          .isFalse();
       assertThat(get(sessions.close(first, ring.get(first), CLOSED))).isTrue();
       assertThat(get(sessions.after("n2", 1))).containsOnlyKeys(second);
 
       get(get(reports.recovery().orElseThrow().inspect()).save(new byte[] {1}));
 
-      assertThatThrownBy(() -> get(sessions.close(second, ring.get(second), CLOSED))).hasMessageContaining("a recovery has begun");
+      assertThatThrownBy(() -> get(sessions.close(second, ring.get(second), CLOSED)))
+          .hasMessageContaining("a recovery has begun");
     }
   }
 
   /* With so long a lease, no periodic check finds the mark first. */
   private static ElectionBackend open(Server server, String namespace) {
     String prefix = "election." + server.store() + ".";
-    ElectionsConfig config = ElectionsConfig.builder().namespace(namespace).node("n2").provider(server.store()).lease(Duration.ofMinutes(4))
-        .set(prefix + "url", server.url(server.address())).set(prefix + "user", "primacy").build();
+    ElectionsConfig config =
+        ElectionsConfig.builder()
+            .namespace(namespace)
+            .node("n2")
+            .provider(server.store())
+            .lease(Duration.ofMinutes(4))
+            .set(prefix + "url", server.url(server.address()))
+            .set(prefix + "user", "primacy")
+            .build();
     return config.provider().open(config.backendContext(Environment.system()));
   }
 }

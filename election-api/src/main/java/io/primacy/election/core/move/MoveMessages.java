@@ -175,7 +175,8 @@ final class MoveMessages {
   }
 
   static String recoveredWithoutTheMove(String newStore) {
-    return "The move had begun, but " + newStore
+    return "The move had begun, but "
+        + newStore
         + " has lost its records in a failover or restore. Stop all nodes of this namespace, run"
         + " 'primacy accept --force --reason move-lost' for that store, then 'primacy move --force',"
         + " and start the nodes again.";

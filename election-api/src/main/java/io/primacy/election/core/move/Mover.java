@@ -133,7 +133,14 @@ public final class Mover {
                 survey(true)
                     .thenApply(
                         second -> Math.max(probe, checked(second, force).highest(old.base()))))
-        .thenCompose(highest -> attempt(call -> stores.reservation().renewIfRecovered(call).thenCompose(checked -> passPointOfNoReturn(call, highest, request))))
+        .thenCompose(
+            highest ->
+                attempt(
+                    call ->
+                        stores
+                            .reservation()
+                            .renewIfRecovered(call)
+                            .thenCompose(checked -> passPointOfNoReturn(call, highest, request))))
         .exceptionallyCompose(this::unlessAnotherProcessHasLeft);
   }
 

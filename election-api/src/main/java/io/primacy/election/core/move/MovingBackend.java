@@ -1,6 +1,5 @@
 package io.primacy.election.core.move;
 
-import io.primacy.election.spi.SharedSessions;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -19,6 +18,7 @@ import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.Registration;
+import io.primacy.election.spi.SharedSessions;
 import io.primacy.election.spi.StoreRecovery;
 import io.primacy.election.spi.Watchers;
 import io.primacy.election.spi.WritePurpose;
@@ -131,7 +131,9 @@ final class MovingBackend implements MoveAwareBackend {
   private CompletableFuture<WriteOutcome> writeInNext(
       Call call, RecordKey key, long expected, byte[] value, WritePurpose purpose) {
     requireNextInUse();
-    return (expected == 0 ? stores.reservation().requireIntact(call) : Call.DONE).thenCompose(checked -> next.write(call, key, expected, value, purpose)).thenApply(next::translate);
+    return (expected == 0 ? stores.reservation().requireIntact(call) : Call.DONE)
+        .thenCompose(checked -> next.write(call, key, expected, value, purpose))
+        .thenApply(next::translate);
   }
 
   /* The write is sent a second time only after a conflict, which proves that it had no effect. */
@@ -186,7 +188,7 @@ final class MovingBackend implements MoveAwareBackend {
     if (MoveMark.forwardingIn(found).isPresent()) {
       return move(call, key, found);
     }
-readiness.observe(key, found);
+    readiness.observe(key, found);
     return MoveMark.recordIn(found).isPresent() && context.isNode()
         ? admit(call, key, found)
         : Call.DONE;
@@ -236,7 +238,8 @@ readiness.observe(key, found);
 
   private CompletableFuture<Void> move(Call call, RecordKey key, Optional<StoredRecord> found) {
     return requireUnderWay(call)
-.thenCompose(underWay -> context.isNode() ? stores.reservation().requireIntact(call) : Call.DONE)
+        .thenCompose(
+            underWay -> context.isNode() ? stores.reservation().requireIntact(call) : Call.DONE)
         .thenCompose(checked -> stores.transfer().move(call, key, found))
         .thenRun(() -> arrived.add(key));
   }
@@ -431,8 +434,10 @@ readiness.observe(key, found);
 
   @Override
   public Optional<SharedSessions> sharedSessions() {
-// While records move, this node has a place in the ring of neither store.
-return old.state().isAbandoned() && !isComplete.get() ? Optional.empty() : storeInUse().sharedSessions();
+    // While records move, this node has a place in the ring of neither store.
+    return old.state().isAbandoned() && !isComplete.get()
+        ? Optional.empty()
+        : storeInUse().sharedSessions();
   }
 
   @Override

@@ -1,16 +1,17 @@
 package io.primacy.election.core.move;
 
-import java.util.concurrent.CompletableFuture;
-import io.primacy.election.spi.ElectionBackend.RecordKey;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.record.StoreState;
-import io.primacy.election.spi.ElectionBackend.StoredRecord;
-import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.primacy.election.core.rules.MoveRules.Stage;
 import io.primacy.election.core.store.StoreFailures;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -48,9 +49,14 @@ final class Readiness {
   /** Looks at a record of the old store for a node that would move without guarding the move. */
   void observe(RecordKey key, Optional<StoredRecord> found) {
     StoreState reserved = stores.next().state();
-    if (reserved.isGuarded() && key.kind().equals(SessionRecord.KIND)
-        && found.flatMap(record -> SessionRecord.FORMAT.decoder().tryDecode(record.value()))
-            .filter(session -> session.open() && session.isReadyFor(reserved.id()) && !session.guardsMove()).isPresent()) {
+    if (reserved.isGuarded()
+        && key.kind().equals(SessionRecord.KIND)
+        && found
+            .flatMap(record -> SessionRecord.FORMAT.decoder().tryDecode(record.value()))
+            .filter(
+                session ->
+                    session.open() && session.isReadyFor(reserved.id()) && !session.guardsMove())
+            .isPresent()) {
       hasUnguardedPeer = true;
     }
   }
@@ -87,8 +93,13 @@ final class Readiness {
   }
 
   private CompletableFuture<Stage> checkNewStore(Call call) {
-    return stores.checkNewStore(call, true).thenCompose(stage -> stage == Stage.PAIRED && hasUnguardedPeer
-        ? stores.reservation().withdrawGuard(call).thenApply(done -> stage) : completedFuture(stage));
+    return stores
+        .checkNewStore(call, true)
+        .thenCompose(
+            stage ->
+                stage == Stage.PAIRED && hasUnguardedPeer
+                    ? stores.reservation().withdrawGuard(call).thenApply(done -> stage)
+                    : completedFuture(stage));
   }
 
   private void report(@Nullable Throwable failure) {

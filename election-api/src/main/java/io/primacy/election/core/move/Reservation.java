@@ -1,15 +1,16 @@
 package io.primacy.election.core.move;
 
-import java.util.Arrays;
-import io.primacy.election.spi.BackendException;
-import java.util.concurrent.CompletableFuture;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.primacy.election.core.record.MoveMark;
-import io.primacy.election.core.rules.MoveRules;
-import java.util.Optional;
 import io.primacy.election.core.record.RecoveryRecord;
 import io.primacy.election.core.record.StoreState;
+import io.primacy.election.core.rules.MoveRules;
+import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
-import static java.util.concurrent.CompletableFuture.completedFuture;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Keeps the promise of a {@linkplain StoreState#isGuarded guarded} reservation. Other namespaces
@@ -26,18 +27,26 @@ record Reservation(TrackedStore old, TrackedStore next, MoveContext context) {
     if (!next.mustRecheck()) {
       return Call.DONE;
     }
-    return next.reread(call).thenCompose(read -> unattendedRecovery(call)).thenAccept(found -> {
-      if (found.isPresent()) {
-        throw refusal();
-      }
-    });
+    return next.reread(call)
+        .thenCompose(read -> unattendedRecovery(call))
+        .thenAccept(
+            found -> {
+              if (found.isPresent()) {
+                throw refusal();
+              }
+            });
   }
 
   /** Reserves the store anew if it was recovered before the move began, and fails if afterwards. */
   CompletableFuture<Void> renewIfRecovered(Call call) {
     StoreState reserved = next.state();
-    return unattendedRecovery(call).thenCompose(found -> found.isEmpty() ? Call.DONE
-        : old.confirm(call).thenCompose(confirmed -> renew(call, reserved, found.get())));
+    return unattendedRecovery(call)
+        .thenCompose(
+            found ->
+                found.isEmpty()
+                    ? Call.DONE
+                    : old.confirm(call)
+                        .thenCompose(confirmed -> renew(call, reserved, found.get())));
   }
 
   private CompletableFuture<Void> renew(Call call, StoreState reserved, Unattended recovery) {
@@ -45,8 +54,11 @@ record Reservation(TrackedStore old, TrackedStore next, MoveContext context) {
       return requireIntact(call); // Another process may have renewed it just before the move.
     }
     String id = context.safety().idAfterRecovery(reserved, next.raw().namespace(), recovery.floor);
-    return (reserved.id().equals(id) ? completedFuture(reserved) : next.change(call, reserved.withId(id)))
-        .thenCompose(present -> present.id().equals(id) ? forget(call, recovery) : renewIfRecovered(call));
+    return (reserved.id().equals(id)
+            ? completedFuture(reserved)
+            : next.change(call, reserved.withId(id)))
+        .thenCompose(
+            present -> present.id().equals(id) ? forget(call, recovery) : renewIfRecovered(call));
   }
 
   /* Its floor would shut the sessions that arrive from the old store out of the fences of locks. */
@@ -65,20 +77,36 @@ record Reservation(TrackedStore old, TrackedStore next, MoveContext context) {
     if (!next.canBeRecovered() || next.state().phase() != StoreState.Phase.ARRIVING) {
       return completedFuture(Optional.empty());
     }
-    return next.raw().read(call, RecoveryRecord.KEY).thenApply(MoveMark::recordIn)
-        .thenCompose(found -> found.isEmpty() ? completedFuture(Optional.empty())
-            : recoveryInOld(call).thenApply(inOld -> unattended(found.get(), inOld)));
+    return next.raw()
+        .read(call, RecoveryRecord.KEY)
+        .thenApply(MoveMark::recordIn)
+        .thenCompose(
+            found ->
+                found.isEmpty()
+                    ? completedFuture(Optional.empty())
+                    : recoveryInOld(call).thenApply(inOld -> unattended(found.get(), inOld)));
   }
 
   /* A stale answer would cause a false alarm, but an operator may only be allowed to read. */
   private CompletableFuture<Optional<StoredRecord>> recoveryInOld(Call call) {
-    return old.raw().readLatest(call, RecoveryRecord.KEY)
-        .exceptionallyCompose(failure -> Call.isRefusal(failure) ? old.raw().read(call, RecoveryRecord.KEY) : CompletableFuture.failedFuture(failure));
+    return old.raw()
+        .readLatest(call, RecoveryRecord.KEY)
+        .exceptionallyCompose(
+            failure ->
+                Call.isRefusal(failure)
+                    ? old.raw().read(call, RecoveryRecord.KEY)
+                    : CompletableFuture.failedFuture(failure));
   }
 
-  private static Optional<Unattended> unattended(StoredRecord inNext, Optional<StoredRecord> inOld) {
-    boolean cameWithTheMove = MoveMark.forwardingIn(inOld).filter(mark -> Arrays.equals(mark.content(), inNext.value())).isPresent();
-    return RecoveryRecord.FORMAT.decoder().tryDecode(inNext.value())
+  private static Optional<Unattended> unattended(
+      StoredRecord inNext, Optional<StoredRecord> inOld) {
+    boolean cameWithTheMove =
+        MoveMark.forwardingIn(inOld)
+            .filter(mark -> Arrays.equals(mark.content(), inNext.value()))
+            .isPresent();
+    return RecoveryRecord.FORMAT
+        .decoder()
+        .tryDecode(inNext.value())
         .filter(recovery -> !cameWithTheMove && !MoveRules.wasAccepted(recovery))
         .map(recovery -> new Unattended(inNext.version(), recovery.floor()));
   }

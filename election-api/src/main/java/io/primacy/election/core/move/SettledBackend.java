@@ -1,6 +1,5 @@
 package io.primacy.election.core.move;
 
-import io.primacy.election.spi.SharedSessions;
 import io.primacy.election.StoreStatus;
 import io.primacy.election.VoterGroup;
 import io.primacy.election.VoterStatus;
@@ -14,6 +13,7 @@ import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.Registration;
+import io.primacy.election.spi.SharedSessions;
 import io.primacy.election.spi.StoreRecovery;
 import io.primacy.election.spi.WritePurpose;
 import java.util.List;
@@ -58,7 +58,13 @@ final class SettledBackend implements MoveAwareBackend {
         .limit()
         .write(
             call ->
-                recheckBefore(call, expectedVersion).thenCompose(checked -> atHome(call, true, () -> store.write(call, key, expectedVersion, value, purpose)))
+                recheckBefore(call, expectedVersion)
+                    .thenCompose(
+                        checked ->
+                            atHome(
+                                call,
+                                true,
+                                () -> store.write(call, key, expectedVersion, value, purpose)))
                     .thenApply(store::translate));
   }
 
@@ -143,7 +149,7 @@ final class SettledBackend implements MoveAwareBackend {
 
   @Override
   public Optional<SharedSessions> sharedSessions() {
-return backend.sharedSessions();
+    return backend.sharedSessions();
   }
 
   @Override

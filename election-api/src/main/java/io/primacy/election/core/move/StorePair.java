@@ -22,7 +22,7 @@ record StorePair(TrackedStore old, TrackedStore next, MoveContext context) {
   }
 
   Reservation reservation() {
- return new Reservation(old, next, context);
+    return new Reservation(old, next, context);
   }
 
   RecordTransfer transfer() {
@@ -78,17 +78,17 @@ record StorePair(TrackedStore old, TrackedStore next, MoveContext context) {
                 stageWith(found) == Stage.UNPAIRED
                     ? reserve(call, writes)
                     : completedFuture(stageWith(found)))
- .thenCompose(stage -> checkReservation(call, stage, writes).thenApply(checked -> stage));
+        .thenCompose(stage -> checkReservation(call, stage, writes).thenApply(checked -> stage));
   }
 
   private CompletableFuture<Void> checkReservation(Call call, Stage stage, boolean writes) {
-if (stage != Stage.PAIRED && stage != Stage.UNDER_WAY) {
-return Call.DONE;
-}
-if (writes) {
-return reservation().renewIfRecovered(call);
-}
-return stage == Stage.UNDER_WAY ? reservation().requireIntact(call) : Call.DONE;
+    if (stage != Stage.PAIRED && stage != Stage.UNDER_WAY) {
+      return Call.DONE;
+    }
+    if (writes) {
+      return reservation().renewIfRecovered(call);
+    }
+    return stage == Stage.UNDER_WAY ? reservation().requireIntact(call) : Call.DONE;
   }
 
   private CompletableFuture<Stage> reserve(Call call, boolean writes) {
@@ -101,7 +101,10 @@ return stage == Stage.UNDER_WAY ? reservation().requireIntact(call) : Call.DONE;
                     .thenApply(now -> now.exists() ? stageWith(now) : Stage.NEW_STORE_IS_TAKEN);
               }
               return writes
-                  ? next.change(call, StoreState.reserved(context.newId(), old.state(), oldStore()).withGuard(context.isNode() && next.canBeRecovered()))
+                  ? next.change(
+                          call,
+                          StoreState.reserved(context.newId(), old.state(), oldStore())
+                              .withGuard(context.isNode() && next.canBeRecovered()))
                       .thenApply(this::stageWith)
                   : completedFuture(Stage.UNPAIRED);
             });

@@ -106,7 +106,7 @@ public final class Node implements Elections, NodeScope {
     this.calls = new NodeCalls(lifecycle, context);
     this.elections = new LocalElections(this, lifecycle, context);
     this.shardGroups = new ShardGroups(this, elections, context);
-this.sweeper = new SessionSweeper(backend::sharedSessions, this::nameWhileInSession, context);
+    this.sweeper = new SessionSweeper(backend::sharedSessions, this::nameWhileInSession, context);
     this.session = newSession(environment.process(), leases);
     this.peers = new Peers(context, session::inherit);
     this.otherApplications = new OtherApplications(this::application, peers, context);
@@ -155,7 +155,8 @@ this.sweeper = new SessionSweeper(backend::sharedSessions, this::nameWhileInSess
     return new Session(
         config.node(),
         config.takesFreeName(),
-        new ProcessInfo(run, process, this::application, refusedWrites, backend::readyFor, sweeper::isWorking),
+        new ProcessInfo(
+            run, process, this::application, refusedWrites, backend::readyFor, sweeper::isWorking),
         pace,
         context.withLoop(loop.urgent()),
         new SessionEvents());
@@ -404,7 +405,7 @@ this.sweeper = new SessionSweeper(backend::sharedSessions, this::nameWhileInSess
   }
 
   private Optional<String> nameWhileInSession() {
- return session.self().map(any -> session.node());
+    return session.self().map(any -> session.node());
   }
 
   private LeaseRules.State leaseState(Interruptions interruptions, long renewalNanos) {
@@ -478,9 +479,9 @@ this.sweeper = new SessionSweeper(backend::sharedSessions, this::nameWhileInSess
       elections.participations().forEach(participation -> loop.execute(participation::decide));
       locks.decideSoon();
       storeWarnings.startOnce();
-if (context.store().canBeRecovered()) {
-sweeper.sessionOpened();
-}
+      if (context.store().canBeRecovered()) {
+        sweeper.sessionOpened();
+      }
       if (backend.hasEmbeddedVoters()) {
         voterMonitor.startOnce();
       }

@@ -1,7 +1,5 @@
 package io.primacy.election.core.node;
 
-import java.util.ArrayList;
-import java.util.List;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.core.loop.Timer;
@@ -11,6 +9,8 @@ import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -23,8 +23,8 @@ import java.util.function.Predicate;
  * on. Confined to the event loop.
  *
  * <p>A name is free if its session is closed, or has not been renewed for its lease. The lowest
- * name with a closed session is used, otherwise the lowest one with an expired session. Otherwise a new
- * name is used, so that a crash does not make the next process wait for a lease. That skips
+ * name with a closed session is used, otherwise the lowest one with an expired session. Otherwise a
+ * new name is used, so that a crash does not make the next process wait for a lease. That skips
  * sessions which may be abandoned, because this process has not seen them renewed. If there are
  * more than {@link #MOST_SKIPPED}, it waits until they are renewed or expire. So even a crash loop
  * leaves at most that many more session records than the peak number of processes.
@@ -73,23 +73,23 @@ final class NodeNames {
   void close() {
     searching = false;
     timer.set(Timer.NEVER);
-stopWatching();
-}
+    stopWatching();
+  }
 
-private void stopWatching() {
-skipped.forEach(SkippedSession::stop);
-skipped.clear();
-}
+  private void stopWatching() {
+    skipped.forEach(SkippedSession::stop);
+    skipped.clear();
+  }
 
-private RecordKey key(int number) {
-return new RecordKey(SessionRecord.KIND, application + "-" + number);
+  private RecordKey key(int number) {
+    return new RecordKey(SessionRecord.KIND, application + "-" + number);
   }
 
   private void read(int number) {
     context
         .store()
         .read(
-key(number),
+            key(number),
             true,
             answer -> {
               if (searching && answer != null) {
@@ -127,13 +127,14 @@ key(number),
 
   private void finish(int number) {
     searching = false;
-stopWatching();
-names.forEach((other, name) -> {
-  if (other != number && name.mayBeAbandoned()) {
-    skipped.add(new SkippedSession(key(other), name.session(), context));
-  }
-});
-found.accept(key(number).name(), requireNonNull(names.get(number)).session());
+    stopWatching();
+    names.forEach(
+        (other, name) -> {
+          if (other != number && name.mayBeAbandoned()) {
+            skipped.add(new SkippedSession(key(other), name.session(), context));
+          }
+        });
+    found.accept(key(number).name(), requireNonNull(names.get(number)).session());
   }
 
   /** A closed session is certainly free, so it comes before one that has expired. */
@@ -180,13 +181,13 @@ found.accept(key(number).name(), requireNonNull(names.get(number)).session());
           session.after(version, content, now), content.get().open() && (inUse || renewed));
     }
 
-boolean isNew() {
-return !inUse && session.session().isEmpty();
-}
+    boolean isNew() {
+      return !inUse && session.session().isEmpty();
+    }
 
-boolean mayBeAbandoned() {
-return !inUse && session.session().filter(SessionRecord::open).isPresent();
-}
+    boolean mayBeAbandoned() {
+      return !inUse && session.session().filter(SessionRecord::open).isPresent();
+    }
 
     boolean isClosed() {
       return session.session().filter(found -> !found.open()).isPresent();

@@ -1,6 +1,5 @@
 package io.primacy.election.core.node;
 
-import java.util.function.BooleanSupplier;
 import io.primacy.election.Application;
 import io.primacy.election.Interruptions;
 import io.primacy.election.NodeView;
@@ -12,6 +11,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -28,7 +28,8 @@ record ProcessInfo(
     String name,
     Supplier<Optional<Application>> application,
     RefusedWrites refusedWrites,
-    Supplier<Optional<String>> movesTo, BooleanSupplier sweeps) {
+    Supplier<Optional<String>> movesTo,
+    BooleanSupplier sweeps) {
 
   /** Adds this information to a record that is about to be written. */
   SessionRecord addTo(SessionRecord record, OptionalLong previousLastWrite) {
@@ -36,7 +37,8 @@ record ProcessInfo(
         .writtenBy(name, application.get())
         .after(previousLastWrite)
         .withRefusedWrites(refusedWrites.most())
-        .sweeping(sweeps.getAsBoolean()).readyFor(movesTo.get());
+        .sweeping(sweeps.getAsBoolean())
+        .readyFor(movesTo.get());
   }
 
   /** This node as other nodes see it. Any thread may call this. */

@@ -1,17 +1,17 @@
 package io.primacy.election.core.node;
 
-import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.ElectionException;
-import java.util.Iterator;
-import java.lang.System.Logger.Level;
+import io.primacy.election.core.loop.Timer;
+import io.primacy.election.core.rules.Sweep;
+import io.primacy.election.core.store.CoreContext;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.SharedSessions;
 import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
-import io.primacy.election.spi.SharedSessions;
-import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.util.function.Supplier;
-import io.primacy.election.core.rules.Sweep;
-import io.primacy.election.core.loop.Timer;
 
 /**
  * Closes expired sessions in all namespaces of the store, because each would hold up the next
@@ -21,7 +21,9 @@ final class SessionSweeper {
 
   private static final Logger LOG = System.getLogger(SessionSweeper.class.getName());
 
-  /** The session reports an outage, so a failure is news only if it persists while renewals work. */
+  /**
+   * The session reports an outage, so a failure is news only if it persists while renewals work.
+   */
   private static final int FAILURES_BEFORE_WARNING = 6;
 
   private final Supplier<Optional<SharedSessions>> store;
@@ -37,14 +39,19 @@ final class SessionSweeper {
    * @param store can change with a move
    * @param node the name of this node while it has a valid session
    */
-  SessionSweeper(Supplier<Optional<SharedSessions>> store, Supplier<Optional<String>> node, CoreContext context) {
+  SessionSweeper(
+      Supplier<Optional<SharedSessions>> store,
+      Supplier<Optional<String>> node,
+      CoreContext context) {
     this.store = store;
     this.node = node;
     this.context = context;
     this.timer = context.timer(this::scan);
   }
 
-  /** Watching starts afresh: whatever has ended the last session may have kept others from renewing. */
+  /**
+   * Watching starts afresh: whatever has ended the last session may have kept others from renewing.
+   */
   void sessionOpened() {
     sweep = Sweep.START;
     failures = 0;
@@ -67,7 +74,13 @@ final class SessionSweeper {
     } else if (sessions.isEmpty()) {
       startOver();
     } else {
-      context.store().ask("for open sessions", any -> sessions.get().after(self.get(), sweep.limit()), ring -> scanned(sessions.get(), ring), this::failed);
+      context
+          .store()
+          .ask(
+              "for open sessions",
+              any -> sessions.get().after(self.get(), sweep.limit()),
+              ring -> scanned(sessions.get(), ring),
+              this::failed);
     }
   }
 
@@ -85,19 +98,30 @@ final class SessionSweeper {
       return;
     }
     Sweep.Watched next = expired.next();
-    context.store().ask("to close " + next.path(), any -> sessions.close(next.path(), next.stored(), next.closed()),
-        isClosed -> {
-          context.loop().execute(() -> closeNext(sessions, expired));
-          if (isClosed) {
-            LOG.log(Level.INFO, "Closed the expired session " + next.path() + ", so that a recovery of the store will not wait for it");
-          }
-        }, this::failed);
+    context
+        .store()
+        .ask(
+            "to close " + next.path(),
+            any -> sessions.close(next.path(), next.stored(), next.closed()),
+            isClosed -> {
+              context.loop().execute(() -> closeNext(sessions, expired));
+              if (isClosed) {
+                LOG.log(
+                    Level.INFO,
+                    "Closed the expired session "
+                        + next.path()
+                        + ", so that a recovery of the store will not wait for it");
+              }
+            },
+            this::failed);
   }
 
   private void failed(ElectionException failure) {
     startOver();
-    LOG.log(++failures == FAILURES_BEFORE_WARNING ? Level.WARNING : Level.DEBUG,
-        "Cannot close expired sessions, so a dead node may hold up the next recovery. " + failure.getMessage());
+    LOG.log(
+        ++failures == FAILURES_BEFORE_WARNING ? Level.WARNING : Level.DEBUG,
+        "Cannot close expired sessions, so a dead node may hold up the next recovery. "
+            + failure.getMessage());
   }
 
   private void startOver() {

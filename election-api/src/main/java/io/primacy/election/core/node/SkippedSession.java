@@ -1,19 +1,19 @@
 package io.primacy.election.core.node;
 
-import io.primacy.election.core.store.CoreContext;
-import java.lang.System.Logger.Level;
-import java.lang.System.Logger;
-import io.primacy.election.core.rules.Peer;
-import io.primacy.election.spi.ElectionBackend.RecordKey;
-import io.primacy.election.core.record.SessionRecord;
-import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.core.loop.Timer;
+import io.primacy.election.core.record.SessionRecord;
+import io.primacy.election.core.rules.Peer;
+import io.primacy.election.core.store.CoreContext;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.WritePurpose;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 
 /**
- * An open session that {@link NodeNames} has passed over. If it stays unchanged for its lease, it is
- * closed, so that the next process can take the name at once. Confined to the event loop.
+ * An open session that {@link NodeNames} has passed over. If it stays unchanged for its lease, it
+ * is closed, so that the next process can take the name at once. Confined to the event loop.
  */
 final class SkippedSession {
 
@@ -34,13 +34,21 @@ final class SkippedSession {
     this.key = key;
     this.seen = seen;
     this.context = context;
-    this.timer = context.timer(() -> context.store().read(key, false, answer -> {
-      if (answer == null) {
-        lookAfterALease(context.now());
-      } else {
-        answer.ifPresent(this::found);
-      }
-    }));
+    this.timer =
+        context.timer(
+            () ->
+                context
+                    .store()
+                    .read(
+                        key,
+                        false,
+                        answer -> {
+                          if (answer == null) {
+                            lookAfterALease(context.now());
+                          } else {
+                            answer.ifPresent(this::found);
+                          }
+                        }));
     lookAfterALease(seen.versionSince());
   }
 
@@ -51,7 +59,9 @@ final class SkippedSession {
 
   private void lookAfterALease(long since) {
     if (!isStopped && looks++ < MOST_LOOKS) {
-      seen.session().filter(SessionRecord::open).ifPresent(open -> timer.set(context.expiresAt(since, open.leaseMillis())));
+      seen.session()
+          .filter(SessionRecord::open)
+          .ifPresent(open -> timer.set(context.expiresAt(since, open.leaseMillis())));
     }
   }
 
@@ -60,7 +70,11 @@ final class SkippedSession {
       close();
       return;
     }
-    seen = seen.after(record.version(), SessionRecord.FORMAT.decoder().tryDecode(record.value()), context.now());
+    seen =
+        seen.after(
+            record.version(),
+            SessionRecord.FORMAT.decoder().tryDecode(record.value()),
+            context.now());
     if (!context.safety().isAliveAfter(seen.renewals())) {
       lookAfterALease(seen.versionSince());
     }
@@ -70,13 +84,17 @@ final class SkippedSession {
     if (!isStopped) {
       SessionRecord expired = seen.session().orElseThrow();
       byte[] closed = expired.closedFor(expired.incarnation()).encode();
-      context.store().write(key, seen.version(), closed, WritePurpose.SWEEP_SESSION, false, this::written);
+      context
+          .store()
+          .write(key, seen.version(), closed, WritePurpose.SWEEP_SESSION, false, this::written);
     }
   }
 
   private void written(WriteOutcome outcome) {
     if (outcome instanceof WriteOutcome.Committed) {
-      LOG.log(Level.INFO, "Closed the expired session of node " + key.name() + ", so its name is free again");
+      LOG.log(
+          Level.INFO,
+          "Closed the expired session of node " + key.name() + ", so its name is free again");
     } else {
       lookAfterALease(context.now());
     }

@@ -170,7 +170,9 @@ public record SessionRecord(
    * @param store its id; empty if there is none
    */
   public SessionRecord readyFor(Optional<String> store) {
-    return store.isPresent() ? withNote(MOVES_TO, run + ":" + store.get()).withNote(GUARDS_MOVE, run) : withoutNote(MOVES_TO).withoutNote(GUARDS_MOVE);
+    return store.isPresent()
+        ? withNote(MOVES_TO, run + ":" + store.get()).withNote(GUARDS_MOVE, run)
+        : withoutNote(MOVES_TO).withoutNote(GUARDS_MOVE);
   }
 
   public boolean guardsMove() {

@@ -16,8 +16,8 @@ import io.primacy.election.spi.ElectionBackend.StoredRecord;
  * @param from the id of the store from which the elections came; empty if there is none
  * @param to the id of the store to which they went; empty if there is none
  * @param otherStore describes the other store of the latest move, for people
- * @param isGuarded whether this is a reservation whose nodes stay out of the store by themselves if it
- *     loses writes of the move, so that other namespaces need not wait for an operator
+ * @param isGuarded whether this is a reservation whose nodes stay out of the store by themselves if
+ *     it loses writes of the move, so that other namespaces need not wait for an operator
  */
 public record StoreState(
     long version,
@@ -28,7 +28,8 @@ public record StoreState(
     long ceiling,
     String from,
     String to,
-    String otherStore, boolean isGuarded) {
+    String otherStore,
+    boolean isGuarded) {
 
   /** The kind of all records that organize a move. They stay in their store. */
   public static final String KIND = "moves";
@@ -53,7 +54,16 @@ public record StoreState(
     LEFT
   }
 
-  public StoreState(long version, String id, Phase phase, String origin, long base, long ceiling, String from, String to, String otherStore) {
+  public StoreState(
+      long version,
+      String id,
+      Phase phase,
+      String origin,
+      long base,
+      long ceiling,
+      String from,
+      String to,
+      String otherStore) {
     this(version, id, phase, origin, base, ceiling, from, to, otherStore, false);
   }
 
@@ -86,7 +96,8 @@ public record StoreState(
   }
 
   public StoreState withId(String newId) {
-    return new StoreState(version, newId, phase, origin, base, ceiling, from, to, otherStore, isGuarded);
+    return new StoreState(
+        version, newId, phase, origin, base, ceiling, from, to, otherStore, isGuarded);
   }
 
   public StoreState withCeiling(long higher) {
@@ -107,17 +118,18 @@ public record StoreState(
   }
 
   public byte[] encode() {
-    Line.Writer text = new Line.Writer()
-        .line(WORD)
-        .put("id", id)
-        .put("phase", RecordFormat.word(phase))
-        .put("origin", origin)
-        .put("base", base)
-        .put("ceiling", ceiling)
-        .put("from", from)
-        .put("to", to)
-        .put("other", otherStore);
-return (isGuarded ? text.put(GUARDED, "true") : text).toBytes();
+    Line.Writer text =
+        new Line.Writer()
+            .line(WORD)
+            .put("id", id)
+            .put("phase", RecordFormat.word(phase))
+            .put("origin", origin)
+            .put("base", base)
+            .put("ceiling", ceiling)
+            .put("from", from)
+            .put("to", to)
+            .put("other", otherStore);
+    return (isGuarded ? text.put(GUARDED, "true") : text).toBytes();
   }
 
   public static StoreState decode(StoredRecord stored) throws UnreadableRecordException {
@@ -133,7 +145,8 @@ return (isGuarded ? text.put(GUARDED, "true") : text).toBytes();
             values.count("ceiling"),
             values.get("from"),
             values.get("to"),
-            values.get("other"), "true".equals(line.values().get(GUARDED)));
+            values.get("other"),
+            "true".equals(line.values().get(GUARDED)));
       }
     }
     throw new UnreadableRecordException("it has no line '" + WORD + "'");

@@ -1,13 +1,13 @@
 package io.primacy.election.core.rules;
 
-import java.util.Collection;
 import io.primacy.election.LastRecovery;
 import io.primacy.election.core.record.RecoveryRecord;
-import java.util.Set;
 import io.primacy.election.core.record.StoreState;
 import io.primacy.election.core.record.StoreState.Phase;
+import java.util.Collection;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * The decisions of a move to another store, as pure functions of the states of the two stores. The
@@ -106,14 +106,14 @@ public final class MoveRules {
    */
   public static boolean needsOperatorForRecovery(Map<String, StoreState> states, String namespace) {
     return states.getOrDefault(namespace, StoreState.NONE).phase() != Phase.HOME
-        || states.values().stream()
-.anyMatch(state -> holdsUpOthers(state, states.values()));
+        || states.values().stream().anyMatch(state -> holdsUpOthers(state, states.values()));
   }
 
   /* Within one store, the same loss can also erase the old namespace's proof that the move began. */
   private static boolean holdsUpOthers(StoreState state, Collection<StoreState> all) {
     return switch (state.phase()) {
-      case ARRIVING -> !state.isGuarded() || all.stream().anyMatch(other -> other.id().equals(state.from()));
+      case ARRIVING ->
+          !state.isGuarded() || all.stream().anyMatch(other -> other.id().equals(state.from()));
       case LEAVING -> true;
       case HOME, LEFT -> false;
     };
@@ -123,7 +123,9 @@ public final class MoveRules {
   static StoreState guardedOnlyIfUnused(StoreState state, String namespace, Set<String> paths) {
     String prefix = namespace + "/";
     Set<String> own = Set.of(prefix + StoreState.KEY, prefix + RecoveryRecord.KEY);
-    return state.withGuard(state.isGuarded() && paths.stream().filter(path -> path.startsWith(prefix)).allMatch(own::contains));
+    return state.withGuard(
+        state.isGuarded()
+            && paths.stream().filter(path -> path.startsWith(prefix)).allMatch(own::contains));
   }
 
   /** Whether an operator has allowed a recovery. Every release words this evidence the same way. */

@@ -1,14 +1,14 @@
 package io.primacy.election.core.rules;
 
-import java.util.Arrays;
-import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.Candidacy.Failback;
 import io.primacy.election.Directives;
 import io.primacy.election.Timing;
 import io.primacy.election.core.record.ElectionRecord;
 import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.rules.Lease.Moment;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Optional;
 
 /**

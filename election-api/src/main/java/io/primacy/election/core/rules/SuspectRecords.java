@@ -46,8 +46,10 @@ public record SuspectRecords(
         (path, record) -> {
           if (path.equals(namespaceOf(path) + "/" + StoreState.KEY)) {
             decode(record.value(), bytes -> StoreState.decode(record))
-                .map(state -> MoveRules.guardedOnlyIfUnused(state, namespaceOf(path), records.keySet()))
-.ifPresent(state -> found.put(namespaceOf(path), state));
+                .map(
+                    state ->
+                        MoveRules.guardedOnlyIfUnused(state, namespaceOf(path), records.keySet()))
+                .ifPresent(state -> found.put(namespaceOf(path), state));
           }
         });
     return found;

@@ -1,13 +1,13 @@
 package io.primacy.election.core.rules;
 
+import io.primacy.election.Timing;
+import io.primacy.election.core.record.SessionRecord;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import io.primacy.election.core.record.SessionRecord;
-import io.primacy.election.spi.ElectionBackend.StoredRecord;
-import io.primacy.election.Timing;
 
 /**
  * One node's share of the search for expired sessions. Immutable.
@@ -36,7 +36,8 @@ public record Sweep(Map<String, Watched> watched, List<Watched> expired, int lim
    * @param since when this write was first seen, on the monotonic clock
    * @param wasRenewed whether the same process was seen to write it before
    */
-  public record Watched(String path, StoredRecord stored, SessionRecord session, long since, boolean wasRenewed) {
+  public record Watched(
+      String path, StoredRecord stored, SessionRecord session, long since, boolean wasRenewed) {
 
     public byte[] closed() {
       return session.closedFor(session.incarnation()).encode();
@@ -51,7 +52,9 @@ public record Sweep(Map<String, Watched> watched, List<Watched> expired, int lim
    */
   public Sweep after(Map<String, StoredRecord> ring, Safety safety, Timing timing, long now) {
     Map<String, Watched> seen = new HashMap<>();
-    ring.forEach((path, stored) -> observe(path, stored, safety, now).ifPresent(each -> seen.put(path, each)));
+    ring.forEach(
+        (path, stored) ->
+            observe(path, stored, safety, now).ifPresent(each -> seen.put(path, each)));
     List<Watched> due = new ArrayList<>();
     int length = 0;
     for (String path : ring.keySet()) {
@@ -75,10 +78,20 @@ public record Sweep(Map<String, Watched> watched, List<Watched> expired, int lim
   private Optional<Watched> observe(String path, StoredRecord stored, Safety safety, long now) {
     Watched before = watched.get(path);
     if (before != null && safety.isSameWrite(before.stored, stored)) {
-      return Optional.of(new Watched(path, stored, before.session, before.since, before.wasRenewed));
+      return Optional.of(
+          new Watched(path, stored, before.session, before.since, before.wasRenewed));
     }
-    return SessionRecord.FORMAT.decoder().tryDecode(stored.value())
+    return SessionRecord.FORMAT
+        .decoder()
+        .tryDecode(stored.value())
         .filter(SessionRecord::open)
-        .map(session -> new Watched(path, stored, session, now, before != null && before.session.run().equals(session.run())));
+        .map(
+            session ->
+                new Watched(
+                    path,
+                    stored,
+                    session,
+                    now,
+                    before != null && before.session.run().equals(session.run())));
   }
 }

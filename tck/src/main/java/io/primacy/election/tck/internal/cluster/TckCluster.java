@@ -210,15 +210,12 @@ public final class TckCluster extends RuleContext {
     DisconnectableProvider provider =
         new DisconnectableProvider(harness().provider(), loop(), calls());
     ElectionsConfig.Builder config =
-        ElectionsConfig.builder()
-            .namespace(namespace)
-            .provider(provider)
-            .timing(timing(lease()));
-if (AUTOMATIC_NAMES) {
-config.application(name).identity("tck");
-} else {
-config.node(name);
-}
+        ElectionsConfig.builder().namespace(namespace).provider(provider).timing(timing(lease()));
+    if (AUTOMATIC_NAMES) {
+      config.application(name).identity("tck");
+    } else {
+      config.node(name);
+    }
     harness()
         .settings(name)
         .forEach((key, value) -> config.set("election." + provider.name() + "." + key, value));

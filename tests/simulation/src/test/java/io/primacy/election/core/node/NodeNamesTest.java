@@ -1,6 +1,5 @@
 package io.primacy.election.core.node;
 
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -14,6 +13,7 @@ import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.tck.sim.TestProvider;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Which name a node takes that has only the name of its application. */
@@ -87,7 +87,8 @@ class NodeNamesTest extends ManualNodeFixture {
     pass(3_900);
     assertThat(text(session(1))).contains("state=open");
     pass(1_000);
-    IntStream.rangeClosed(1, 8).forEach(number -> assertThat(text(session(number))).contains("state=closed"));
+    IntStream.rangeClosed(1, 8)
+        .forEach(number -> assertThat(text(session(number))).contains("state=closed"));
   }
 
   @Test

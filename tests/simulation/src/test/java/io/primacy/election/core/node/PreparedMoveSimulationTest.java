@@ -1,24 +1,24 @@
 package io.primacy.election.core.node;
 
-import io.primacy.election.Actor;
-import java.util.HashMap;
-import java.util.Map;
-import io.primacy.election.core.rules.MoveSafety;
-import io.primacy.election.core.rules.Safety;
-import io.primacy.election.core.record.SessionRecord;
-import io.primacy.election.core.record.StoreState;
-import io.primacy.election.spi.ElectionBackend.StoredRecord;
-import io.primacy.election.core.rules.SuspectRecords;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import static io.primacy.election.core.node.RecoveryCluster.LEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static io.primacy.election.core.node.RecoveryCluster.LEASE;
+
+import io.primacy.election.Actor;
 import io.primacy.election.core.node.RecoveryCluster.Unsafe;
 import io.primacy.election.core.node.ReplicatedDatabase.Data;
-import io.primacy.election.core.node.ReplicatedDatabase.Server;
 import io.primacy.election.core.node.SharedDatabase.Instance;
 import io.primacy.election.core.node.SharedDatabase.Stores;
+import io.primacy.election.core.record.SessionRecord;
+import io.primacy.election.core.record.StoreState;
+import io.primacy.election.core.rules.MoveSafety;
+import io.primacy.election.core.rules.Safety;
+import io.primacy.election.core.rules.SuspectRecords;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** The database of payments fails over while the shop is about to move into it, or seems to be. */
 @Tag("slow")
@@ -34,54 +34,63 @@ class PreparedMoveSimulationTest {
 
   @Test
   void bothApplicationsContinueAndTheMoveCanFollow() {
-    afterPreparing(MoveSafety.CHECKS, () -> {
-      failOver(shared.primary.data());
-      assertThat(leader.leads()).isTrue();
+    afterPreparing(
+        MoveSafety.CHECKS,
+        () -> {
+          failOver(shared.primary.data());
+          assertThat(leader.leads()).isTrue();
 
-      move(false);
+          move(false);
 
-      assertThat(SuspectRecords.of(shared.primary.data().records()).recoveries()).doesNotContainKey("shop/recovery/last");
-      leader.machine.kill();
-      shared.runUntil("the next leader", standby::leads);
-    });
+          assertThat(SuspectRecords.of(shared.primary.data().records()).recoveries())
+              .doesNotContainKey("shop/recovery/last");
+          leader.machine.kill();
+          shared.runUntil("the next leader", standby::leads);
+        });
   }
 
   @Test
   void aLostMoveStopsOnlyItsNamespaceUntilTheAdviceIsFollowed() {
-    afterPreparing(MoveSafety.CHECKS, () -> {
-      loseTheMove();
-      assertThatThrownBy(() -> move(true)).hasMessageContaining("primacy accept --force");
-      long before = token(leader);
+    afterPreparing(
+        MoveSafety.CHECKS,
+        () -> {
+          loseTheMove();
+          assertThatThrownBy(() -> move(true)).hasMessageContaining("primacy accept --force");
+          long before = token(leader);
 
-      shared.instances.stream().filter(each -> each != payments).forEach(each -> each.machine.kill());
-      shared.command("shop", Stores.SHARED, store -> store.accept(OPERATOR, true));
-      move(true);
+          shared.instances.stream()
+              .filter(each -> each != payments)
+              .forEach(each -> each.machine.kill());
+          shared.command("shop", Stores.SHARED, store -> store.accept(OPERATOR, true));
+          move(true);
 
-      Instance next = shared.start("shop", "n1", Stores.MOVING);
-      shared.runUntil("a leader of the shop", next::leads);
-      assertThat(token(next)).isGreaterThan(before);
-    });
+          Instance next = shared.start("shop", "n1", Stores.MOVING);
+          shared.runUntil("a leader of the shop", next::leads);
+          assertThat(token(next)).isGreaterThan(before);
+        });
   }
 
   @Test
   void creatingRecordsWithoutACheckIsDetected() {
-    MoveSafety wrong = new MoveSafety() {
-      @Override
-      public boolean mustRecheck(StoreState known) {
-        return false;
-      }
-    };
+    MoveSafety wrong =
+        new MoveSafety() {
+          @Override
+          public boolean mustRecheck(StoreState known) {
+            return false;
+          }
+        };
     assertThatThrownBy(() -> afterPreparing(wrong, this::loseTheMove)).isInstanceOf(Unsafe.class);
   }
 
   @Test
   void believingTheRecoveredReservationIsDetected() {
-    MoveSafety wrong = new MoveSafety() {
-      @Override
-      public boolean hasNotBegun(StoreState old) {
-        return true;
-      }
-    };
+    MoveSafety wrong =
+        new MoveSafety() {
+          @Override
+          public boolean hasNotBegun(StoreState old) {
+            return true;
+          }
+        };
     assertThatThrownBy(() -> afterPreparing(wrong, this::loseTheMove)).isInstanceOf(Unsafe.class);
   }
 
@@ -102,13 +111,15 @@ class PreparedMoveSimulationTest {
 
   @Test
   void keepingTheIdOfTheReservationIsDetected() {
-    MoveSafety wrong = new MoveSafety() {
-      @Override
-      public String idAfterRecovery(StoreState reserved, String namespace, long floor) {
-        return reserved.id();
-      }
-    };
-    assertThatThrownBy(() -> afterPreparing(wrong, this::moveDuringASplitBrain)).isInstanceOf(Unsafe.class);
+    MoveSafety wrong =
+        new MoveSafety() {
+          @Override
+          public String idAfterRecovery(StoreState reserved, String namespace, long floor) {
+            return reserved.id();
+          }
+        };
+    assertThatThrownBy(() -> afterPreparing(wrong, this::moveDuringASplitBrain))
+        .isInstanceOf(Unsafe.class);
   }
 
   private void moveDuringASplitBrain() {
@@ -119,27 +130,35 @@ class PreparedMoveSimulationTest {
 
   @Test
   void aReadyNodeThatDoesNotGuardTheMoveMakesEverybodyWait() {
-    afterPreparing(MoveSafety.CHECKS, () -> {
-      standby.machine.kill();
-      Data old = shared.oldServer().data();
-      Map<String, StoredRecord> records = new HashMap<>(old.records());
-      String path = ReplicatedDatabase.NAMESPACE + "/sessions/n2";
-      SessionRecord session = SuspectRecords.of(records).sessions().get(path).withNote("guards-move", "another-run");
-      records.put(path, new StoredRecord(records.get(path).version() + 1, session.encode()));
-      shared.oldServer().set(old.owner(), old.lastVersion() + 1, records, old.progress());
-      shared.run(3 * LEASE);
+    afterPreparing(
+        MoveSafety.CHECKS,
+        () -> {
+          standby.machine.kill();
+          Data old = shared.oldServer().data();
+          Map<String, StoredRecord> records = new HashMap<>(old.records());
+          String path = ReplicatedDatabase.NAMESPACE + "/sessions/n2";
+          SessionRecord session =
+              SuspectRecords.of(records)
+                  .sessions()
+                  .get(path)
+                  .withNote("guards-move", "another-run");
+          records.put(path, new StoredRecord(records.get(path).version() + 1, session.encode()));
+          shared.oldServer().set(old.owner(), old.lastVersion() + 1, records, old.progress());
+          shared.run(3 * LEASE);
 
-      assertThatThrownBy(() -> failOver(shared.primary.data())).hasMessageContaining("without a recovery");
-    });
+          assertThatThrownBy(() -> failOver(shared.primary.data()))
+              .hasMessageContaining("without a recovery");
+        });
   }
 
   private void afterPreparing(MoveSafety checks, Runnable scenario) {
-    Safety safety = new Safety() {
-      @Override
-      public MoveSafety move() {
-        return checks;
-      }
-    };
+    Safety safety =
+        new Safety() {
+          @Override
+          public MoveSafety move() {
+            return checks;
+          }
+        };
     for (long seed = 1; seed <= SEEDS; seed++) {
       shared = new SharedDatabase(seed, safety);
       payments = shared.start("payments", "n1", Stores.SHARED);
@@ -164,7 +183,11 @@ class PreparedMoveSimulationTest {
   /* A lost answer makes a node report for a moment that it is not ready. */
   private void move(boolean force) {
     if (!force) {
-      shared.runUntil("ready nodes", () -> SuspectRecords.of(shared.oldServer().data().records()).sessions().values().stream().allMatch(SessionRecord::guardsMove));
+      shared.runUntil(
+          "ready nodes",
+          () ->
+              SuspectRecords.of(shared.oldServer().data().records()).sessions().values().stream()
+                  .allMatch(SessionRecord::guardsMove));
     }
     shared.command("shop", Stores.MOVING, store -> store.move(OPERATOR, force, moved -> {}));
   }

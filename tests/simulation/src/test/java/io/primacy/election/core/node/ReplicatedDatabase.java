@@ -1,12 +1,12 @@
 package io.primacy.election.core.node;
 
-import io.primacy.election.spi.ElectionBackend.RecordKey;
-import io.primacy.election.spi.SharedSessions;
-import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.Registration;
+import io.primacy.election.spi.SharedSessions;
 import io.primacy.election.spi.StoreRecovery;
 import io.primacy.election.tck.sim.FaultyMachine;
 import io.primacy.election.tck.sim.SeededScheduler;

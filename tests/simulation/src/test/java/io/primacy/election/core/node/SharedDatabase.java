@@ -1,26 +1,27 @@
 package io.primacy.election.core.node;
 
-import java.util.ArrayList;
-import java.util.function.BooleanSupplier;
-import io.primacy.election.Candidacy;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.time.Duration;
-import io.primacy.election.ElectionsConfig;
-import java.util.function.Function;
-import io.primacy.election.Leadership;
-import java.util.List;
-import io.primacy.election.Operations;
-import io.primacy.election.core.rules.Safety;
-import java.util.Set;
-import io.primacy.election.spi.StoreRecovery;
 import static io.primacy.election.core.node.RecoveryCluster.LEASE;
+
+import io.primacy.election.Candidacy;
+import io.primacy.election.ElectionsConfig;
+import io.primacy.election.Leadership;
+import io.primacy.election.Operations;
 import io.primacy.election.core.node.RecoveryCluster.Unsafe;
 import io.primacy.election.core.node.ReplicatedDatabase.Data;
 import io.primacy.election.core.node.ReplicatedDatabase.Server;
+import io.primacy.election.core.rules.Safety;
+import io.primacy.election.spi.StoreRecovery;
 import io.primacy.election.tck.sim.FaultyMachine;
 import io.primacy.election.tck.sim.SeededScheduler;
 import io.primacy.election.tck.sim.TestProvider;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /**
  * Several applications with real nodes in one {@link ReplicatedDatabase}. Each process sees one
@@ -36,7 +37,11 @@ final class SharedDatabase {
   private final Safety safety;
 
   /** The stores in the configuration of a process. */
-  enum Stores { SHARED, OLD, MOVING }
+  enum Stores {
+    SHARED,
+    OLD,
+    MOVING
+  }
 
   SharedDatabase(long seed, Safety safety) {
     this.safety = safety;
@@ -47,7 +52,8 @@ final class SharedDatabase {
   }
 
   final class Instance {
-    final FaultyMachine machine = new FaultyMachine(scheduler, 1 + (scheduler.random.nextDouble() - 0.5) * 0.009);
+    final FaultyMachine machine =
+        new FaultyMachine(scheduler, 1 + (scheduler.random.nextDouble() - 0.5) * 0.009);
     final ReplicatedDatabase.Client client;
     final Node node;
     Server server = primary;
@@ -55,9 +61,15 @@ final class SharedDatabase {
     private Instance(String namespace, String name, long lease, Stores stores, boolean isNode) {
       client = database.new Client(machine, StoreRecovery.Policy.WHEN_SAFE, each -> each == server);
       client.namespace = namespace;
-      TestProvider old = new TestProvider(context -> oldStore.new Client(machine, StoreRecovery.Policy.WHEN_SAFE, any -> true));
-      ElectionsConfig.Builder config = ElectionsConfig.builder().namespace(namespace).node(name).lease(Duration.ofNanos(lease))
-          .provider(stores == Stores.OLD ? old : new TestProvider(context -> client));
+      TestProvider old =
+          new TestProvider(
+              context -> oldStore.new Client(machine, StoreRecovery.Policy.WHEN_SAFE, any -> true));
+      ElectionsConfig.Builder config =
+          ElectionsConfig.builder()
+              .namespace(namespace)
+              .node(name)
+              .lease(Duration.ofNanos(lease))
+              .provider(stores == Stores.OLD ? old : new TestProvider(context -> client));
       if (stores == Stores.MOVING) {
         config.moveFrom(old);
       }
@@ -71,7 +83,8 @@ final class SharedDatabase {
     }
 
     boolean leads() {
-      return !machine.isKilled() && node.election("ledger").leadership().filter(Leadership::isHeld).isPresent();
+      return !machine.isKilled()
+          && node.election("ledger").leadership().filter(Leadership::isHeld).isPresent();
     }
   }
 
@@ -99,16 +112,24 @@ final class SharedDatabase {
   /** Promotes a replica. The previous server goes on serving the processes that stay behind. */
   void failOver(Data replica, Instance... behind) {
     primary = database.promote(replica);
-    instances.stream().filter(each -> !List.of(behind).contains(each)).forEach(each -> each.server = primary);
+    instances.stream()
+        .filter(each -> !List.of(behind).contains(each))
+        .forEach(each -> each.server = primary);
   }
 
   void run(long nanos) {
-    scheduler.runFor(nanos, () -> {
-      List<String> led = instances.stream().filter(Instance::leads).map(each -> each.client.namespace).toList();
-      if (Set.copyOf(led).size() < led.size()) {
-        throw new Unsafe("two leaders among " + led);
-      }
-    });
+    scheduler.runFor(
+        nanos,
+        () -> {
+          List<String> led =
+              instances.stream()
+                  .filter(Instance::leads)
+                  .map(each -> each.client.namespace)
+                  .toList();
+          if (Set.copyOf(led).size() < led.size()) {
+            throw new Unsafe("two leaders among " + led);
+          }
+        });
   }
 
   void runUntil(String expected, BooleanSupplier isDone) {

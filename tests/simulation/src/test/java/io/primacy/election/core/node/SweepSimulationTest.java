@@ -1,24 +1,24 @@
 package io.primacy.election.core.node;
 
-import java.util.ArrayList;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.Optional;
-import io.primacy.election.core.rules.Safety;
-import io.primacy.election.core.record.SessionRecord;
-import io.primacy.election.spi.ElectionBackend.StoredRecord;
-import io.primacy.election.core.rules.SuspectRecords;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import io.primacy.election.Timing;
+import static io.primacy.election.core.node.RecoveryCluster.LEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static io.primacy.election.core.node.RecoveryCluster.LEASE;
+
+import io.primacy.election.Timing;
 import io.primacy.election.core.node.RecoveryCluster.Unsafe;
 import io.primacy.election.core.node.ReplicatedDatabase.Data;
-import io.primacy.election.core.node.ReplicatedDatabase.Server;
 import io.primacy.election.core.node.SharedDatabase.Instance;
 import io.primacy.election.core.node.SharedDatabase.Stores;
+import io.primacy.election.core.record.SessionRecord;
+import io.primacy.election.core.rules.Safety;
+import io.primacy.election.core.rules.SuspectRecords;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** Nodes close the dead sessions of all applications, and no others. */
 @Tag("slow")
@@ -33,35 +33,39 @@ class SweepSimulationTest {
 
   @Test
   void judgingASessionByTheOwnLeaseIsDetected() {
-    Safety wrong = new Safety() {
-      @Override
-      public long expiresAt(long firstSeen, long leaseMillis, Timing timing) {
-        return super.expiresAt(firstSeen, timing.lease().toMillis(), timing);
-      }
-    };
+    Safety wrong =
+        new Safety() {
+          @Override
+          public long expiresAt(long firstSeen, long leaseMillis, Timing timing) {
+            return super.expiresAt(firstSeen, timing.lease().toMillis(), timing);
+          }
+        };
     assertThatThrownBy(() -> crashesAndThenASwitchover(wrong)).isInstanceOf(Unsafe.class);
   }
 
   @Test
   void overlookingARenewalIsDetected() {
-    Safety wrong = new Safety() {
-      @Override
-      public boolean isSameWrite(StoredRecord earlier, StoredRecord later) {
-        return true;
-      }
-    };
+    Safety wrong =
+        new Safety() {
+          @Override
+          public boolean isSameWrite(StoredRecord earlier, StoredRecord later) {
+            return true;
+          }
+        };
     assertThatThrownBy(() -> crashesAndThenASwitchover(wrong)).isInstanceOf(Unsafe.class);
   }
 
   @Test
   void relyingOnANodeThatDoesNotSweepIsDetected() {
-    Safety wrong = new Safety() {
-      @Override
-      public boolean sweepsOnwards(SessionRecord session, boolean wasSeenRenewed) {
-        return wasSeenRenewed;
-      }
-    };
-    assertThatThrownBy(() -> crashesAndThenASwitchover(wrong)).hasMessageContaining("without a recovery");
+    Safety wrong =
+        new Safety() {
+          @Override
+          public boolean sweepsOnwards(SessionRecord session, boolean wasSeenRenewed) {
+            return wasSeenRenewed;
+          }
+        };
+    assertThatThrownBy(() -> crashesAndThenASwitchover(wrong))
+        .hasMessageContaining("without a recovery");
   }
 
   private static void crashesAndThenASwitchover(Safety safety) {
@@ -81,7 +85,9 @@ class SweepSimulationTest {
         other.machine.pause(shared.scheduler.delay(4 * LEASE));
         shared.run(shared.scheduler.delay(LEASE));
       }
-      others.stream().filter(any -> shared.scheduler.chance(0.6)).forEach(other -> other.machine.kill());
+      others.stream()
+          .filter(any -> shared.scheduler.chance(0.6))
+          .forEach(other -> other.machine.kill());
       shared.run(20 * LEASE);
 
       shared.failOver(shared.primary.data());
@@ -125,15 +131,21 @@ class SweepSimulationTest {
   @Test
   void eachNodeReadsAFewSessionsAndTheLastOneClosesThemAll() {
     SharedDatabase shared = new SharedDatabase(1, Safety.CHECKS);
-    List<Instance> lockers = IntStream.range(0, 80).mapToObj(i -> shared.open("app" + i % 3, "n" + i, LEASE)).toList();
+    List<Instance> lockers =
+        IntStream.range(0, 80).mapToObj(i -> shared.open("app" + i % 3, "n" + i, LEASE)).toList();
     lockers.forEach(each -> each.node.call(done -> each.node.ownSession().want()));
 
     shared.run(5 * LEASE);
 
-    int rows = lockers.stream().mapToInt(each -> ((SimulatedSessions) each.client.sessions.orElseThrow()).rowsRead).sum();
+    int rows =
+        lockers.stream()
+            .mapToInt(each -> ((SimulatedSessions) each.client.sessions.orElseThrow()).rowsRead)
+            .sum();
     assertThat(rows / 5.0 / lockers.size()).as("rows per node and lease").isBetween(3.0, 5.0);
 
     lockers.stream().skip(1).forEach(each -> each.machine.kill());
-    shared.runUntil("closing the others", () -> SuspectRecords.of(shared.primary.data().records()).renewals().size() == 1);
+    shared.runUntil(
+        "closing the others",
+        () -> SuspectRecords.of(shared.primary.data().records()).renewals().size() == 1);
   }
 }

@@ -1,6 +1,5 @@
 package io.primacy.election.tck.internal.rules.election;
 
-import java.util.function.Function;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * HEAL-* and MEND-*: after each fault is repaired, every candidate can become leader. This finds
@@ -291,13 +291,14 @@ public class RecoveryRules {
     cluster.requireEveryCandidateCanLead(nodes);
   }
 
-  private static void deleteAndRequire(TckCluster cluster, Function<TestNode, RecordKey> record) throws Exception {
+  private static void deleteAndRequire(TckCluster cluster, Function<TestNode, RecordKey> record)
+      throws Exception {
     TestNode a = cluster.startNode("a");
     a.campaign();
     Leadership old = cluster.awaitLeader(a);
     List<TestNode> nodes = List.of(a, cluster.startNode("b"), cluster.startNode("c"));
     nodes.subList(1, nodes.size()).forEach(TestNode::campaign);
-RecordKey key = record.apply(a);
+    RecordKey key = record.apply(a);
 
     cluster.deleteRecord(key);
 
