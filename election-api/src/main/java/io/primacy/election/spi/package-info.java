@@ -47,6 +47,7 @@
  *   <li>{@link io.primacy.election.spi.EmbeddedBackend} and the package {@link
  *       io.primacy.election.spi.embedded}, unless the store's voters run inside the nodes.
  *   <li>{@link io.primacy.election.spi.StoreRecovery}, unless the store can lose confirmed writes.
+ *   <li>{@link io.primacy.election.spi.SharedSessions}, unless the store has a recovery.
  *   <li>{@link io.primacy.election.spi.WritePurpose}, unless the store treats renewals specially.
  *   <li>The package {@link io.primacy.election.spi.jdbc}, unless the store is the application's
  *       database.
