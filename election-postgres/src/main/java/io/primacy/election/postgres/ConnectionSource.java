@@ -3,6 +3,7 @@ package io.primacy.election.postgres;
 import io.primacy.election.jdbc.FailoverAdvice;
 import io.primacy.election.jdbc.Primary;
 import io.primacy.election.spi.BackendContext;
+import io.primacy.election.spi.StoreRecovery.Policy;
 import io.primacy.election.spi.jdbc.ConnectionName;
 import io.primacy.election.spi.jdbc.JdbcLogin;
 import java.sql.SQLException;
@@ -45,6 +46,10 @@ final class ConnectionSource {
     Duration limit = context.callTimeout();
     return new Primary<>(
         new PostgresServerSql(name, purpose, schema, isManaged, limit), login, limit);
+  }
+
+  Policy policy() {
+    return context.settings().get(Policy.SETTING);
   }
 
   String failoverAdvice() {

@@ -137,6 +137,8 @@ final class PostgresProblems {
     }
     if (!isManaged) {
       replication(names, server.standbys(), source.failoverAdvice()).ifPresent(found::add);
+      MixedStandbys.problem(names, MixedStandbys.connected(database), source.policy())
+          .ifPresent(found::add);
       version(names, server.version()).ifPresent(found::add);
     }
     // Standbys do not matter if the storage replicates commits.
