@@ -25,7 +25,8 @@ public interface JobHistory {
   /**
    * Brings {@link #latest} up to date, and reads when the store was last recovered from a failover
    * or a backup. Call this at the start of each leadership: a run that was due or unfinished before
-   * a recovery may have happened, although the store does not show it.
+   * a recovery may have happened, although the store does not show it. A recovery does not count if
+   * the leader and all other nodes reported that no write was missing.
    *
    * @return completes with the time of the last recovery, if there was one; fails with {@link
    *     ElectionException} if the store does not answer

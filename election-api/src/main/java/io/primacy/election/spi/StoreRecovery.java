@@ -90,6 +90,17 @@ public interface StoreRecovery {
     Findings findings();
 
     /**
+     * The writes that this process has seen and the store lacks, as versions by path. That includes
+     * records that are missing altogether. If no process misses a write, scheduled jobs continue as
+     * they do after a restart of the store.
+     *
+     * @return no map if the backend cannot tell
+     */
+    default Optional<Map<String, Long>> lostWrites() {
+      return Optional.empty();
+    }
+
+    /**
      * Replaces the {@linkplain Findings#progress progress}. From then on every backend refuses its
      * ordinary calls, within half a lease if it is connected already.
      */

@@ -36,7 +36,12 @@ public final class Connector<C extends SqlConnection> implements Callable<Record
     this.status = status;
     this.context = context;
     this.history =
-        new ServerHistory(primary.title(), context.lease(), !context.clientOnly(), primary.seen());
+        new ServerHistory(
+            primary.title(),
+            context.lease(),
+            !context.clientOnly(),
+            primary.seen(),
+            context.settings().get(StoreRecovery.Policy.SETTING));
     this.backoff = new Backoff(dialect::isWrongLogin);
   }
 

@@ -52,4 +52,9 @@ public interface HistorySql {
 
   /** The SQL for a recovery, on the same connection. */
   RecoverySql recovery();
+
+  /** The SQL for a raise, on the same connection; empty if a server's name proves its history. */
+  default Optional<RaiseSql> raising() {
+    return Optional.empty();
+  }
 }

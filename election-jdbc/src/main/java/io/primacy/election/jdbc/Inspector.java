@@ -1,6 +1,6 @@
 package io.primacy.election.jdbc;
 
-import static io.primacy.election.jdbc.ServerHistory.MAX_RECORDS;
+import static io.primacy.election.jdbc.Succession.MAX_RECORDS;
 
 import io.primacy.election.jdbc.RecoverySql.Row;
 import io.primacy.election.jdbc.ServerIdentity.Mode;
@@ -69,6 +69,13 @@ final class Inspector {
             .signOfLoss(state, self, server)
             .or(() -> known.memory().contradiction(versions))
             .or(() -> Optional.of(ServerHistory.MARKED).filter(text -> hasProgress));
+    Succession succession = new Succession(server, state, self);
+    if (cause.isEmpty()) {
+      cause = succession.signOfLoss(known.memory(), history.policy());
+    }
+    Map<String, Long> hidden = succession.hiddenLosses(known.memory());
+    Map<String, Long> lost = new HashMap<>(known.memory().missingFrom(versions));
+    lost.putAll(hidden);
     if (cause.isEmpty()) {
       history.trust(known);
     } else if (hasProgress) {
@@ -76,7 +83,11 @@ final class Inspector {
     }
     Predecessors previous =
         new Predecessors(
-            self, state, ServerNote.decode(sql.row(ServerNote.PATH).value()), known.servers());
+            self,
+            state,
+            ServerNote.decode(sql.row(ServerNote.PATH).value()),
+            known.servers(),
+            !hidden.isEmpty());
     List<ServerIdentity> seen = others.survey(self);
     Servers servers =
         new Servers(
@@ -96,6 +107,7 @@ final class Inspector {
                 || (previous.wasWritableBeside() && !history.wasSeenReadOnly(self.address())));
     return new Steps(
         progress.version(),
+        lost,
         new Findings(
             primary.title(),
             cause,
@@ -147,9 +159,11 @@ final class Inspector {
   private final class Steps implements Inspection {
 
     private final long progressVersion;
+    private final Map<String, Long> lost;
     private final Findings findings;
 
-    Steps(long progressVersion, Findings findings) {
+    Steps(long progressVersion, Map<String, Long> lost, Findings findings) {
+      this.lost = lost;
       this.progressVersion = progressVersion;
       this.findings = findings;
     }
@@ -157,6 +171,11 @@ final class Inspector {
     @Override
     public Findings findings() {
       return findings;
+    }
+
+    @Override
+    public Optional<Map<String, Long>> lostWrites() {
+      return Optional.of(lost);
     }
 
     @Override

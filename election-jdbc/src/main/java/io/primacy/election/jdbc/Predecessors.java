@@ -10,9 +10,16 @@ import java.util.Set;
  *
  * @param note as stored, even if it is outdated
  * @param used the servers that this process used last or has checked in with
+ * @param missedRaise whether this process remembers a write that was lost before a raise. It then
+ *     comes from a predecessor, although other nodes have already claimed the tables for this
+ *     server
  */
 record Predecessors(
-    ServerIdentity self, ServerState state, Optional<ServerNote> note, List<ServerIdentity> used) {
+    ServerIdentity self,
+    ServerState state,
+    Optional<ServerNote> note,
+    List<ServerIdentity> used,
+    boolean missedRaise) {
 
   /** How {@code StoreRecovery.Servers} represents a server whose name is unknown. */
   static final String UNKNOWN = "";
@@ -25,7 +32,7 @@ record Predecessors(
    */
   Set<String> names(boolean hasProgress) {
     Set<String> names = new HashSet<>();
-    used.stream().filter(each -> !isHere(each.place())).forEach(each -> names.add(each.name()));
+    used.stream().filter(this::isElsewhere).forEach(each -> names.add(each.name()));
     if (state.isMarked()) {
       if (!hasProgress) {
         names.add(UNKNOWN);
@@ -36,6 +43,10 @@ record Predecessors(
       names.add(currentNote().get().name());
     }
     return names;
+  }
+
+  private boolean isElsewhere(ServerIdentity server) {
+    return !isHere(server.place()) || (missedRaise && !server.id().equals(self.id()));
   }
 
   /* A promoted standby can take over the address of its primary. */
@@ -56,7 +67,8 @@ record Predecessors(
    * another server. These tables lack the other server's sessions, so check-ins here prove nothing.
    */
   boolean wasLeftBehind() {
-    return !state.isAnotherServer()
+    return !missedRaise
+        && !state.isAnotherServer()
         && currentNote().filter(found -> isHere(found.place())).isPresent()
         && used.stream().anyMatch(each -> !isHere(each.place()));
   }

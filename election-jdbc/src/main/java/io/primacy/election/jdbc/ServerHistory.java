@@ -1,6 +1,7 @@
 package io.primacy.election.jdbc;
 
 import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.StoreRecovery.Policy;
 import io.primacy.election.spi.jdbc.ServerMemory;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes sure that the connected server has everything that was committed before. A server that was
@@ -23,14 +25,16 @@ import java.util.stream.Stream;
  */
 final class ServerHistory {
 
-  /** A recovery holds all records in memory. */
-  static final int MAX_RECORDS = 200_000;
+  private static final int MOST_RAISE_ATTEMPTS = 3;
 
   static final String MARKED = "a recovery has begun";
 
   private final String title;
   private final ListedServers listed;
+  private final Policy policy;
+  private final boolean isNode;
   private boolean mayWrite;
+  private @Nullable HistorySql settled; // The connection that needs no further look for a raise.
   private boolean isReplicated; // At the last check.
   private volatile boolean needsRecovery;
   private volatile Runnable onNeed = () -> {};
@@ -71,11 +75,18 @@ final class ServerHistory {
   /**
    * @param mayWrite false for a process that stays read-only until {@link #beginWriting} is called
    */
-  ServerHistory(String title, Duration lease, boolean mayWrite, ListedServers listed) {
+  ServerHistory(
+      String title, Duration lease, boolean mayWrite, ListedServers listed, Policy policy) {
+    this.policy = policy;
+    this.isNode = mayWrite;
     this.title = title;
     this.memory = new ServerMemory(title, lease);
     this.mayWrite = mayWrite;
     this.listed = listed;
+  }
+
+  Policy policy() {
+    return policy;
   }
 
   boolean mayWrite() {
@@ -94,6 +105,10 @@ final class ServerHistory {
    * @throws BackendException if the store must be recovered, or an administrator must act first
    */
   boolean check(HistorySql sql, ServerIdentity self) throws SQLException {
+    return check(sql, self, 1);
+  }
+
+  private boolean check(HistorySql sql, ServerIdentity self, int attempt) throws SQLException {
     Knowledge known = knowledge();
     Optional<ServerState> found = sql.find();
     if (found.isEmpty() && !mayWrite) {
@@ -104,12 +119,30 @@ final class ServerHistory {
     Optional<String> sign = known.signOfLoss(state, self, sql);
     if (sign.isEmpty() && needsRecovery) {
       // The loss may have been detected in a single record, and reconnecting does not undo it.
-      sign = known.memory.contradiction(sql.recovery().versions(MAX_RECORDS));
+      sign = known.memory.contradiction(sql.recovery().versions(Succession.MAX_RECORDS));
     }
     if (sign.isPresent()) {
       throw refusal(sign.get());
     }
-    if (mayWrite) {
+    boolean isSuccessor = false;
+    if (needsRecovery || !sql.equals(settled)) {
+      Succession succession = new Succession(sql, state, self);
+      sign = succession.signOfLoss(known.memory, policy);
+      if (sign.isPresent()) {
+        throw refusal(sign.get());
+      }
+      if (mayWrite && succession.tryRaise(title)) {
+        if (attempt == MOST_RAISE_ATTEMPTS) {
+          throw new BackendException(
+              title + " kept changing while Primacy was raising its versions.");
+        }
+        return check(sql, self, attempt + 1);
+      }
+      isSuccessor = succession.isPending();
+      settled = isSuccessor ? null : sql;
+    }
+    // A command does not know whether the nodes are set to wait for an operator on a successor.
+    if (mayWrite && (isNode || !isSuccessor)) {
       sql.claim();
     }
     isReplicated = state.isReplicated();

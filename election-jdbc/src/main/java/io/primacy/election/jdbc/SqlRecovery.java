@@ -32,7 +32,7 @@ final class SqlRecovery<C extends SqlConnection> implements StoreRecovery {
 
   @Override
   public Policy policy() {
-    return context.settings().get(Policy.SETTING);
+    return history.policy();
   }
 
   @Override

@@ -13,6 +13,8 @@
  *   <li>{@code RecoverySql} runs a recovery, and also stores internal rows in normal operation.
  * </ul>
  *
+ * <p>If a server can lack commits although it has the expected name, add {@code RaiseSql}.
+ *
  * <p>The provider passes its {@code ServerSql} to a {@code Primary}, that and its {@code Dialect}
  * to a {@code Connector}, and the connector to a {@code BlockingBackend}. See {@code
  * MysqlProvider.open} for an example.

@@ -31,7 +31,7 @@ final class PredecessorsTest {
 
   private static Set<String> names(
       ServerState state, Optional<ServerNote> note, ServerIdentity... used) {
-    return new Predecessors(SELF, state, note, List.of(used)).names(false);
+    return new Predecessors(SELF, state, note, List.of(used), false).names(false);
   }
 
   @Test
@@ -63,7 +63,7 @@ final class PredecessorsTest {
   @Test
   void aMarkWithoutProgressHidesThePredecessor() {
     Predecessors marked =
-        new Predecessors(SELF, state("mark", false), note("a", "here"), List.of());
+        new Predecessors(SELF, state("mark", false), note("a", "here"), List.of(), false);
     assertEquals(Set.of(Predecessors.UNKNOWN), marked.names(false));
     assertEquals(Set.of(), marked.names(true));
   }
@@ -78,15 +78,26 @@ final class PredecessorsTest {
 
   private static boolean wasLeftBehind(
       ServerState state, Optional<ServerNote> note, ServerIdentity used) {
-    return new Predecessors(SELF, state, note, List.of(used)).wasLeftBehind();
+    return new Predecessors(SELF, state, note, List.of(used), false).wasLeftBehind();
   }
 
   @Test
   void aReplicaThatAlwaysAcceptedWritesIsNotTakenForAPromotedOne() {
     ServerState copy = state("old", false);
     assertTrue(
-        new Predecessors(SELF, copy, note("old", "a", "db2"), List.of()).wasWritableBeside());
+        new Predecessors(SELF, copy, note("old", "a", "db2"), List.of(), false)
+            .wasWritableBeside());
     assertFalse(
-        new Predecessors(SELF, copy, note("old", "a", "db3"), List.of()).wasWritableBeside());
+        new Predecessors(SELF, copy, note("old", "a", "db3"), List.of(), false)
+            .wasWritableBeside());
+  }
+
+  @Test
+  void aProcessThatMissedARaiseComesFromAPredecessorEvenAtTheSameAddress() {
+    ServerIdentity before = new ServerIdentity("db", "earlier", "old", SELF.place(), SELF.mode());
+    Predecessors late =
+        new Predecessors(
+            SELF, state("a", false), note("a", SELF.place()), List.of(before, SELF), true);
+    assertEquals(Set.of("old"), late.names(false));
   }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.StoreRecovery.Policy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +26,7 @@ final class ServerHistoryTest {
 
   private final List<String> executed = new ArrayList<>();
   private final ServerHistory node =
-      new ServerHistory("SQL", Duration.ofSeconds(4), true, new ListedServers());
+      new ServerHistory("SQL", Duration.ofSeconds(4), true, new ListedServers(), Policy.WHEN_SAFE);
 
   @ParameterizedTest
   @CsvSource({"'', false", "this, false", "its primary, false", "another, true"})
@@ -55,7 +56,8 @@ final class ServerHistoryTest {
   @Test
   void aCommandChangesNothingUntilItWrites() throws Exception {
     ServerHistory command =
-        new ServerHistory("SQL", Duration.ofSeconds(4), false, new ListedServers());
+        new ServerHistory(
+            "SQL", Duration.ofSeconds(4), false, new ListedServers(), Policy.WHEN_SAFE);
     assertFalse(command.check(new Answers(Optional.empty(), executed), SELF));
     assertTrue(command.check(server("", false, 9), SELF));
     assertEquals(List.of(), executed);

@@ -1,6 +1,7 @@
 package io.primacy.election.mysql;
 
 import io.primacy.election.jdbc.HistorySql;
+import io.primacy.election.jdbc.RaiseSql;
 import io.primacy.election.jdbc.RecoverySql;
 import io.primacy.election.jdbc.ServerState;
 import io.primacy.election.spi.jdbc.MysqlDurability;
@@ -156,5 +157,13 @@ final class MysqlHistorySql implements HistorySql {
   @Override
   public RecoverySql recovery() {
     return new MysqlRecoverySql(database, this::claimedOwner);
+  }
+
+  @Override
+  public Optional<RaiseSql> raising() {
+    return Optional.of(
+        new MysqlRaiseSql(
+            new MysqlRecoverySql(database, this::claimedOwner),
+            Objects.requireNonNull(last).owner()));
   }
 }

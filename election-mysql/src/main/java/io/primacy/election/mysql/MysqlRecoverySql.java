@@ -59,7 +59,7 @@ final class MysqlRecoverySql implements RecoverySql {
    * Returns false if the row exists. It checks first, because the driver would log a failed INSERT
    * as a warning.
    */
-  private boolean insert(String path, long version, byte[] value) throws SQLException {
+  boolean insert(String path, long version, byte[] value) throws SQLException {
     if (database.query("SELECT 1 FROM primacy_record WHERE path = ?", row -> {}, path) > 0) {
       return false;
     }
@@ -142,34 +142,40 @@ final class MysqlRecoverySql implements RecoverySql {
     }
   }
 
+  @Override
+  public void finish(long expectedVersion, long floor) throws SQLException {
+    if (raiseCounter(PROGRESS, expectedVersion, floor)) {
+      replaceProgress(expectedVersion, new byte[0], owner.get());
+    }
+  }
+
   /*
    * Setting a higher origin in any row raises the auto-increment counter, which avoids the need
    * for the ALTER privilege. One origin is left unused, so each raised record has room for 10^9
-   * writes below the counter.
+   * writes below the counter. Returns false if the given row has changed and the counter is too low.
    */
-  @Override
-  public void finish(long expectedVersion, long floor) throws SQLException {
+  boolean raiseCounter(String path, long expectedVersion, long floor) throws SQLException {
     long origin = (floor + 1) / Origins.PER_ORIGIN + 1;
     update(
         "UPDATE primacy_record SET origin = GREATEST(origin, ?) WHERE path = ? AND writes = ?",
-        List.of(origin, PROGRESS, expectedVersion));
-    if (Origins.counter(database) > origin) {
-      replaceProgress(expectedVersion, new byte[0], owner.get());
-    } else if (row(PROGRESS).version() == expectedVersion) {
+        List.of(origin, path, expectedVersion));
+    boolean isRaised = Origins.counter(database) > origin;
+    if (!isRaised && row(path).version() == expectedVersion) {
       throw new SQLException(
           "The auto-increment counter of primacy_record did not increase. Execute: ALTER"
               + " TABLE primacy_record"
               + (" AUTO_INCREMENT = " + (origin + 1)));
     }
+    return isRaised;
   }
 
   /*
    * Executes a statement that ends with a WHERE clause, adding the condition that the server is
    * still the same.
    */
-  private void update(String sql, List<Object> parameters) throws SQLException {
+  int update(String sql, List<Object> parameters) throws SQLException {
     try {
-      database.update(sql + " AND " + database.here(), parameters);
+      return database.update(sql + " AND " + database.here(), parameters);
     } catch (SQLException e) {
       throw MysqlTables.explain(e, database);
     }

@@ -1,6 +1,7 @@
 package io.primacy.election.postgres;
 
 import io.primacy.election.jdbc.HistorySql;
+import io.primacy.election.jdbc.RaiseSql;
 import io.primacy.election.jdbc.RecoverySql;
 import io.primacy.election.jdbc.ServerState;
 import io.primacy.election.spi.BackendException;
@@ -102,7 +103,7 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
         owner,
         state.system == PostgresRecoverySql.MARK,
         !isCopy && state.timeline != state.actualTimeline,
-        // If commits waited for the standby, it has all of them when it is promoted.
+        // A synchronous standby has all commits. In case this was another one, versions are raised.
         !isCopy && state.wasReplicated ? List.of(own, owner) : List.of(own),
         isCopy
             ? "its tables were copied from another server"
@@ -214,6 +215,11 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
   @Override
   public RecoverySql recovery() {
     return new PostgresRecoverySql(database, this);
+  }
+
+  @Override
+  public Optional<RaiseSql> raising() {
+    return Optional.of(new PostgresRaiseSql(database, last().system, last().timeline));
   }
 
   @Override

@@ -115,30 +115,42 @@ final class PostgresRecoverySql implements RecoverySql {
 
   @Override
   public Optional<String> missingPermission() throws SQLException {
+    return missingGrant(database)
+        .map(
+            grant ->
+                "This role may not raise the versions. Run 'primacy accept --reason"
+                    + " old-server-stopped' as the owner of the schema, or ask an administrator to"
+                    + " run this in the database:\n"
+                    + grant);
+  }
+
+  static Optional<String> missingGrant(PostgresConnection database) throws SQLException {
     if (database.number("SELECT has_sequence_privilege('%s.version', 'UPDATE')::int") > 0) {
       return Optional.empty();
     }
     return Optional.of(
-        ("This role may not raise the versions. Run 'primacy accept --reason old-server-stopped' as the owner of the"
-                    + " schema, or ask an administrator to run this in the database:\nGRANT UPDATE ON"
-                    + " SEQUENCE %s.version TO %s;")
-                .formatted(database.schema(), database.user())
+        "GRANT UPDATE ON SEQUENCE %s.version TO %s;".formatted(database.schema(), database.user())
             + Dialect.END_OF_SQL);
   }
 
   @Override
   public void save(long expectedVersion, byte[] progress) throws SQLException {
     if (expectedVersion == 0) {
-      database.query(
-          "INSERT INTO %s.record (path, version, value) VALUES (?, 0, '')"
-              + " ON CONFLICT DO NOTHING RETURNING 1",
-          row -> {}, PROGRESS);
+      createRow(database, PROGRESS);
     }
     server.update(
         PROGRESS_CHANGED + " UPDATE %1$s.server SET system = ? FROM changed RETURNING 1",
         progress,
         expectedVersion,
         MARK);
+  }
+
+  /** Creates one of Primacy's own rows, empty, unless it exists. */
+  static void createRow(PostgresConnection database, String path) throws SQLException {
+    database.query(
+        "INSERT INTO %s.record (path, version, value) VALUES (?, 0, '')"
+            + " ON CONFLICT DO NOTHING RETURNING 1",
+        row -> {}, path);
   }
 
   @Override

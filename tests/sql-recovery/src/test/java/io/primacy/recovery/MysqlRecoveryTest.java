@@ -73,4 +73,19 @@ final class MysqlRecoveryTest extends RecoveryScenarios {
 
     requireRecovery("it is the same server as before");
   }
+
+  @Test
+  @Tag("soak")
+  void aRecreatedContainerRaisesTheTokensAndNeedsNoOperator() throws Exception {
+    createTables();
+    long before = cluster.lastToken();
+    primary.sql(
+        "UPDATE primacy_record SET value = REPLACE(value, 'hostname=', 'hostname=old') WHERE path = 'server'");
+
+    startTwo(url(primary), "recovery", "manual");
+
+    Node leader = cluster.awaitLeaderAbove(before + 1_000_000);
+    assertEquals(Optional.empty(), get(leader.elections.operations().lastRecovery()));
+    assertEquals("1", primary.sql("SELECT writes FROM primacy_record WHERE path = 'raised'"));
+  }
 }

@@ -95,6 +95,22 @@ abstract class RecoveryScenarios {
   }
 
   @Test
+  @Tag("soak")
+  final void aSwitchoverThatLosesNothingLeavesNoRunInDoubt() throws Exception {
+    Server replica = started(primary.replica());
+    try (TcpProxy toPrimary = new TcpProxy(primary.port())) {
+      startTwo(primary.url(toPrimary.connect(), replica.address()));
+      toPrimary.dropAll();
+      primary.demote(replica);
+      replica.promote();
+
+      requireRecovery(ALL_MOVED);
+      assertThat(get(cluster.awaitAll().election().jobs(Set.of("pay")).refresh())).isEmpty();
+      cluster.stopNodes();
+    }
+  }
+
+  @Test
   final void aFailoverThatLosesLeadershipsRepeatsNoToken() throws Exception {
     Server replica = started(primary.replica());
     startTwo(url(primary, replica));

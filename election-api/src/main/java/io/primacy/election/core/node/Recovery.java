@@ -184,20 +184,25 @@ final class Recovery implements StoreClient.Diagnosis {
             run,
             Optional.ofNullable(asked).map(command -> command.by),
             inspection.findings(),
+            inspection.lostWrites(),
             records,
             concernsMove.test(records.states()));
     quiet.observe(rules, context.now());
     Optional<String> cause = inspection.findings().cause();
     if (asked != null && asked.forces) {
-      // Progress that already has a floor may come from the backup, and its tokens may have been
-      // granted since. So a forced recovery starts again.
-      asked.forces = rules.progress().filter(progress -> progress.floor().isEmpty()).isEmpty();
+      // The progress may come from the backup. Tokens above its floor may have been granted since,
+      // and reports that nothing is missing may be outdated. So a forced recovery starts again.
+      asked.forces =
+          rules
+              .progress()
+              .filter(progress -> progress.floor().isEmpty() && progress.hasLoss())
+              .isEmpty();
       cause = cause.or(() -> Optional.of(asked.by.name() + " reported that it has lost writes"));
     }
     String newId = Long.toHexString(nonces.getAsLong());
     Decision next =
         asked != null && asked.forces
-            ? rules.begin(cause.orElseThrow(), newId)
+            ? rules.begin(cause.orElseThrow(), newId, true)
             : rules.next(cause, quiet.until(began), newId);
     // The backend may have reconnected to the previous server in the meantime.
     if (next instanceof Decision.Done || (asked == null && !store.isNeeded())) {

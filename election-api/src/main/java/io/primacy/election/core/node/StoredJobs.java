@@ -7,6 +7,7 @@ import io.primacy.election.JobHistory;
 import io.primacy.election.JobRun;
 import io.primacy.election.Leadership;
 import io.primacy.election.Names;
+import io.primacy.election.core.record.JobUncertainty;
 import io.primacy.election.core.record.JobsRecord;
 import io.primacy.election.core.record.RecoveryRecord;
 import io.primacy.election.core.store.CoreContext;
@@ -138,12 +139,11 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
   private void readRecovery(CompletableFuture<Optional<Instant>> result) {
     RecordUpdate.start(
         RecoveryRecord.KEY,
-        RecoveryRecord.FORMAT,
+        JobUncertainty.FORMAT,
         context,
         present -> Optional.empty(),
         found -> {
-          Optional<Instant> at =
-              found.content().map(last -> Instant.ofEpochMilli(last.wallMillis()));
+          Optional<Instant> at = found.content().flatMap(last -> last.until(key.name()));
           context.callbacks().execute(() -> result.complete(at));
         },
         why -> fail(result, why));

@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
  * @param remembered the highest version that a process has reported
  * @param evidence why no previous server can confirm a lease any more; the wait begins with it
  * @param floor chosen when the wait has ended
+ * @param hasLoss whether a process or an operator has reported that writes really are missing
  */
 public record RecoveryProgress(
     String id,
@@ -26,7 +27,8 @@ public record RecoveryProgress(
     String cause,
     long remembered,
     Optional<String> evidence,
-    Optional<Floor> floor) {
+    Optional<Floor> floor,
+    boolean hasLoss) {
 
   /** No real server has this name, so this predecessor is never seen to be read-only. */
   public static final String UNKNOWN_SERVER = "an unknown server";
@@ -42,23 +44,38 @@ public record RecoveryProgress(
   private static final String PREVIOUS = "previous";
   private static final String EVIDENCE = "evidence";
   private static final String FLOOR = "floor";
+  private static final String LOSS = "loss";
 
   public RecoveryProgress {
     previous = Collections.unmodifiableSet(new TreeSet<>(previous));
   }
 
   public RecoveryProgress withRemembered(long version) {
-    return new RecoveryProgress(id, server, serverName, previous, cause, version, evidence, floor);
+    return new RecoveryProgress(
+        id, server, serverName, previous, cause, version, evidence, floor, hasLoss);
   }
 
   public RecoveryProgress withEvidence(String found) {
     return new RecoveryProgress(
-        id, server, serverName, previous, cause, remembered, Optional.of(found), floor);
+        id, server, serverName, previous, cause, remembered, Optional.of(found), floor, hasLoss);
   }
 
   public RecoveryProgress withFloor(Floor chosen) {
     return new RecoveryProgress(
-        id, server, serverName, previous, cause, remembered, evidence, Optional.of(chosen));
+        id,
+        server,
+        serverName,
+        previous,
+        cause,
+        remembered,
+        evidence,
+        Optional.of(chosen),
+        hasLoss);
+  }
+
+  public RecoveryProgress withLoss() {
+    return new RecoveryProgress(
+        id, server, serverName, previous, cause, remembered, evidence, floor, true);
   }
 
   public byte[] encode() {
@@ -74,6 +91,9 @@ public record RecoveryProgress(
     evidence.ifPresent(found -> text.line(EVIDENCE).put("text", found));
     floor.ifPresent(
         chosen -> text.line(FLOOR).put("version", chosen.version).put("at", chosen.wallMillis));
+    if (hasLoss) {
+      text.line(LOSS).put("state", "reported");
+    }
     return text.toBytes();
   }
 
@@ -82,6 +102,7 @@ public record RecoveryProgress(
     Set<String> previous = new TreeSet<>();
     Optional<String> evidence = Optional.empty();
     Optional<Floor> floor = Optional.empty();
+    boolean hasLoss = false;
     for (Line line : Line.decode(bytes)) {
       LineReader values = new LineReader(line);
       switch (line.word()) {
@@ -89,6 +110,7 @@ public record RecoveryProgress(
         case PREVIOUS -> previous.add(values.get("name"));
         case EVIDENCE -> evidence = Optional.of(values.get("text"));
         case FLOOR -> floor = Optional.of(new Floor(values.count("version"), values.count("at")));
+        case LOSS -> hasLoss = true;
         default -> {} // From a newer release.
       }
     }
@@ -103,7 +125,8 @@ public record RecoveryProgress(
         values.get("cause"),
         values.count("remembered"),
         evidence,
-        floor);
+        floor,
+        hasLoss);
   }
 
   /** The names to store for the previous servers that a backend reports. Empty means unknown. */

@@ -19,13 +19,16 @@ public final class RecoveryRecord {
   private RecoveryRecord() {}
 
   public static byte[] encode(LastRecovery recovery) {
+    return write(recovery).toBytes();
+  }
+
+  static Line.Writer write(LastRecovery recovery) {
     return new Line.Writer()
         .line(WORD)
         .put("at", recovery.wallMillis())
         .put("floor", recovery.floor())
         .put("cause", recovery.cause())
-        .put("evidence", recovery.evidence())
-        .toBytes();
+        .put("evidence", recovery.evidence());
   }
 
   public static LastRecovery decode(byte[] bytes) throws UnreadableRecordException {

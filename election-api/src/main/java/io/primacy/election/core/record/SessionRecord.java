@@ -85,6 +85,9 @@ public record SessionRecord(
   /** The note with the recovery for which the process of this session has checked in. */
   private static final String CHECKED_IN = "checked-in";
 
+  /** The note with the recovery in which that process has found every write that it remembers. */
+  private static final String MISSES_NOTHING = "misses-nothing";
+
   /** The note with the run of a process that is ready for a move, and the id of the new store. */
   private static final String MOVES_TO = "moves-to";
 
@@ -197,6 +200,14 @@ public record SessionRecord(
     return withNote(CHECKED_IN, recovery);
   }
 
+  public SessionRecord missingNothing(String recovery) {
+    return withNote(MISSES_NOTHING, recovery);
+  }
+
+  public boolean missesNothing(String recovery) {
+    return recovery.equals(notes.get(MISSES_NOTHING));
+  }
+
   public boolean hasCheckedIn(String recovery) {
     return recovery.equals(notes.get(CHECKED_IN));
   }
@@ -211,6 +222,7 @@ public record SessionRecord(
     }
     Map<String, String> kept = new TreeMap<>(notes);
     kept.remove(CHECKED_IN);
+    kept.remove(MISSES_NOTHING);
     return new SessionRecord(
         Math.max(incarnation, floor),
         firstIncarnation,

@@ -4,6 +4,7 @@ import io.primacy.election.Actor;
 import io.primacy.election.LastRecovery;
 import io.primacy.election.Timing;
 import io.primacy.election.core.record.ElectionRecord;
+import io.primacy.election.core.record.JobUncertainty;
 import io.primacy.election.core.record.RecoveryProgress;
 import io.primacy.election.core.record.RecoveryProgress.Floor;
 import io.primacy.election.core.record.RecoveryRecord;
@@ -35,6 +36,7 @@ import java.util.TreeSet;
  * @param run identifies this process
  * @param acceptance the operator who declares, through this process, that the previous server is
  *     isolated
+ * @param lostWrites the versions that this process remembers and the store lacks, if it can tell
  * @param concernsMove whether the lost writes may include those of a move to or from this store
  */
 public record RecoveryRules(
@@ -44,11 +46,12 @@ public record RecoveryRules(
     String run,
     Optional<Actor> acceptance,
     Findings found,
+    Optional<Map<String, Long>> lostWrites,
     SuspectRecords records,
     boolean concernsMove) {
 
   /** JSON parsers and Prometheus represent only numbers below this limit exactly. */
-  private static final long LIMIT = 1L << 53;
+  static final long LIMIT = 1L << 53;
 
   /**
    * A floor expires after this time. Older progress may come from a backup, and its tokens may
@@ -132,14 +135,16 @@ public record RecoveryRules(
     return progress()
         .filter(progress -> !safety.hasRival(found.servers()))
         .map(progress -> checkIn(progress).orElseGet(() -> proceed(progress, quiet)))
-        .orElseGet(() -> begin(cause.get(), newId));
+        .orElseGet(() -> begin(cause.get(), newId, false));
   }
 
   /**
    * Begins a new recovery, even if one is in progress. It keeps the previous servers that the old
    * one had recorded.
+   *
+   * @param isForced whether an operator says that writes were lost
    */
-  public Decision begin(String cause, String id) {
+  public Decision begin(String cause, String id, boolean isForced) {
     Servers servers = found.servers();
     if (safety.hasRival(servers)) {
       return new Decision.Blocked(Obstacle.RIVALS, servers.writable());
@@ -167,7 +172,20 @@ public record RecoveryRules(
             stored().map(RecoveryProgress::cause).orElse(cause),
             remembered,
             Optional.empty(),
-            Optional.empty()));
+            Optional.empty(),
+            isForced || remembersLoss() || stored().filter(RecoveryProgress::hasLoss).isPresent()));
+  }
+
+  private boolean remembersLoss() {
+    return lostWrites.orElse(Map.of()).entrySet().stream()
+        .anyMatch(lost -> lost.getValue() > earlierFloor(lost.getKey()));
+  }
+
+  /* A record that was lost before an earlier recovery can stay missing for good. */
+  private long earlierFloor(String path) {
+    LastRecovery earlier =
+        records.recoveries().get(SuspectRecords.namespaceOf(path) + "/" + RecoveryRecord.KEY);
+    return earlier == null ? 0 : earlier.floor() - records.stateAt(path).base();
   }
 
   private Optional<Decision> checkIn(RecoveryProgress progress) {
@@ -177,10 +195,16 @@ public record RecoveryRules(
     if (raisesFloor(progress)) {
       return Optional.of(new Decision.Save(progress.withRemembered(found.remembered())));
     }
+    // This comes first, because a check-in overwrites the version that shows a lost renewal.
+    if (remembersLoss() && !progress.hasLoss()) {
+      return Optional.of(new Decision.Save(progress.withLoss()));
+    }
+    boolean missesNothing = lostWrites.isPresent() && !remembersLoss();
     for (Map.Entry<String, SessionRecord> each : records.sessions().entrySet()) {
       SessionRecord session = each.getValue();
       if (session.open() && session.run().equals(run) && !session.hasCheckedIn(progress.id())) {
-        byte[] value = session.checkedIn(progress.id()).encode();
+        SessionRecord reported = missesNothing ? session.missingNothing(progress.id()) : session;
+        byte[] value = reported.checkedIn(progress.id()).encode();
         return Optional.of(new Decision.CheckIn(rewrite(each.getKey(), Optional.of(value))));
       }
     }
@@ -270,6 +294,9 @@ public record RecoveryRules(
     SortedSet<String> notes = new TreeSet<>();
     records.namespaces().forEach(namespace -> notes.add(namespace + "/" + RecoveryRecord.KEY));
     List<Rewrite> rewrites = new ArrayList<>();
+    // This process may have arrived after the floor was chosen, too late to report its loss.
+    IntactJobs jobs =
+        new IntactJobs(safety, remembersLoss() ? progress.withLoss() : progress, records);
     for (String path : notes) {
       if (version(path) <= floor.version()) {
         LastRecovery note =
@@ -278,7 +305,8 @@ public record RecoveryRules(
                 progress.cause(),
                 progress.evidence().orElseThrow(),
                 tokenFloor(path, floor));
-        rewrites.add(rewrite(path, Optional.of(RecoveryRecord.encode(note))));
+        Map<String, Long> intact = jobs.in(SuspectRecords.namespaceOf(path));
+        rewrites.add(rewrite(path, Optional.of(new JobUncertainty(note, intact).encode())));
       }
     }
     for (String path : records.stored().keySet()) {

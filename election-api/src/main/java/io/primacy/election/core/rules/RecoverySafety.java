@@ -4,9 +4,11 @@ import io.primacy.election.Timing;
 import io.primacy.election.core.record.RecoveryProgress;
 import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.spi.StoreRecovery.Findings;
+import io.primacy.election.spi.StoreRecovery.Policy;
 import io.primacy.election.spi.StoreRecovery.Servers;
 import io.primacy.election.spi.StoreRecovery.VersionClock;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -81,5 +83,51 @@ public class RecoverySafety {
   /** Whether a record has been raised, so that no version from the lost writes can be reused. */
   public boolean isRaised(long version, long floor) {
     return version > floor;
+  }
+
+  // ---- A raise without a recovery
+
+  /** Whether a promoted server may be used without an operator if commits waited for a standby. */
+  public boolean trustsPromotion(Policy policy) {
+    return policy != Policy.MANUAL;
+  }
+
+  /**
+   * The counter from which the floor of a raise is derived. A raise leaves epochs as they are, so
+   * the versions must overtake one that {@code raiseAbove} has lifted.
+   */
+  public long highestCounter(long version, long epoch) {
+    return Math.max(version, epoch);
+  }
+
+  /** Whether a raise jumped over a version, which therefore belongs to a lost write. */
+  public boolean wasSkipped(long remembered, long beforeRaise, long floor) {
+    return beforeRaise < remembered && remembered <= floor;
+  }
+
+  // ---- Jobs after a recovery
+
+  /** Whether any process, with or without an open session, or an operator knows of a lost write. */
+  public boolean isLossKnown(RecoveryProgress progress) {
+    return progress.hasLoss();
+  }
+
+  /** Whether a process has said that it misses no write. A plain check-in does not say that. */
+  public boolean missesNothing(SessionRecord session, RecoveryProgress progress) {
+    return session.missesNothing(progress.id());
+  }
+
+  /**
+   * Whether the process that would have run the jobs of an election is among those that report.
+   *
+   * @param ofLeader the session in which the recorded leader leads, if there is one
+   */
+  public boolean hasLeaderAsWitness(Optional<SessionRecord> ofLeader) {
+    return ofLeader.filter(SessionRecord::open).isPresent();
+  }
+
+  /** Until when runs are uncertain after a recovery that has lost nothing. */
+  public long remainingUncertainty(long earlierUntil) {
+    return earlierUntil;
   }
 }

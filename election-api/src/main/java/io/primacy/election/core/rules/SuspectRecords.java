@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * The records of a store that may have lost writes, by path, and what a recovery needs to know
@@ -55,7 +56,14 @@ public record SuspectRecords(
     return found;
   }
 
-  private static String namespaceOf(String path) {
+  /** Whether {@link #of} looks at the content of this record. */
+  static boolean isDecoded(String path) {
+    return Stream.of(
+            SessionRecord.KIND, "elections", RecoveryRecord.KEY.kind(), StoreState.KEY.kind())
+        .anyMatch(kind -> isOfKind(path, kind));
+  }
+
+  static String namespaceOf(String path) {
     return path.substring(0, path.indexOf('/'));
   }
 

@@ -69,6 +69,21 @@ public final class ServerMemory {
     return Optional.empty();
   }
 
+  /**
+   * The remembered versions, by path, of the records that are now older or missing.
+   *
+   * @param all the versions of all records in the store
+   */
+  public Map<String, Long> missingFrom(Map<String, Long> all) {
+    Map<String, Long> missing = new HashMap<>(known);
+    missing.entrySet().removeIf(each -> each.getValue() <= all.getOrDefault(each.getKey(), 0L));
+    return missing;
+  }
+
+  Map<String, Long> versions() {
+    return Map.copyOf(known);
+  }
+
   /** Adds versions. */
   public void remember(Map<String, Long> versions) {
     known.putAll(versions);

@@ -43,7 +43,15 @@ class RecoveryAndMoveTest {
   private Optional<Actor> acceptance = Optional.empty();
   private RecoveryProgress progress =
       new RecoveryProgress(
-          "r", "s2", "db2", Set.of("db1"), "promoted", 0, Optional.empty(), Optional.empty());
+          "r",
+          "s2",
+          "db2",
+          Set.of("db1"),
+          "promoted",
+          0,
+          Optional.empty(),
+          Optional.empty(),
+          false);
 
   @Test
   void onlyAnOperatorRecoversAStoreDuringAMoveOrAfterItWasLeft() {
@@ -165,6 +173,7 @@ class RecoveryAndMoveTest {
             "run",
             acceptance,
             found,
+            Optional.empty(),
             suspect,
             MoveRules.needsOperatorForRecovery(suspect.states(), "shop"))
         .next(cause, Duration.ZERO, "new");

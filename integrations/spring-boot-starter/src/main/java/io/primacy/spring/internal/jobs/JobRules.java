@@ -52,7 +52,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
    *     first Primacy versions did
    * @param failover how long a failover can take; a cron run that was due at most this long before
    *     this leadership began still starts
-   * @param recoveredAt when the store was last recovered; it may have lost runs before that time
+   * @param recoveredAt the time of the last recovery of the store that may have lost runs
    */
   record Moment(
       String node,

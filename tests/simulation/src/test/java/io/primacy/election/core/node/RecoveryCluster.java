@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 
 /**
  * Real nodes on {@link ReplicatedDatabase}. After each event it checks that at most one process
@@ -44,6 +46,7 @@ final class RecoveryCluster {
   RecoveryCluster(long seed, RecoverySafety checks) {
     this.scheduler = new SeededScheduler(seed);
     this.servers = new ReplicatedDatabase(scheduler);
+    servers.safety = checks;
     this.safety =
         new Safety() {
           @Override
@@ -58,18 +61,17 @@ final class RecoveryCluster {
     final FaultyMachine machine;
     final Node node;
     final Set<Server> unreachable;
-    private Leadership leadership;
+    final ReplicatedDatabase.Client backend;
+    Leadership leadership;
 
     Instance(String name, Set<Server> unreachable, boolean isNode) {
       this.name = name;
       this.unreachable = new HashSet<>(unreachable);
       double rate = 1 + (scheduler.random.nextDouble() - 0.5) * TIMING.clockDrift();
       this.machine = new FaultyMachine(scheduler, rate);
-      TestProvider store =
-          new TestProvider(
-              context ->
-                  servers
-                  .new Client(machine, policy, server -> !this.unreachable.contains(server)));
+      this.backend =
+          servers.new Client(machine, policy, server -> !this.unreachable.contains(server));
+      TestProvider store = new TestProvider(context -> backend);
       ElectionsConfig config =
           ElectionsConfig.builder()
               .namespace(ReplicatedDatabase.NAMESPACE)
@@ -147,6 +149,28 @@ final class RecoveryCluster {
       if (violation.isPresent()) {
         throw new Unsafe(violation.get() + " at " + scheduler.now() / 1_000_000 + " ms");
       }
+    }
+  }
+
+  /** Lets time pass until the stage has completed. */
+  <T> T await(CompletionStage<T> stage) {
+    CompletableFuture<T> answer = stage.toCompletableFuture();
+    runUntil("an answer", answer::isDone);
+    return answer.join();
+  }
+
+  Instance awaitLeader() {
+    runUntil("a leader", () -> leader().isPresent());
+    return leader().orElseThrow();
+  }
+
+  private void runUntil(String expected, BooleanSupplier isDone) {
+    long limit = scheduler.now() + 10 * LEASE;
+    while (!isDone.getAsBoolean()) {
+      if (scheduler.now() > limit) {
+        throw new AssertionError("Ten leases have passed without " + expected);
+      }
+      run(LEASE / 200);
     }
   }
 

@@ -1,5 +1,8 @@
 package io.primacy.election.core.node;
 
+import io.primacy.election.core.record.RaiseRecord;
+import io.primacy.election.core.rules.RaiseRules;
+import io.primacy.election.core.rules.RecoverySafety;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
@@ -42,7 +45,11 @@ final class ReplicatedDatabase {
       String owner,
       long lastVersion,
       Map<String, StoredRecord> records,
-      Optional<byte[]> progress) {}
+      Optional<byte[]> progress,
+      Raises raises) {}
+
+  /** The record of the last raise, and the number of finished recoveries. */
+  record Raises(Optional<RaiseRecord> last, long recoveries) {}
 
   final class Server {
     final String name = "server-" + all.size();
@@ -62,15 +69,29 @@ final class ReplicatedDatabase {
 
     void set(
         String owner, long last, Map<String, StoredRecord> records, Optional<byte[]> progress) {
-      past.add(new Data(scheduler.now(), owner, last, Map.copyOf(records), progress));
+      set(owner, last, records, progress, data().raises);
+    }
+
+    void set(
+        String owner,
+        long last,
+        Map<String, StoredRecord> records,
+        Optional<byte[]> progress,
+        Raises raises) {
+      past.add(new Data(scheduler.now(), owner, last, Map.copyOf(records), progress, raises));
     }
 
     void restore(Data backup) {
-      set(backup.owner, backup.lastVersion, backup.records, backup.progress);
+      set(backup.owner, backup.lastVersion, backup.records, backup.progress, backup.raises);
     }
   }
 
   final List<Server> all = new ArrayList<>();
+
+  /** Whether the tables say that commits wait for a standby. Any replica can still be promoted. */
+  boolean hasSynchronousStandby;
+
+  RecoverySafety safety = RecoverySafety.CHECKS;
   private final SeededScheduler scheduler;
 
   /* One of each: a stack trace for every failed call would take most of a run. */
@@ -80,7 +101,7 @@ final class ReplicatedDatabase {
   ReplicatedDatabase(SeededScheduler scheduler) {
     this.scheduler = scheduler;
     Server first = new Server();
-    first.set(first.name, 0, Map.of(), Optional.empty());
+    first.set(first.name, 0, Map.of(), Optional.empty(), new Raises(Optional.empty(), 0));
     all.add(first);
   }
 
@@ -91,8 +112,35 @@ final class ReplicatedDatabase {
     return server;
   }
 
+  private StoreRecovery.VersionClock clock() {
+    Instant zero = Instant.ofEpochMilli(scheduler.wallMillis() - scheduler.now() / 1_000_000);
+    return new StoreRecovery.VersionClock(zero.plusNanos(scheduler.now()), zero, 10);
+  }
+
+  private RaiseRules raiseRules(Data data) {
+    return new RaiseRules(
+        safety, data.raises.last, data.raises.recoveries, data.progress.isPresent());
+  }
+
+  private void raiseAndClaim(Server server) {
+    Data data = server.data();
+    RaiseRecord raise = raiseRules(data).next(server.name, data.records, clock()).orElseThrow();
+    long floor = raise.floor();
+    Map<String, StoredRecord> records = new HashMap<>(data.records);
+    records.replaceAll(
+        (path, record) ->
+            safety.isRaised(record.version(), floor)
+                ? record
+                : new StoredRecord(floor + 1, record.value()));
+    Raises raises = new Raises(Optional.of(raise), data.raises.recoveries);
+    server.set(server.name, Math.max(data.lastVersion, floor + 1), records, data.progress, raises);
+  }
+
   /** One process's backend. Like a real one, it stays on a server for as long as that works. */
   final class Client implements ElectionBackend, StoreRecovery {
+
+    /** False for a release that checks in without saying what it misses. */
+    boolean reportsLosses = true;
 
     private final FaultyMachine machine;
     private final Policy policy;
@@ -156,7 +204,9 @@ final class ReplicatedDatabase {
     private boolean isSuspect(Server server) {
       Data data = server.data();
       return data.progress.isPresent()
-          || !data.owner.equals(server.name)
+          || !(data.owner.equals(server.name)
+              || (hasSynchronousStandby && safety.trustsPromotion(policy)))
+          || (hasSynchronousStandby && !raiseRules(data).hiddenLosses(known).isEmpty())
           || (checkedInAt != null && checkedInAt != server)
           || remembered() > data.lastVersion
           || data.records.entrySet().stream()
@@ -168,6 +218,9 @@ final class ReplicatedDatabase {
       isNeeded = isSuspect(server);
       if (isNeeded) {
         throw suspect;
+      }
+      if (!server.data().owner.equals(server.name)) {
+        raiseAndClaim(server);
       }
       checkedInAt = null;
       lastUsed = server;
@@ -261,6 +314,7 @@ final class ReplicatedDatabase {
       private final Server server;
       private final Data inspected;
       private final Findings findings;
+      private final Map<String, Long> missing = new HashMap<>(known);
 
       Steps(Server server) {
         this.server = server;
@@ -270,7 +324,13 @@ final class ReplicatedDatabase {
         previous.add(checkedInAt == null ? server.name : checkedInAt.name);
         previous.remove(server.name);
         List<Server> seen = all.stream().filter(each -> each != server).filter(reaches).toList();
-        Instant zero = Instant.ofEpochMilli(scheduler.wallMillis() - scheduler.now() / 1_000_000);
+        missing
+            .entrySet()
+            .removeIf(
+                each ->
+                    inspected.records.containsKey(each.getKey())
+                        && inspected.records.get(each.getKey()).version() >= each.getValue());
+        missing.putAll(raiseRules(inspected).hiddenLosses(known));
         this.findings =
             new Findings(
                 "The database",
@@ -285,7 +345,7 @@ final class ReplicatedDatabase {
                     false),
                 inspected.records,
                 remembered(),
-                new VersionClock(zero.plusNanos(scheduler.now()), zero, 10),
+                clock(),
                 Optional.empty(),
                 true);
         isNeeded &= findings.cause().isPresent();
@@ -298,6 +358,11 @@ final class ReplicatedDatabase {
       @Override
       public Findings findings() {
         return findings;
+      }
+
+      @Override
+      public Optional<Map<String, Long>> lostWrites() {
+        return Optional.of(missing).filter(any -> reportsLosses);
       }
 
       private CompletionStage<Void> step(Runnable change) {
@@ -359,7 +424,12 @@ final class ReplicatedDatabase {
               Data data = server.data();
               if (hasSameProgress()) {
                 long last = Math.max(data.lastVersion, floor + 1);
-                server.set(server.name, last, data.records, Optional.empty());
+                server.set(
+                    server.name,
+                    last,
+                    data.records,
+                    Optional.empty(),
+                    new Raises(data.raises.last, data.raises.recoveries + 1));
               }
             });
       }

@@ -1,0 +1,76 @@
+package io.primacy.election.core.record;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What the versions were before they were raised on a new server. A raise hides lost writes from a
+ * process that compares versions, so that process compares with this record instead.
+ *
+ * @param server the server of the last raise
+ * @param recoveries a number that changes with each recovery of the store
+ * @param wallMillis the time of the last raise, on the clock of the server
+ * @param gaps one for each raise since the last recovery, the oldest first; never empty
+ * @param versions of records before the last raise, by path; as many as fit
+ */
+public record RaiseRecord(
+    String server, long recoveries, long wallMillis, List<Gap> gaps, Map<String, Long> versions) {
+
+  /**
+   * The store has never contained a version above the highest one, up to and including the floor.
+   */
+  public record Gap(long highest, long floor) {}
+
+  private static final String RAISED = "raised";
+  private static final String GAP = "gap";
+  private static final String RECORD = "record";
+
+  /** The floor of the last raise. */
+  public long floor() {
+    return gaps.get(gaps.size() - 1).floor();
+  }
+
+  /** Omits the last of the versions if the record would be too long. */
+  public byte[] encode() {
+    return RecordSize.fitting(versions.size(), this::encode);
+  }
+
+  private byte[] encode(int mostVersions) {
+    Line.Writer text =
+        new Line.Writer()
+            .line(RAISED)
+            .put("server", server)
+            .put("recoveries", recoveries)
+            .put("at", wallMillis);
+    gaps.forEach(gap -> text.line(GAP).put("highest", gap.highest).put("floor", gap.floor));
+    versions.entrySet().stream()
+        .limit(mostVersions)
+        .forEach(
+            each -> text.line(RECORD).put("path", each.getKey()).put("version", each.getValue()));
+    return text.toBytes();
+  }
+
+  public static RaiseRecord decode(byte[] bytes) throws UnreadableRecordException {
+    Optional<LineReader> first = Optional.empty();
+    List<Gap> gaps = new ArrayList<>();
+    Map<String, Long> versions = new LinkedHashMap<>();
+    for (Line line : Line.decode(bytes)) {
+      LineReader values = new LineReader(line);
+      switch (line.word()) {
+        case RAISED -> first = Optional.of(values);
+        case GAP -> gaps.add(new Gap(values.count("highest"), values.count("floor")));
+        case RECORD -> versions.put(values.get("path"), values.count("version"));
+        default -> {} // From a newer release.
+      }
+    }
+    if (first.isEmpty() || gaps.isEmpty()) {
+      throw new UnreadableRecordException("it needs the lines '" + RAISED + "' and '" + GAP + "'");
+    }
+    LineReader values = first.get();
+    return new RaiseRecord(
+        values.get("server"), values.count("recoveries"), values.count("at"), gaps, versions);
+  }
+}

@@ -1,0 +1,25 @@
+package io.primacy.election.core.record;
+
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import java.util.function.IntFunction;
+
+/** Shortens a record that ends with a list of optional entries. */
+final class RecordSize {
+
+  private RecordSize() {}
+
+  /**
+   * Encodes roughly as many of the entries as a store accepts.
+   *
+   * @param encoder encodes the record with the given number of entries
+   */
+  static byte[] fitting(int entries, IntFunction<byte[]> encoder) {
+    int count = entries;
+    byte[] bytes = encoder.apply(count);
+    while (bytes.length > StoredRecord.MAX_BYTES && count > 0) {
+      count = (int) ((long) count * StoredRecord.MAX_BYTES / bytes.length);
+      bytes = encoder.apply(count);
+    }
+    return bytes;
+  }
+}

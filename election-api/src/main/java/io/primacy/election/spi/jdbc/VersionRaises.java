@@ -1,0 +1,66 @@
+package io.primacy.election.spi.jdbc;
+
+import io.primacy.election.core.rules.RaiseRules;
+import io.primacy.election.core.rules.RecoverySafety;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.StoreRecovery.Policy;
+import io.primacy.election.spi.StoreRecovery.VersionClock;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The decisions about raising all versions on a new server that should have every commit. It is
+ * public only for Primacy's own SQL stores, which execute them before they use such a server.
+ *
+ * @hidden Internal: not for applications.
+ */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type can be hidden.
+public final class VersionRaises {
+
+  /** One atomic change: store the note, and put all present and future versions above the floor. */
+  @SuppressWarnings("ArrayRecordComponent") // Raises are not compared.
+  public record Raise(byte[] note, long floor) {}
+
+  private final RaiseRules rules;
+
+  /**
+   * @param note of the last raise; empty if there was none
+   * @param recoveries a number that changes with each recovery of the store
+   * @param isRecovering whether a recovery is under way
+   */
+  public VersionRaises(byte[] note, long recoveries, boolean isRecovering) {
+    this.rules = RaiseRules.of(RecoverySafety.CHECKS, note, recoveries, isRecovering);
+  }
+
+  /** Whether a promoted server may be used without an operator if commits waited for a standby. */
+  public static boolean trustsPromotion(Policy policy) {
+    return RecoverySafety.CHECKS.trustsPromotion(policy);
+  }
+
+  /** Whether {@link #next} uses the content of a record, and not only its version. */
+  public static boolean needsContent(String path) {
+    return RaiseRules.needsContent(path);
+  }
+
+  /** Whether the versions have been raised on this server. */
+  public boolean isRaisedOn(String server) {
+    return rules.isRaisedOn(server);
+  }
+
+  /** The remembered versions, by path, that the store lacked when it was raised. */
+  public Map<String, Long> hiddenLosses(ServerMemory memory) {
+    return rules.hiddenLosses(memory.versions());
+  }
+
+  /**
+   * The raise for a server that contains these records.
+   *
+   * @return empty if tokens would reach 2^53
+   */
+  public Optional<Raise> next(
+      String server, Map<String, StoredRecord> records, VersionClock clock) {
+    return rules
+        .next(server, records, clock)
+        .map(raise -> new Raise(raise.encode(), raise.floor()));
+  }
+}

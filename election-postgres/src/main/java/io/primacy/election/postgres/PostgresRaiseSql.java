@@ -1,0 +1,51 @@
+package io.primacy.election.postgres;
+
+import io.primacy.election.jdbc.RaiseSql;
+import java.sql.SQLException;
+import java.util.Optional;
+
+/**
+ * Raises the versions on a new timeline.
+ *
+ * @param system with the timeline, the owner that the table {@code server} must still name
+ */
+record PostgresRaiseSql(PostgresConnection database, long system, long timeline)
+    implements RaiseSql {
+
+  /*
+   * Nodes of every release update the server row before their first write on a timeline, and so does
+   * a recovery. Locking that row therefore keeps them all out until this statement has committed.
+   */
+  private static final String RAISE =
+      """
+      WITH owned AS MATERIALIZED (
+        SELECT ?::int8 AS floor FROM %1$s.server WHERE system = ? AND timeline = ? FOR UPDATE),
+      noted AS (
+        UPDATE %1$s.record SET value = ?, version = version + 1 FROM owned
+          WHERE path = ? AND version = ? RETURNING floor),
+      raised AS (
+        UPDATE %1$s.record SET version = floor + 1 FROM noted
+          WHERE strpos(path, '/') > 0 AND version BETWEEN 1 AND floor)
+      SELECT CASE WHEN last_value <= floor THEN setval('%1$s.version', floor + 1) END
+        FROM noted, %1$s.version
+      """;
+
+  @Override
+  public boolean hasAmbiguousNames() {
+    return false;
+  }
+
+  @Override
+  public Optional<String> missingGrant() throws SQLException {
+    return PostgresRecoverySql.missingGrant(database);
+  }
+
+  @Override
+  public boolean raise(long expectedVersion, byte[] note, long floor) throws SQLException {
+    if (expectedVersion == 0) {
+      PostgresRecoverySql.createRow(database, NOTE);
+    }
+    return database.query(RAISE, row -> {}, floor, system, timeline, note, NOTE, expectedVersion)
+        > 0;
+  }
+}
