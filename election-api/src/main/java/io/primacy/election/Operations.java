@@ -52,7 +52,8 @@ public interface Operations {
   /**
    * Asks the leader to hand over to another candidate. See {@link LeaderElection#handOver}.
    *
-   * @return completes within the drain limit, five leases and two changes of a record
+   * @return completes within the drain limit, five leases and two changes of a record; later only
+   *     while a live leader is still stopping its work
    */
   CompletionStage<HandoverOutcome> handOver(String election, String target, Actor by);
 
@@ -86,7 +87,8 @@ public interface Operations {
   CompletionStage<ElectionView> election(String name);
 
   /**
-   * Reads the plan of a shard group, and the elections of its shards.
+   * Reads the plan of a shard group, and the elections of its shards. A node whose last renewal is
+   * older than its lease owns no shard; this compares the wall clocks of both machines.
    *
    * @return completes with the number of shards of each node, and the shards with a problem
    */

@@ -1,18 +1,16 @@
 package io.primacy.election.shards;
 
-import io.primacy.election.ElectionException;
+import io.primacy.election.DamagedRecordException;
 import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.ElectionView.Holder;
-import io.primacy.election.NodeView;
 import io.primacy.election.Operations;
 import io.primacy.election.ShardGroupView;
-import io.primacy.election.ShardGroupView.Kind;
-import io.primacy.election.ShardGroupView.Problem;
+import io.primacy.election.internal.ShardPlan;
 import io.primacy.election.shards.Assignment.Place;
-import java.util.ArrayList;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -21,35 +19,42 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.function.LongSupplier;
 
 /** Compares the plan of a group with the elections of its shards, for operators. */
 public final class GroupInspection {
 
   private GroupInspection() {}
 
-  /**
-   * Reads the elections of all shards, and the sessions of their candidates.
-   *
-   * @param content of the record of the plan
-   */
+  /** Reads the elections of all shards, and the sessions of their candidates. */
   public static CompletionStage<ShardGroupView> inspect(
-      Operations operations, String group, Optional<byte[]> content) {
-    if (content.isEmpty()) {
-      return CompletableFuture.completedFuture(new ShardGroupView(group, 0, Map.of(), List.of()));
-    }
-    Map<String, Place> places;
-    try {
-      places = Plan.decode(content.get()).places();
-    } catch (Plan.UnreadablePlanException e) {
-      return CompletableFuture.failedFuture(
-          new ElectionException("The record plans/" + group + " is not a plan: " + e.getMessage()));
-    }
-    return all(places.keySet(), shard -> operations.election(group + "." + shard))
+      Operations operations, ShardPlan plan, LongSupplier wallMillis) {
+    return all(plan.elections(), operations::election)
         .thenCompose(
             elections ->
                 all(nodes(elections.values()), operations::node)
-                    .thenApply(sessions -> view(group, places, elections, sessions)));
+                    .thenApply(
+                        sessions -> plan.compare(elections, sessions, wallMillis.getAsLong())));
+  }
+
+  /**
+   * Decodes the record of a plan.
+   *
+   * @throws DamagedRecordException if it contains something else
+   */
+  public static ShardPlan plan(RecordKey key, Optional<StoredRecord> stored) {
+    Map<String, Place> places;
+    try {
+      places = stored.isEmpty() ? Map.of() : Plan.decode(stored.get().value()).places();
+    } catch (Plan.UnreadablePlanException e) {
+      throw new DamagedRecordException(
+          key, stored.orElseThrow(), "it is not a plan: " + e.getMessage());
+    }
+    Map<String, String> owners = new TreeMap<>();
+    places.forEach((shard, place) -> owners.put(shard, place.owner()));
+    Set<String> nodes = new TreeSet<>(owners.values());
+    places.values().forEach(place -> place.standby().ifPresent(nodes::add));
+    return new ShardPlan(key.name(), owners, nodes);
   }
 
   /** The shards that the record of a plan names, in order; none if it cannot be read. */
@@ -81,50 +86,5 @@ public final class GroupInspection {
       election.candidates().stream().map(Candidate::node).forEach(nodes::add);
     }
     return nodes;
-  }
-
-  private static ShardGroupView view(
-      String group,
-      Map<String, Place> places,
-      Map<String, ElectionView> elections,
-      Map<String, NodeView> sessions) {
-    Map<String, Integer> owned = new TreeMap<>();
-    places.values().stream()
-        .flatMap(place -> Stream.concat(Stream.of(place.owner()), place.standby().stream()))
-        .forEach(node -> owned.put(node, 0));
-    List<Problem> problems = new ArrayList<>();
-    elections.forEach(
-        (shard, election) -> {
-          Optional<String> owner =
-              election
-                  .leader()
-                  .filter(leader -> isAlive(sessions, leader.node(), leader.incarnation()))
-                  .map(Holder::node);
-          owner.ifPresent(node -> owned.merge(node, 1, Integer::sum));
-          boolean hasStandby =
-              election.candidates().stream()
-                  .filter(other -> !owner.equals(Optional.of(other.node())))
-                  .anyMatch(
-                      other ->
-                          election.mayLead(other)
-                              && isAlive(sessions, other.node(), other.incarnation()));
-          Place place = places.get(shard);
-          Optional<Kind> problem =
-              owner.isEmpty()
-                  ? Optional.of(Kind.NO_OWNER)
-                  : !hasStandby
-                      ? Optional.of(Kind.NO_STANDBY)
-                      : place != null && !owner.get().equals(place.owner())
-                          ? Optional.of(Kind.NOT_AS_PLANNED)
-                          : Optional.empty();
-          problem.ifPresent(kind -> problems.add(new Problem(shard, kind, owner)));
-        });
-    return new ShardGroupView(group, places.size(), owned, problems);
-  }
-
-  /** An expired session counts as alive here until another node closes it. */
-  private static boolean isAlive(Map<String, NodeView> sessions, String node, long incarnation) {
-    NodeView session = sessions.get(node);
-    return session != null && session.open() && session.incarnation() == incarnation;
   }
 }

@@ -54,6 +54,18 @@ public final class BackOff {
     return isCoolingDown(now) ? Timer.earlier(earliest, coolDownUntil) : earliest;
   }
 
+  /** Ends the back-off and the cool-down now. */
+  public void end() {
+    failures = 0;
+    coolsDown = false;
+  }
+
+  /** The nanoseconds until the node may lead again; 0 if it may. */
+  public long remaining(long now) {
+    return Math.max(
+        backsOff(now) ? failureUntil - now : 0, isCoolingDown(now) ? coolDownUntil - now : 0);
+  }
+
   private boolean backsOff(long now) {
     return failures > 0 && now - failureUntil < 0;
   }

@@ -7,11 +7,15 @@ import io.primacy.election.core.record.ElectionRecord;
 import io.primacy.election.core.record.ElectionRecord.Answer;
 import io.primacy.election.core.record.ElectionRecord.Holder;
 import io.primacy.election.core.record.HandoverRequest;
+import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.RecordClient;
 import io.primacy.election.core.store.RecordUpdate;
+import io.primacy.election.internal.WorkState;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -35,6 +39,8 @@ final class HandoverCall implements RecordClient.Listener<ElectionRecord> {
   private final Timer limit;
   private boolean ended;
   private boolean transferred;
+  private Optional<Holder> stopping = Optional.empty();
+  private long sessionVersion; // Of the stopping leader, when it was last checked.
 
   private HandoverCall(
       RecordKey key,
@@ -105,8 +111,8 @@ final class HandoverCall implements RecordClient.Listener<ElectionRecord> {
       return;
     }
     // Allows for a renewal by the target, the drain, the transfer and the confirmation.
-    long most =
-        context.timing().drainLimit().plus(context.timing().lease().multipliedBy(4)).toNanos();
+    Duration lease = Duration.ofMillis(election.orElseThrow().longestLease(context.leaseMillis()));
+    long most = context.timing().drainLimit().plus(lease.multipliedBy(4)).toNanos();
     limit.set(context.now() + most);
     record.follow();
   }
@@ -122,6 +128,16 @@ final class HandoverCall implements RecordClient.Listener<ElectionRecord> {
 
   @Override
   public void recordSeen(long version, Optional<ElectionRecord> content) {
+    Optional<Holder> before = stopping;
+    stopping =
+        content
+            .filter(election -> election.work().equals(Optional.of(WorkState.STOPPING)))
+            .flatMap(ElectionRecord::holder);
+    if (before.isPresent() && stopping.isEmpty()) {
+      // However long the stop took, the next leader needs time to confirm.
+      long confirmedBy = afterLeaseOf(before.get());
+      limit.set(confirmedBy - limit.at() > 0 ? confirmedBy : limit.at());
+    }
     Optional<Answer> answer = content.flatMap(election -> election.answerTo(request.id()));
     if (answer.isEmpty()) {
       return; // Not answered yet, a stale read, or the record was deleted.
@@ -135,7 +151,41 @@ final class HandoverCall implements RecordClient.Listener<ElectionRecord> {
     }
   }
 
+  /**
+   * A leader that is stopping has its own drain limit, so this waits while it renews its session.
+   */
   private void limitReached() {
+    if (stopping.isEmpty()) {
+      giveUp();
+      return;
+    }
+    Holder leader = stopping.get();
+    RecordUpdate.read(
+        new RecordKey(SessionRecord.KIND, leader.node()),
+        SessionRecord.FORMAT,
+        context,
+        session -> {
+          boolean renewed =
+              session.version() != sessionVersion
+                  && !context.safety().isGone(session.content(), leader.incarnation());
+          sessionVersion = session.version();
+          if (renewed && !ended) {
+            limit.set(afterLeaseOf(leader));
+          } else {
+            giveUp();
+          }
+        },
+        why -> giveUp());
+  }
+
+  private long afterLeaseOf(Holder leader) {
+    return context.now() + TimeUnit.MILLISECONDS.toNanos(leader.leaseMillis());
+  }
+
+  private void giveUp() {
+    if (ended) {
+      return;
+    }
     if (transferred) {
       end(HandoverOutcome.TARGET_DID_NOT_CONFIRM);
     } else {

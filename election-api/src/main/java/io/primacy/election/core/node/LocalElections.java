@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * All elections that a node has used, by name, and whether it follows their records. Any thread may
@@ -15,6 +16,10 @@ import java.util.concurrent.ConcurrentMap;
  */
 final class LocalElections {
 
+  /** Publishing that work is active takes a write, which must not slow down a mass failover. */
+  private static final int MAX_PUBLISHING = 64;
+
+  private final AtomicInteger used = new AtomicInteger();
   private final NodeScope node;
   private final NodeLifecycle lifecycle;
   private final CoreContext context;
@@ -32,6 +37,9 @@ final class LocalElections {
     LocalElection election = getOrCreate(name);
     if (!election.usedByApplication) {
       election.usedByApplication = true;
+      if (used.incrementAndGet() <= MAX_PUBLISHING) {
+        context.loop().execute(election.participation()::publishWork);
+      }
       follow(election);
     }
     return election;

@@ -8,6 +8,7 @@ import io.primacy.election.ElectionException;
 import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionView.Cleared;
 import io.primacy.election.HandoverOutcome;
+import io.primacy.election.JobRun;
 import io.primacy.election.LastRecovery;
 import io.primacy.election.LockSetView;
 import io.primacy.election.Names;
@@ -24,21 +25,28 @@ import io.primacy.election.core.move.Mover;
 import io.primacy.election.core.record.ElectionRecord;
 import io.primacy.election.core.record.ElectionText;
 import io.primacy.election.core.record.HandoverRequest;
+import io.primacy.election.core.record.JobsRecord;
 import io.primacy.election.core.record.Line;
 import io.primacy.election.core.record.LockRecord;
+import io.primacy.election.core.record.Notes;
 import io.primacy.election.core.record.RecordFormat;
 import io.primacy.election.core.record.RecoveryRecord;
 import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.RecordUpdate;
 import io.primacy.election.core.store.RecordUpdate.Found;
+import io.primacy.election.internal.Administration;
+import io.primacy.election.internal.ElectionDetails;
+import io.primacy.election.internal.ShardPlan;
 import io.primacy.election.shards.GroupInspection;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -53,7 +61,7 @@ import java.util.function.UnaryOperator;
 /**
  * Implements the administrative operations by reading and changing records. Any thread may use it.
  */
-final class Operator implements Operations {
+final class Operator implements Administration {
 
   static final String ELECTIONS = "elections";
   static final String SESSIONS = SessionRecord.KIND;
@@ -112,6 +120,59 @@ final class Operator implements Operations {
       String election, Directive.Kind kind, Optional<String> named, Actor by) {
     Cleared note = new Cleared(kind, named, by, context.time().wallMillis());
     return change(election, present -> present.withoutDirective(note));
+  }
+
+  @Override
+  public CompletionStage<ElectionDetails> details(String name) {
+    return read(
+        electionKey(name),
+        ElectionRecord.FORMAT,
+        found -> details(electionView(name, found), found.content().orElse(ElectionRecord.EMPTY)));
+  }
+
+  private static ElectionDetails details(ElectionView view, ElectionRecord record) {
+    Notes notes = record.notes();
+    Map<String, ElectionDetails.CoolDown> coolDowns = new TreeMap<>();
+    for (ElectionView.Candidate each : view.candidates()) {
+      notes
+          .coolDown(each.node(), each.incarnation())
+          .ifPresent(found -> coolDowns.put(each.node(), found));
+    }
+    return new ElectionDetails(
+        view,
+        record.work(),
+        coolDowns,
+        record.retiredBy(),
+        notes.isOnDemand(record.epoch()),
+        notes.isUsed() || ElectionDetails.of(view).used());
+  }
+
+  @Override
+  public CompletionStage<ElectionView> retire(ElectionView seen, Actor by) {
+    return change(
+        seen.election(),
+        present -> {
+          ElectionView now = Publisher.view(seen.election(), 0, Optional.of(present), 0);
+          if (!now.token().equals(seen.token())
+              || !seen.candidates().containsAll(now.candidates())) {
+            throw new ElectionException(
+                seen.election() + " was not retired, because a candidate has just joined it.");
+          }
+          return present.retired(by);
+        });
+  }
+
+  @Override
+  public CompletionStage<ElectionView> endCoolDown(String election, String named, Actor by) {
+    return change(
+        election, present -> present.withNotes(present.notes().withCoolDownEnded(named, by)));
+  }
+
+  @Override
+  public CompletionStage<Map<String, JobRun>> jobs(String election) {
+    RecordKey key = new RecordKey(JobsRecord.KIND, election);
+    return read(
+        key, JobsRecord.STRICT_FORMAT, found -> found.content().orElse(JobsRecord.EMPTY).runs());
   }
 
   private CompletionStage<ElectionView> change(String name, UnaryOperator<ElectionRecord> change) {
@@ -204,9 +265,18 @@ final class Operator implements Operations {
 
   @Override
   public CompletionStage<ShardGroupView> shards(String group) {
+    return plan(group)
+        .thenCompose(plan -> GroupInspection.inspect(this, plan, context.time()::wallMillis));
+  }
+
+  @Override
+  public CompletionStage<ShardPlan> plan(String group) {
     RecordKey key = ShardGroupContext.planKey(group);
-    return read(key, ShardGroupContext.PLAN, Found::content)
-        .thenCompose(plan -> GroupInspection.inspect(this, group, plan));
+    return read(
+            key,
+            ShardGroupContext.PLAN,
+            found -> found.content().map(bytes -> new StoredRecord(found.version(), bytes)))
+        .thenApply(stored -> GroupInspection.plan(key, stored));
   }
 
   // ---- Locks
@@ -369,7 +439,7 @@ final class Operator implements Operations {
   @Override
   public CompletionStage<Optional<StoreMove>> pendingMove() {
     return mover.isEmpty()
-        ? Operations.super.pendingMove()
+        ? Administration.super.pendingMove()
         : follow(() -> mover.get().inspect().thenApply(Optional::of));
   }
 

@@ -2,6 +2,7 @@ package io.primacy.election.core.node;
 
 import static java.util.Objects.requireNonNull;
 
+import io.primacy.election.Actor;
 import io.primacy.election.Candidacy;
 import io.primacy.election.Contender;
 import io.primacy.election.ElectionException;
@@ -57,6 +58,7 @@ final class Participation
   private final Handovers handovers;
   private final PendingOperations pending;
   private final BackOff backOff;
+  private final NoteKeeper notes;
   // Created on demand, because most of thousands of elections need none.
   private @Nullable Timer timer;
   private ElectionState state = ElectionState.INITIAL;
@@ -78,6 +80,7 @@ final class Participation
     this.handovers = new Handovers(context.timing());
     this.pending = new PendingOperations(context.callbacks());
     this.backOff = new BackOff(context.timing());
+    this.notes = new NoteKeeper(backOff);
   }
 
   /** Begins to follow the record, if it is not followed yet. */
@@ -100,6 +103,11 @@ final class Participation
   void watchMembers() {
     watchesMembers = true;
     advance();
+  }
+
+  /** Publishes the state of the work in every leadership, not only after a requested handover. */
+  void publishWork() {
+    notes.alwaysPublish();
   }
 
   // ---- What the application wants
@@ -246,6 +254,7 @@ final class Participation
             request -> {
               backOff.coolDown(
                   rules.now(), TimeUnit.MILLISECONDS.toNanos(request.coolDownMillis()));
+              notes.coolsDown(false, context.time());
               if (request.kind() == HandoverRequest.Kind.WITHDRAW) {
                 candidacy = Optional.empty();
                 pending.fail(
@@ -274,6 +283,7 @@ final class Participation
     }
     if (decision instanceof Decision.Stop stop) {
       state = state.stopping(stop.reason());
+      notes.stopping(rules.now());
       runner.stop(stop.reason());
       return true;
     }
@@ -289,11 +299,33 @@ final class Participation
       node.peers().closeSession(close.node(), close.expired());
       close.others().forEach(other -> node.peers().closeSession(other.node(), other.expired()));
     } else if (decision instanceof Decision.Write write) {
-      write(write, rules.now());
+      write(write, rules);
     } else if (decision instanceof Decision.Wait wait) {
       await(wait, rules.now());
+      updateNotes(rules);
     }
     return false;
+  }
+
+  private void updateNotes(ElectionRules rules) {
+    long quietUntil = notes.quietUntil(rules.now());
+    if (quietUntil != Timer.NEVER) {
+      timer().atLatest(quietUntil);
+      return;
+    }
+    if (rules.self().isEmpty() || record.isWriting() || !record.isReadable()) {
+      return;
+    }
+    Optional<ElectionRecord> updated =
+        state.record().flatMap(notes.rules(rules.self().get(), rules.now())::update);
+    if (updated.isEmpty()) {
+      return;
+    }
+    if (context.now() - record.readyAt() < 0) {
+      timer().atLatest(record.readyAt());
+    } else {
+      record.write(state.version(), updated.get());
+    }
   }
 
   private void await(Decision.Wait wait, long now) {
@@ -315,7 +347,7 @@ final class Participation
     return timer;
   }
 
-  private void write(Decision.Write write, long now) {
+  private void write(Decision.Write write, ElectionRules rules) {
     if (record.isWriting() || !record.isReadable()) {
       return;
     }
@@ -323,20 +355,24 @@ final class Participation
       decideAt(record.readyAt());
       return;
     }
-    if (!write.content().mayReplace(state.record())) {
-      String refusal = write.content().refusal(record.key().toString());
+    ElectionRecord content =
+        notes
+            .rules(rules.self().orElseThrow(), rules.now())
+            .annotate(state.record(), write.content());
+    if (!content.mayReplace(state.record())) {
+      String refusal = content.refusal(record.key().toString());
       if (!refusalIsLogged) {
         refusalIsLogged = true;
         LOG.log(Level.ERROR, refusal);
       }
       pending.fail(Result.CANDIDATE, refusal);
       undoChange();
-      await(write.ifFull(), now);
+      await(write.ifFull(), rules.now());
       return;
     }
     refusalIsLogged = false;
     state = state.withUsedEpoch(write.usedEpoch());
-    record.write(write.expectedVersion(), write.content());
+    record.write(write.expectedVersion(), content);
   }
 
   /**
@@ -361,6 +397,7 @@ final class Participation
 
   private void lead(long epoch, long incarnation, long now) {
     state = state.leading(epoch, incarnation, now);
+    notes.starting(epoch);
     publisher.update(state); // Publish first, because the contender may look at the election.
     runner.start(epoch, requireNonNull(contender, "a candidate has a contender"));
   }
@@ -372,6 +409,7 @@ final class Participation
   private void end(EndReason reason, long now) {
     if (runner.isLeader()) {
       state = state.ended(now); // First, because calling the contender can fail.
+      notes.stopped();
       runner.end(reason);
     }
   }
@@ -381,11 +419,21 @@ final class Participation
   @Override
   public void recordSeen(long version, Optional<ElectionRecord> content) {
     content.ifPresent(this::warnIfRewound);
+    content
+        .flatMap(found -> notes.endCoolDownIfAsked(found, node.node()))
+        .ifPresent(this::logEndOfCoolDown);
     content.ifPresent(this::warnIfKeptFromLeading);
     state = state.withRecord(version, content, context.now());
     if (!state.isLeader() && node.rules().hasMovedOn(state)) {
       state = state.with(draft -> draft.transfer = Optional.empty());
     }
+  }
+
+  private void logEndOfCoolDown(Actor by) {
+    LOG.log(
+        Level.INFO,
+        "%s ended the cool-down of %s in %s: %s"
+            .formatted(by.name(), node.node(), name, by.reason()));
   }
 
   private void warnIfKeptFromLeading(ElectionRecord found) {
@@ -432,9 +480,13 @@ final class Participation
   public void started(HeldLeadership leadership, boolean returned) {
     if (returned) {
       backOff.reset();
+      if (runner.holds(leadership) && !state.isStopping()) {
+        notes.active();
+      }
     } else if (runner.holds(leadership) && !state.isStopping()) {
       // A start that was cancelled is not a failure, so only this case backs off.
       backOff.failed(context.now());
+      notes.coolsDown(true, context.time());
       state = state.endingWith(EndReason.CONTENDER_FAILED, Optional.empty());
     }
     advance();

@@ -7,6 +7,7 @@ import io.primacy.election.Directives.Directive;
 import io.primacy.election.ElectionException;
 import io.primacy.election.ElectionView.Cleared;
 import io.primacy.election.HandoverOutcome;
+import io.primacy.election.internal.WorkState;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ import java.util.stream.Stream;
  * @param failbacks when leaders handed over to a candidate with a higher rank without a request,
  *     oldest first, in wall clock time
  * @param transitions the last changes of leader, oldest first
+ * @param notes information for operators
  * @param unknown what a newer release wrote, which is preserved
  */
 public record ElectionRecord(
@@ -51,6 +53,7 @@ public record ElectionRecord(
     List<Answer> answers,
     List<Long> failbacks,
     List<Transition> transitions,
+    Notes notes,
     UnknownContent unknown) {
 
   static final int MAX_TRANSITIONS = 10;
@@ -84,6 +87,7 @@ public record ElectionRecord(
           List.of(),
           List.of(),
           List.of(),
+          Notes.NONE,
           UnknownContent.NONE);
 
   public ElectionRecord {
@@ -186,7 +190,7 @@ public record ElectionRecord(
     }
 
     /** Whether an operator requested this change, so that the record contains an answer. */
-    boolean answersRequest() {
+    public boolean answersRequest() {
       return by.isPresent() && Set.of(HANDOVER, STEP_DOWN, WITHDRAW).contains(word);
     }
   }
@@ -386,6 +390,27 @@ public record ElectionRecord(
             });
   }
 
+  public ElectionRecord withNotes(Notes changed) {
+    return changed.equals(notes) ? this : with(draft -> draft.notes = changed);
+  }
+
+  /** What the leader has published about its work. */
+  public Optional<WorkState> work() {
+    return holder.flatMap(leader -> notes.work(epoch));
+  }
+
+  /**
+   * Drops the candidates, so that any node that joins, of whatever release, voids the retirement.
+   * The holder stays, because only its session can prove that it is gone.
+   */
+  public ElectionRecord retired(Actor by) {
+    return withoutCandidates(any -> true).withNotes(notes.withRetirement(epoch, Optional.of(by)));
+  }
+
+  public Optional<Actor> retiredBy() {
+    return candidates.isEmpty() ? notes.retiredBy(epoch) : Optional.empty();
+  }
+
   public ElectionRecord withRequest(HandoverRequest asked) {
     return with(draft -> draft.request = Optional.of(asked));
   }
@@ -532,6 +557,7 @@ public record ElectionRecord(
     List<Answer> answers;
     List<Long> failbacks;
     public List<Transition> transitions;
+    Notes notes;
     private final UnknownContent unknown;
 
     private Draft(ElectionRecord from) {
@@ -545,6 +571,7 @@ public record ElectionRecord(
       answers = from.answers;
       failbacks = from.failbacks;
       transitions = from.transitions;
+      notes = from.notes;
       unknown = from.unknown;
     }
 
@@ -560,6 +587,7 @@ public record ElectionRecord(
           answers,
           failbacks,
           transitions,
+          notes,
           unknown);
     }
 

@@ -145,6 +145,7 @@ public final class ElectionText {
         putUnknown(FAILBACK, at);
       }
       record.transitions().forEach(this::write);
+      record.notes().lines().forEach(line -> text.line(line.word()).putAll(line.values()));
       record.unknown().lines().forEach(line -> text.line(line.word()).putAll(line.values()));
       return text.toBytes();
     }
@@ -237,6 +238,7 @@ public final class ElectionText {
     private final List<Answer> answers = new ArrayList<>();
     private final List<Long> failbacks = new ArrayList<>();
     private final List<Transition> transitions = new ArrayList<>();
+    private final List<Line> notes = new ArrayList<>();
     private final List<Line> unknownLines = new ArrayList<>();
     private final Map<List<Object>, Map<String, String>> unknownValues = new HashMap<>();
     private final Identities identities = new Identities();
@@ -260,6 +262,7 @@ public final class ElectionText {
           answers,
           failbacks,
           transitions,
+          new Notes(notes),
           new UnknownContent(unknownLines, unknownValues));
     }
 
@@ -301,6 +304,8 @@ public final class ElectionText {
           Optional<Kind> kind = kind(line.word());
           if (kind.isPresent()) {
             directives.add(directive(kind.get(), values));
+          } else if (Notes.WORDS.contains(line.word())) {
+            notes.add(line);
           } else {
             unknownLines.add(line);
           }

@@ -45,6 +45,10 @@ public record JobsRecord(
   public static final RecordFormat<JobsRecord> FORMAT =
       new RecordFormat<>(JobsRecord::encode, JobsRecord::decode, record -> false);
 
+  /** For operators, to whom damage is reported like that of any other record. */
+  public static final RecordFormat<JobsRecord> STRICT_FORMAT =
+      new RecordFormat<>(JobsRecord::encode, JobsRecord::decodeStrictly, record -> false);
+
   public static final JobsRecord EMPTY =
       new JobsRecord(Map.of(), Map.of(), List.of(), Optional.empty());
 
@@ -122,6 +126,14 @@ public record JobsRecord(
               + ".");
     }
     return bytes;
+  }
+
+  private static JobsRecord decodeStrictly(byte[] bytes) throws UnreadableRecordException {
+    JobsRecord record = decode(bytes);
+    if (record.damage.isPresent()) {
+      throw new UnreadableRecordException(record.damage.get());
+    }
+    return record;
   }
 
   static JobsRecord decode(byte[] bytes) {

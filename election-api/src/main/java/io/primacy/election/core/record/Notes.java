@@ -1,0 +1,216 @@
+package io.primacy.election.core.record;
+
+import io.primacy.election.Actor;
+import io.primacy.election.internal.ElectionDetails.CoolDown;
+import io.primacy.election.internal.WorkState;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The lines of an election record that inform operators. No claim depends on them, so one that
+ * cannot be understood is ignored.
+ *
+ * <pre>
+ * work token=17 state=active
+ * cool-down node=n1 incarnation=4 cause=step-down until=1766383200000
+ * on-demand token=17
+ * retired token=17 by=alice reason=replaced
+ * used token=0
+ * </pre>
+ *
+ * <p>Earlier releases copy these lines without updating them. So each names the token or the
+ * session that it describes, and is void for any other.
+ */
+public record Notes(List<Line> lines) {
+
+  public static final Notes NONE = new Notes(List.of());
+
+  private static final String WORK = "work";
+  private static final String COOL_DOWN = "cool-down";
+  private static final String ON_DEMAND = "on-demand";
+  private static final String RETIRED = "retired";
+  private static final String USED = "used";
+  private static final String TOKEN = "token";
+  private static final String FAILURE = "failure";
+
+  static final Set<String> WORDS = Set.of(WORK, COOL_DOWN, ON_DEMAND, RETIRED, USED);
+
+  public Notes {
+    lines = List.copyOf(lines);
+  }
+
+  public Optional<WorkState> work(long epoch) {
+    return find(WORK, epoch)
+        .flatMap(
+            line ->
+                Stream.of(WorkState.values())
+                    .filter(state -> has(line, "state", RecordFormat.word(state)))
+                    .findFirst());
+  }
+
+  public Notes withWork(long epoch, Optional<WorkState> work) {
+    return work.isPresent() && work.equals(work(epoch))
+        ? this
+        : replace(
+            WORK, work.map(state -> line(WORK, TOKEN, epoch, "state", RecordFormat.word(state))));
+  }
+
+  public boolean isOnDemand(long epoch) {
+    return find(ON_DEMAND, epoch).isPresent();
+  }
+
+  public Notes withOnDemand(long epoch, boolean set) {
+    return withFlag(ON_DEMAND, epoch, set);
+  }
+
+  /** Whether candidates have come and gone, although there has never been a leader. */
+  public boolean isUsed() {
+    return find(USED, 0).isPresent();
+  }
+
+  public Notes withUsed(boolean set) {
+    return withFlag(USED, 0, set);
+  }
+
+  public Optional<Actor> retiredBy(long epoch) {
+    return find(RETIRED, epoch).flatMap(Notes::actor);
+  }
+
+  public Notes withRetirement(long epoch, Optional<Actor> by) {
+    return replace(RETIRED, by.map(actor -> signed(line(RETIRED, TOKEN, epoch), actor)));
+  }
+
+  public Optional<CoolDown> coolDown(String node, long incarnation) {
+    return findCoolDown(node, incarnation).flatMap(Notes::decodeCoolDown);
+  }
+
+  public Notes withCoolDown(String node, long incarnation, Optional<CoolDown> wanted) {
+    if (wanted.equals(coolDown(node, incarnation))) {
+      return this;
+    }
+    return replace(
+        line -> isCoolDown(line, node, incarnation),
+        wanted.map(
+            coolDown ->
+                line(
+                    COOL_DOWN,
+                    "node",
+                    node,
+                    "incarnation",
+                    incarnation,
+                    "cause",
+                    coolDown.afterFailure() ? FAILURE : "step-down",
+                    "until",
+                    coolDown.until())));
+  }
+
+  /** The operator who has asked the node to end its cool-down. */
+  public Optional<Actor> coolDownEndedBy(String node, long incarnation) {
+    return findCoolDown(node, incarnation).flatMap(Notes::actor);
+  }
+
+  public Notes withCoolDownEnded(String node, Actor by) {
+    return new Notes(
+        lines.stream()
+            .map(
+                line ->
+                    line.word().equals(COOL_DOWN) && has(line, "node", node)
+                        ? signed(line, by)
+                        : line)
+            .toList());
+  }
+
+  /**
+   * Drops the cool-downs of all other sessions.
+   *
+   * @param incarnations by node
+   */
+  public Notes withCoolDownsOnlyOf(Map<String, Long> incarnations) {
+    return replace(
+        line ->
+            line.word().equals(COOL_DOWN)
+                && !has(
+                    line,
+                    "incarnation",
+                    incarnations.getOrDefault(line.values().getOrDefault("node", ""), -1L)),
+        Optional.empty());
+  }
+
+  private Optional<Line> findCoolDown(String node, long incarnation) {
+    return lines.stream().filter(line -> isCoolDown(line, node, incarnation)).findFirst();
+  }
+
+  private static boolean isCoolDown(Line line, String node, long incarnation) {
+    return line.word().equals(COOL_DOWN)
+        && has(line, "node", node)
+        && has(line, "incarnation", incarnation);
+  }
+
+  private static Optional<CoolDown> decodeCoolDown(Line line) {
+    try {
+      return Optional.of(
+          new CoolDown(has(line, "cause", FAILURE), new LineReader(line).number("until")));
+    } catch (UnreadableRecordException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<Actor> actor(Line line) {
+    LineReader values = new LineReader(line);
+    try {
+      return values.has("by")
+          ? Optional.of(new Actor(values.get("by"), values.get("reason")))
+          : Optional.empty();
+    } catch (UnreadableRecordException | IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  private Optional<Line> find(String word, long epoch) {
+    return lines.stream()
+        .filter(line -> line.word().equals(word) && has(line, TOKEN, epoch))
+        .findFirst();
+  }
+
+  private Notes withFlag(String word, long epoch, boolean set) {
+    return set && find(word, epoch).isPresent()
+        ? this
+        : replace(word, set ? Optional.of(line(word, TOKEN, epoch)) : Optional.empty());
+  }
+
+  private Notes replace(String word, Optional<Line> added) {
+    return replace(line -> line.word().equals(word), added);
+  }
+
+  private Notes replace(Predicate<Line> removed, Optional<Line> added) {
+    List<Line> changed = new ArrayList<>(lines);
+    changed.removeIf(removed);
+    added.ifPresent(changed::add);
+    return changed.equals(lines) ? this : new Notes(changed);
+  }
+
+  private static boolean has(Line line, String key, Object value) {
+    return value.toString().equals(line.values().get(key));
+  }
+
+  private static Line signed(Line line, Actor by) {
+    Map<String, String> values = new LinkedHashMap<>(line.values());
+    values.put("by", by.name());
+    values.put("reason", by.reason());
+    return new Line(line.word(), values);
+  }
+
+  private static Line line(String word, Object... keysAndValues) {
+    Map<String, String> values = new LinkedHashMap<>();
+    for (int i = 0; i < keysAndValues.length; i += 2) {
+      values.put(keysAndValues[i].toString(), keysAndValues[i + 1].toString());
+    }
+    return new Line(word, values);
+  }
+}

@@ -1,0 +1,35 @@
+package io.primacy.election.internal;
+
+import io.primacy.election.Actor;
+import io.primacy.election.ElectionView;
+import io.primacy.election.Elections;
+import io.primacy.election.JobRun;
+import io.primacy.election.Operations;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+
+/** The {@link Operations} that only Primacy's own commands and pages use. */
+public interface Administration extends Operations {
+
+  static Administration of(Elections elections) {
+    return (Administration) elections.operations();
+  }
+
+  CompletionStage<ElectionDetails> details(String election);
+
+  /** Reads the plan of a shard group. It has no shards if the election is not a group. */
+  CompletionStage<ShardPlan> plan(String group);
+
+  /** Reads the last run of each scheduled job, by name. */
+  CompletionStage<Map<String, JobRun>> jobs(String election);
+
+  /**
+   * Marks an election as unused until a candidate joins. Its token and its jobs stay.
+   *
+   * @param seen the election whose candidates the caller found dead; fails if another has joined
+   */
+  CompletionStage<ElectionView> retire(ElectionView seen, Actor by);
+
+  /** Asks a node to end its present cool-down, if it has one. */
+  CompletionStage<ElectionView> endCoolDown(String election, String node, Actor by);
+}

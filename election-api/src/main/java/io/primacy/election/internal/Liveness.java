@@ -1,0 +1,41 @@
+package io.primacy.election.internal;
+
+import io.primacy.election.NodeView;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Whether a session is alive. Everything that is shown to operators uses this judgement. Elections
+ * and locks do not, because it depends on the time of day.
+ */
+public enum Liveness {
+  ALIVE,
+  /** It was not renewed within its lease. */
+  SILENT,
+  /** It is closed, or the node has opened a later one. */
+  ENDED,
+  /** The store has no record of it, which does not prove that it has ended. */
+  MISSING;
+
+  /**
+   * @param incarnation the session that an election or a lock names
+   * @param wallMillis the present time, on the clock of {@link NodeView#renewedAt}
+   */
+  public static Liveness of(@Nullable NodeView session, long incarnation, long wallMillis) {
+    if (hasEnded(session, incarnation)) {
+      return ENDED;
+    }
+    if (session == null || !session.open() || session.incarnation() < incarnation) {
+      return MISSING;
+    }
+    long age = wallMillis - session.renewedAt().orElse(wallMillis);
+    return session.renewedAt().isPresent() && age >= session.lease().toMillis() ? SILENT : ALIVE;
+  }
+
+  /** The part of the judgement that needs no clock. */
+  public static boolean hasEnded(@Nullable NodeView session, long incarnation) {
+    return session != null
+        && session.exists()
+        && (session.incarnation() > incarnation
+            || (session.incarnation() == incarnation && !session.open()));
+  }
+}

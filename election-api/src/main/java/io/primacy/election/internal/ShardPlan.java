@@ -1,0 +1,72 @@
+package io.primacy.election.internal;
+
+import io.primacy.election.ElectionView;
+import io.primacy.election.NodeView;
+import io.primacy.election.ShardGroupView;
+import io.primacy.election.ShardGroupView.Kind;
+import io.primacy.election.ShardGroupView.Problem;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
+
+/**
+ * Where the shards of a group should be.
+ *
+ * @param owners the planned owner of each shard
+ * @param nodes all planned owners and standbys
+ */
+public record ShardPlan(String group, Map<String, String> owners, Set<String> nodes) {
+
+  /** The names of the shards' elections. */
+  public List<String> elections() {
+    return owners.keySet().stream().map(this::election).toList();
+  }
+
+  private String election(String shard) {
+    return group + "." + shard;
+  }
+
+  /**
+   * Compares the plan with what the store shows.
+   *
+   * @param elections by name; a shard without one has no owner
+   */
+  public ShardGroupView compare(
+      Map<String, ElectionView> elections, Map<String, NodeView> sessions, long wallMillis) {
+    BiPredicate<String, Long> alive =
+        (node, incarnation) ->
+            Liveness.of(sessions.get(node), incarnation, wallMillis) == Liveness.ALIVE;
+    Map<String, Integer> owned = new TreeMap<>();
+    nodes.forEach(node -> owned.put(node, 0));
+    List<Problem> problems = new ArrayList<>();
+    for (String shard : new TreeSet<>(owners.keySet())) {
+      Optional<ElectionView> election = Optional.ofNullable(elections.get(election(shard)));
+      Optional<String> owner =
+          election
+              .flatMap(ElectionView::leader)
+              .filter(leader -> alive.test(leader.node(), leader.incarnation()))
+              .map(ElectionView.Holder::node);
+      owner.ifPresent(node -> owned.merge(node, 1, Integer::sum));
+      if (owner.isEmpty()) {
+        problems.add(new Problem(shard, Kind.NO_OWNER, owner));
+      } else if (!hasStandby(election.orElseThrow(), owner.get(), alive)) {
+        problems.add(new Problem(shard, Kind.NO_STANDBY, owner));
+      } else if (!owner.get().equals(owners.get(shard))) {
+        problems.add(new Problem(shard, Kind.NOT_AS_PLANNED, owner));
+      }
+    }
+    return new ShardGroupView(group, owners.size(), owned, problems);
+  }
+
+  private static boolean hasStandby(
+      ElectionView election, String owner, BiPredicate<String, Long> alive) {
+    return election.candidates().stream()
+        .filter(other -> !other.node().equals(owner) && election.mayLead(other))
+        .anyMatch(other -> alive.test(other.node(), other.incarnation()));
+  }
+}

@@ -1,0 +1,217 @@
+package io.primacy.election.core.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.primacy.election.Actor;
+import io.primacy.election.Candidacy;
+import io.primacy.election.ElectionView;
+import io.primacy.election.HandoverOutcome;
+import io.primacy.election.LeaderElection;
+import io.primacy.election.Timing;
+import io.primacy.election.internal.Administration;
+import io.primacy.election.internal.ElectionDetails;
+import io.primacy.election.internal.WorkState;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
+
+/** While only the event loop runs, a contender does not return. */
+class ElectionNotesTest extends ManualNodeFixture {
+
+  private static final RecordKey LEDGER = new RecordKey("elections", "ledger");
+  private static final Actor ALICE = new Actor("alice", "test");
+
+  @Test
+  void aLeaderIsStartingUntilItsContenderHasReturned() {
+    node.election("ledger").campaign(Candidacy.plain(), nobody);
+    passWithoutCallbacks(3_000);
+    assertThat(text(LEDGER)).contains("state=starting");
+
+    pass(20);
+    assertThat(text(LEDGER)).contains("state=active");
+  }
+
+  @Test
+  void aSlowStopIsPublished() {
+    join(node).withdraw();
+    passWithoutCallbacks(1_500);
+    assertThat(text(LEDGER)).contains("state=stopping");
+
+    pass(20);
+    assertThat(text(LEDGER)).doesNotContain("state=");
+  }
+
+  @Test
+  void aQuickStopNeedsOnlyTheWriteThatPassesTheElectionOn() {
+    LeaderElection election = join(node);
+    int before = store.writes.get(LEDGER);
+
+    election.withdraw();
+    passWithoutCallbacks(900);
+    pass(2_000);
+
+    assertThat(store.writes.get(LEDGER)).isEqualTo(before + 1);
+  }
+
+  @Test
+  void anOperatorWaitsForALeaderWithALongerDrainLimit() {
+    var outcome = beginSlowHandover();
+    passWithoutCallbacks(120_000);
+    pass(100);
+
+    assertThat(outcome).isCompletedWithValue(HandoverOutcome.HANDED_OVER);
+  }
+
+  @Test
+  void anOperatorDoesNotWaitForAStoppingLeaderThatHasDied() {
+    putSession("dead", "open");
+    store.put(
+        LEDGER,
+        """
+        primacy/1
+        election epoch=7 reborn=0ms
+        holder node=dead incarnation=3 lease=4000ms
+        work token=7 state=stopping
+        """);
+    var outcome = node.operations().handOver("ledger", "n2", ALICE);
+    pass(60_000);
+
+    assertThat(outcome).isCompletedWithValue(HandoverOutcome.NO_ANSWER);
+  }
+
+  @Test
+  void notesThatAnEarlierReleaseCopiedIntoTheNextEpochAreVoid() {
+    store.put(
+        LEDGER,
+        """
+        primacy/1
+        election epoch=8 reborn=0ms
+        holder node=old incarnation=3 lease=4000ms
+        work token=7 state=active
+        on-demand token=7
+        retired token=7 by=alice reason=test
+        cool-down until=never
+        """);
+    ElectionDetails found = details();
+
+    assertThat(found).isEqualTo(ElectionDetails.of(found.view()));
+  }
+
+  @Test
+  void aNodeWithManyElectionsPublishesItsWorkOnlyWhenAnOperatorAsks() {
+    Node busy = open("n2");
+    for (int i = 0; i < 64; i++) {
+      busy.election("other-" + i);
+    }
+    join(busy);
+    assertThat(details().work()).isEmpty();
+
+    join(node);
+    for (String target : List.of("n1", "n2")) {
+      node.operations().handOver("ledger", target, ALICE);
+      pass(2_000);
+    }
+    assertThat(busy.election("ledger").leadership()).isPresent();
+    assertThat(details().work()).contains(WorkState.ACTIVE);
+  }
+
+  @Test
+  void anOperatorEndsOneCoolDownAndNotTheNext() {
+    LeaderElection first = join(node);
+    Node other = open("n2");
+    for (int round = 0; round < 2; round++) {
+      LeaderElection second = join(other);
+      first.stepDown(Duration.ofMinutes(10));
+      pass(2_000);
+      second.withdraw();
+      pass(5_000);
+      assertThat(first.leadership()).isEmpty();
+      assertThat(details().coolDowns().get("n1").afterFailure()).isFalse();
+
+      Administration.of(other).endCoolDown("ledger", "n1", ALICE);
+      pass(100);
+      assertThat(first.leadership()).isPresent();
+      assertThat(details().coolDowns()).isEmpty();
+    }
+  }
+
+  @Test
+  void aRetirementKeepsTheTokenAndEndsWhenAnyCandidateJoins() {
+    join(node).withdraw();
+    pass(100);
+    ElectionView before = details().view();
+    Administration.of(node).retire(before, ALICE);
+    pass(100);
+    assertThat(details().retiredBy()).contains(ALICE);
+    assertThat(details().view().token()).isEqualTo(before.token());
+
+    joinAndLeave(Candidacy.plain().withEligible(false));
+    assertThat(details().retiredBy()).isEmpty();
+
+    join(node);
+    var late = Administration.of(node).retire(before, ALICE);
+    pass(100);
+    assertThat(failure(late)).contains("has just joined");
+  }
+
+  @Test
+  void anElectionIsOnDemandUntilAnOrdinaryCandidateJoins() {
+    joinAndLeave(Candidacy.plain().withAttributes(Map.of("primacy.once", "true")));
+    assertThat(details().onDemand()).isTrue();
+
+    joinAndLeave(Candidacy.plain());
+    assertThat(details().onDemand()).isFalse();
+  }
+
+  @Test
+  void aCandidateThatNeverLedCountsAsUse() {
+    assertThat(details().used()).isFalse();
+    joinAndLeave(Candidacy.plain().withEligible(false));
+    assertThat(details().used()).isTrue();
+  }
+
+  private void joinAndLeave(Candidacy candidacy) {
+    node.election("ledger").campaign(candidacy, nobody);
+    pass(100);
+    node.election("ledger").withdraw();
+    pass(100);
+  }
+
+  private ElectionDetails details() {
+    var read = Administration.of(node).details("ledger").toCompletableFuture();
+    pass(20);
+    return read.getNow(null);
+  }
+
+  private CompletionStage<HandoverOutcome> beginSlowHandover() {
+    Timing usual = node.config().timing();
+    join(
+        open(
+            "slow",
+            new Timing(
+                usual.lease(),
+                usual.renewEvery(),
+                usual.callTimeout(),
+                0.01,
+                usual.margin(),
+                usual.stagger(),
+                Duration.ofHours(1))));
+    join(node);
+    return node.operations().handOver("ledger", "n1", ALICE);
+  }
+
+  private LeaderElection join(Node candidate) {
+    candidate.election("ledger").campaign(Candidacy.plain(), nobody);
+    pass(100);
+    return candidate.election("ledger");
+  }
+
+  private void passWithoutCallbacks(long millis) {
+    for (long i = 0; i < millis; i += 10) {
+      loop.pass(10);
+    }
+  }
+}
