@@ -19,6 +19,7 @@ import io.primacy.election.service.ElectionStatus;
 import io.primacy.election.service.SessionState;
 import io.primacy.election.service.Succession;
 import io.primacy.election.service.health.HealthCheck;
+import io.primacy.election.service.internal.StoredTime;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

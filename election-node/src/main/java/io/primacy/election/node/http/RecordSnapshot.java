@@ -8,7 +8,7 @@ import io.primacy.election.Elections;
 import io.primacy.election.NodeView;
 import io.primacy.election.Operations;
 import io.primacy.election.node.console.Json;
-import io.primacy.election.node.console.RenewalTimes;
+import io.primacy.election.service.internal.RenewalTimes;
 import io.primacy.election.node.console.StatusDocument;
 import io.primacy.election.service.NodeStatus;
 import java.time.Clock;

@@ -9,7 +9,7 @@ import io.primacy.election.ElectionView.Transition;
 import io.primacy.election.Timing;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Json;
-import io.primacy.election.node.console.StoredTime;
+import io.primacy.election.service.internal.StoredTime;
 import io.primacy.election.node.console.Table;
 import io.primacy.election.service.LeaderState;
 import java.time.Clock;

@@ -6,7 +6,7 @@ import io.primacy.election.LockSetView;
 import io.primacy.election.LockSetView.Claim;
 import io.primacy.election.NodeView;
 import io.primacy.election.node.console.Json;
-import io.primacy.election.node.console.StoredTime;
+import io.primacy.election.service.internal.StoredTime;
 import io.primacy.election.node.console.Table;
 import io.primacy.election.service.SessionState;
 import java.time.Duration;

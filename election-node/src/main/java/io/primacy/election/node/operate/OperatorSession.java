@@ -15,7 +15,7 @@ import io.primacy.election.Timing;
 import io.primacy.election.node.config.CommandConfig;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
-import io.primacy.election.node.console.RenewalTimes;
+import io.primacy.election.service.internal.RenewalTimes;
 import io.primacy.election.node.run.StoreProbe;
 import io.primacy.election.spi.Registration;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import io.primacy.election.Interruptions;
 import io.primacy.election.NodeView;
 import io.primacy.election.ShardGroupView;
 import io.primacy.election.Timing;
-import io.primacy.election.node.console.StoredTime;
+import io.primacy.election.service.internal.StoredTime;
 import io.primacy.election.spi.Nearest;
 import java.time.Clock;
 import java.time.Duration;

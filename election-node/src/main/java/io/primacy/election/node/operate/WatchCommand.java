@@ -4,7 +4,7 @@ import io.primacy.election.ElectionView;
 import io.primacy.election.NodeView;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
-import io.primacy.election.node.console.RenewalTimes;
+import io.primacy.election.service.internal.RenewalTimes;
 import io.primacy.election.service.Succession;
 import java.time.Clock;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.primacy.election.node.console;
+package io.primacy.election.service.internal;
 
 import io.primacy.election.NodeView;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.primacy.election.node.console;
+package io.primacy.election.service.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

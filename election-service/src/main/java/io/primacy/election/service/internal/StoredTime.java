@@ -1,4 +1,4 @@
-package io.primacy.election.node.console;
+package io.primacy.election.service.internal;
 
 import java.time.Instant;
 
