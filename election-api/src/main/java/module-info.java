@@ -9,7 +9,8 @@ module io.primacy.election {
   exports io.primacy.election.spi.embedded;
   exports io.primacy.election.spi.jdbc;
   exports io.primacy.election.internal to
-      io.primacy.spring;
+      io.primacy.spring,
+      primacy.election.service;
 
   uses io.primacy.election.spi.ElectionProvider;
 }

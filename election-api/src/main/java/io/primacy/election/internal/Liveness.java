@@ -17,7 +17,9 @@ public enum Liveness {
   MISSING;
 
   /**
-   * @param incarnation the session that an election or a lock names
+   * Judges the session record of a node.
+ *
+ * @param incarnation the session that an election or a lock names
    * @param wallMillis the present time, on the clock of {@link NodeView#renewedAt}
    */
   public static Liveness of(@Nullable NodeView session, long incarnation, long wallMillis) {

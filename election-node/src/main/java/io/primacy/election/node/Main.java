@@ -10,12 +10,14 @@ import io.primacy.election.node.operate.AcceptCommand;
 import io.primacy.election.node.operate.CommandOptions;
 import io.primacy.election.node.operate.DirectiveCommands;
 import io.primacy.election.node.operate.DoctorCommand;
+import io.primacy.election.node.operate.DrillCommand;
 import io.primacy.election.node.operate.ExplainCommand;
 import io.primacy.election.node.operate.HandoverCommands;
 import io.primacy.election.node.operate.HistoryCommand;
 import io.primacy.election.node.operate.LocksCommand;
 import io.primacy.election.node.operate.MoveCommand;
 import io.primacy.election.node.operate.RecoveryCommands;
+import io.primacy.election.node.operate.RetireCommand;
 import io.primacy.election.node.operate.ServeCommand;
 import io.primacy.election.node.operate.StatusCommand;
 import io.primacy.election.node.operate.StopCheckCommand;
@@ -83,6 +85,7 @@ public final class Main {
           "priority",
           "drain",
           "undrain",
+          "retire",
           "stop-check",
           "fence",
           "repair",
@@ -186,13 +189,14 @@ public final class Main {
       case "locks" -> LocksCommand.class;
       case "handover" -> HandoverCommands.Handover.class;
       case "step-down" -> HandoverCommands.StepDown.class;
-      case "drill" -> HandoverCommands.Drill.class;
+      case "drill" -> DrillCommand.class;
       case "pause" -> DirectiveCommands.Pause.class;
       case "resume" -> DirectiveCommands.Resume.class;
       case "prefer" -> DirectiveCommands.Prefer.class;
       case "priority" -> DirectiveCommands.Priority.class;
       case "drain" -> DirectiveCommands.Drain.class;
       case "undrain" -> DirectiveCommands.Undrain.class;
+      case "retire" -> RetireCommand.class;
       case "stop-check" -> StopCheckCommand.class;
       case "fence" -> RecoveryCommands.Fence.class;
       case "repair" -> RecoveryCommands.Repair.class;

@@ -1,6 +1,7 @@
 package io.primacy.election.service;
 
 import io.primacy.election.NodeView;
+import io.primacy.election.internal.Liveness;
 
 /**
  * Whether a node is still alive in the session that an election record refers to, as far as other
@@ -24,12 +25,10 @@ public enum SessionState {
    * @param wallMillis the present time, on the clock of {@link NodeView#renewedAt}
    */
   public static SessionState of(NodeView session, long incarnation, long wallMillis) {
-    if (!session.open() || session.incarnation() != incarnation) {
-      return ENDED;
-    }
-    boolean late =
-        session.renewedAt().isPresent()
-            && wallMillis - session.renewedAt().getAsLong() >= session.lease().toMillis();
-    return late ? SILENT : RENEWED;
+    return switch (Liveness.of(session, incarnation, wallMillis)) {
+      case ALIVE -> RENEWED;
+      case SILENT -> SILENT;
+      case ENDED, MISSING -> ENDED;
+    };
   }
 }

@@ -210,7 +210,9 @@ class ModuleBoundariesTest {
         .that()
         .resideInAPackage(SERVICE)
         .should()
-        .dependOnClassesThat(resideInAPackage(OURS).and(not(resideInAnyPackage(API, SPI, SERVICE))))
+        .dependOnClassesThat(
+            resideInAPackage(OURS)
+                .and(not(resideInAnyPackage(API, API + ".internal", SPI, SERVICE))))
         .check(CLASSES);
   }
 

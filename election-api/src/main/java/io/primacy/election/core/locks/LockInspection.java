@@ -6,6 +6,7 @@ import io.primacy.election.LockSetView;
 import io.primacy.election.NodeView;
 import io.primacy.election.core.record.LockRecord;
 import io.primacy.election.core.record.LockRecord.Claim;
+import io.primacy.election.internal.Liveness;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,9 +95,7 @@ public final class LockInspection {
   private static LockSetView.Claim view(Claim claim, Map<String, NodeView> sessions) {
     long session = claim.holder().incarnation();
     NodeView node = sessions.get(claim.holder().node());
-    boolean ended =
-        node != null
-            && (node.incarnation() > session || (node.incarnation() == session && !node.open()));
+    boolean ended = Liveness.hasEnded(node, session);
     return new LockSetView.Claim(
         claim.holder().node(),
         session,

@@ -47,7 +47,10 @@ final class NoteKeeper {
     stoppingFrom = now + QUICK_STOP;
   }
 
-  void stopped() {
+  void stopped(long now) {
+    if (isStopping(now)) {
+      work = WorkState.STOPPING; // The record names this node until its next write.
+    }
     stoppingFrom = Timer.NEVER;
   }
 

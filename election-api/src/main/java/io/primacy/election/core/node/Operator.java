@@ -13,7 +13,6 @@ import io.primacy.election.LastRecovery;
 import io.primacy.election.LockSetView;
 import io.primacy.election.Names;
 import io.primacy.election.NodeView;
-import io.primacy.election.Operations;
 import io.primacy.election.ReapOutcome;
 import io.primacy.election.ShardGroupView;
 import io.primacy.election.StoreMove;
@@ -144,7 +143,7 @@ final class Operator implements Administration {
         coolDowns,
         record.retiredBy(),
         notes.isOnDemand(record.epoch()),
-        notes.isUsed() || ElectionDetails.of(view).used());
+        record.isUsed());
   }
 
   @Override

@@ -409,7 +409,7 @@ final class Participation
   private void end(EndReason reason, long now) {
     if (runner.isLeader()) {
       state = state.ended(now); // First, because calling the contender can fail.
-      notes.stopped();
+      notes.stopped(now);
       runner.end(reason);
     }
   }

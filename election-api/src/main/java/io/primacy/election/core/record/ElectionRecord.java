@@ -343,7 +343,8 @@ public record ElectionRecord(
   /** This record after a recovery of the store: no leader, and an epoch above the lost ones. */
   public ElectionRecord recovered(long newEpoch, long wallMillis) {
     return released(new Cause(Cause.RECOVERY, Optional.empty(), wallMillis))
-        .with(draft -> draft.epoch = newEpoch);
+        .with(draft -> draft.epoch = newEpoch)
+        .withNotes(notes.recovered(epoch, newEpoch, isUsed()));
   }
 
   /** The longest lease that a process named in this record can have, but at least the given one. */
@@ -405,6 +406,11 @@ public record ElectionRecord(
    */
   public ElectionRecord retired(Actor by) {
     return withoutCandidates(any -> true).withNotes(notes.withRetirement(epoch, Optional.of(by)));
+  }
+
+  /** Whether the election has ever had a candidate. */
+  public boolean isUsed() {
+    return !candidates.isEmpty() || notes.isUsed(epoch);
   }
 
   public Optional<Actor> retiredBy() {

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  * on-demand token=17
  * retired token=17 by=alice reason=replaced
  * used token=0
+ * unused token=17
  * </pre>
  *
  * <p>Earlier releases copy these lines without updating them. So each names the token or the
@@ -36,10 +37,11 @@ public record Notes(List<Line> lines) {
   private static final String ON_DEMAND = "on-demand";
   private static final String RETIRED = "retired";
   private static final String USED = "used";
+  private static final String UNUSED = "unused";
   private static final String TOKEN = "token";
   private static final String FAILURE = "failure";
 
-  static final Set<String> WORDS = Set.of(WORK, COOL_DOWN, ON_DEMAND, RETIRED, USED);
+  static final Set<String> WORDS = Set.of(WORK, COOL_DOWN, ON_DEMAND, RETIRED, USED, UNUSED);
 
   public Notes {
     lines = List.copyOf(lines);
@@ -69,13 +71,24 @@ public record Notes(List<Line> lines) {
     return withFlag(ON_DEMAND, epoch, set);
   }
 
-  /** Whether candidates have come and gone, although there has never been a leader. */
-  public boolean isUsed() {
-    return find(USED, 0).isPresent();
+  /**
+   * Whether there have been candidates. An epoch shows that, except where a line contradicts it.
+   */
+  boolean isUsed(long epoch) {
+    return epoch == 0 ? find(USED, 0).isPresent() : find(UNUSED, epoch).isEmpty();
   }
 
-  public Notes withUsed(boolean set) {
-    return withFlag(USED, 0, set);
+  /** These notes after a write by or beside a candidate. */
+  public Notes withUse(long epoch, boolean hasCandidates) {
+    return withFlag(USED, 0, epoch == 0 && !hasCandidates).withFlag(UNUSED, epoch, false);
+  }
+
+  /** A recovery raises the epoch although nobody has led, which must not void these notes. */
+  Notes recovered(long epoch, long newEpoch, boolean used) {
+    return withWork(epoch, Optional.empty())
+        .withOnDemand(newEpoch, isOnDemand(epoch))
+        .withRetirement(newEpoch, retiredBy(epoch))
+        .withFlag(UNUSED, newEpoch, !used);
   }
 
   public Optional<Actor> retiredBy(long epoch) {

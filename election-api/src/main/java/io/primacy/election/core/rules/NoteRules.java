@@ -49,7 +49,7 @@ public record NoteRules(
           notes
               .withRetirement(after.epoch(), Optional.empty())
               .withOnDemand(after.epoch(), onDemand)
-              .withUsed(after.epoch() == 0 && after.candidates().isEmpty());
+              .withUse(after.epoch(), !after.candidates().isEmpty());
     }
     ElectionRecord annotated = after.withNotes(notes);
     return notes.lines().isEmpty() || annotated.mayReplace(before)

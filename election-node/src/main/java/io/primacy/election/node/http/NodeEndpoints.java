@@ -10,6 +10,7 @@ import io.primacy.election.node.metrics.NodeMetrics;
 import io.primacy.election.service.ElectionStatus;
 import io.primacy.election.service.NodeExtension;
 import io.primacy.election.service.NodeStatus;
+import io.primacy.election.service.internal.SnapshotCache;
 import io.primacy.election.spi.Nearest;
 import java.util.List;
 import java.util.Map;
@@ -49,14 +50,14 @@ public final class NodeEndpoints implements NodeExtension {
     private final NodeStatus node;
     private final NodeMetrics metrics;
     private final LoopMonitor loopMonitor;
-    private final RecordSnapshot snapshot;
+    private final SnapshotCache snapshot;
 
     Endpoints(NodeStatus node, NodeMetrics metrics) {
       this.node = node;
       this.metrics = metrics;
       this.loopMonitor =
           new LoopMonitor(System::nanoTime, node.elections().config().timing().lease());
-      this.snapshot = new RecordSnapshot(node, node.clock(), System::nanoTime);
+      this.snapshot = new SnapshotCache(node, node.clock(), System::nanoTime);
     }
 
     Map<String, Endpoint> all() {
@@ -118,7 +119,7 @@ public final class NodeEndpoints implements NodeExtension {
       return request.election().isPresent()
           ? Endpoint.Response.problem(
               Endpoint.Response.BAD_REQUEST, "/cluster returns all elections. Omit the election.")
-          : Endpoint.Response.json(Endpoint.Response.OK, snapshot.json());
+          : Endpoint.Response.json(Endpoint.Response.OK, Json.object(snapshot.document()));
     }
 
     private Endpoint.Response metrics(Endpoint.Request request) {

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The static HTML page that displays a {@link RecordSnapshot}. Its Content Security Policy allows
- * only its own style and script, so a browser would not run injected HTML.
+ * The static HTML page that displays {@code /cluster}. Its Content Security Policy allows only its
+ * own style and script, so a browser would not run injected HTML.
  */
 final class StatusPage {
 

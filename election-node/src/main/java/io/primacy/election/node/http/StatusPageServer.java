@@ -4,6 +4,7 @@ import io.primacy.election.ConfigurationException;
 import io.primacy.election.Elections;
 import io.primacy.election.node.config.HttpConfig;
 import io.primacy.election.node.console.Json;
+import io.primacy.election.service.internal.SnapshotCache;
 import io.primacy.election.spi.Registration;
 import java.time.Clock;
 import java.util.List;
@@ -19,16 +20,21 @@ public final class StatusPageServer {
   /**
    * Opens the port.
    *
-   * @param names finds the elections to show
+   * @param named the elections of the configuration
+   * @param names finds the others
    * @throws ConfigurationException if this machine has no such address, or the port is taken
    */
   public static Registration open(
-      HttpConfig http, Elections elections, Supplier<CompletionStage<List<String>>> names) {
-    RecordSnapshot snapshot =
-        new RecordSnapshot(elections, names, Clock.systemUTC(), System::nanoTime);
-    snapshot.json(); // Begins to read, so that the first visitor need not wait.
+      HttpConfig http,
+      Elections elections,
+      List<String> named,
+      Supplier<CompletionStage<List<String>>> names) {
+    SnapshotCache snapshot =
+        new SnapshotCache(elections, named, names, Clock.systemUTC(), System::nanoTime);
+    snapshot.refresh(); // Begins to read, so that the first visitor need not wait.
     Endpoint.Response page = StatusPage.load();
-    Endpoint cluster = request -> Endpoint.Response.json(Endpoint.Response.OK, snapshot.json());
+    Endpoint cluster =
+        request -> Endpoint.Response.json(Endpoint.Response.OK, Json.object(snapshot.document()));
     Endpoint live = request -> Endpoint.Response.yesOrNo(true, Json.object().put("yes", true));
     return EndpointServer.open(
             http, elections.node(), Map.of("", request -> page, "cluster", cluster, "live", live))

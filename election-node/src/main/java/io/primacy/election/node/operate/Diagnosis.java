@@ -1,16 +1,13 @@
 package io.primacy.election.node.operate;
 
 import io.primacy.election.DamagedRecordException;
-import io.primacy.election.Directives.Directive;
-import io.primacy.election.ElectionView;
-import io.primacy.election.ElectionView.Candidate;
-import io.primacy.election.ElectionView.Holder;
 import io.primacy.election.Interruptions;
 import io.primacy.election.NodeView;
 import io.primacy.election.Timing;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.run.LeaseStatistics;
 import io.primacy.election.node.run.StoreProbe;
+import io.primacy.election.service.internal.ClusterSnapshot;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import java.io.IOException;
@@ -33,7 +30,7 @@ record Diagnosis(OperatorSession operator) {
     if (!operator.isWitness() && !operator.target().isAnonymous()) {
       findings.add(shortestLease());
     }
-    OperatorSession.Snapshot snapshot;
+    ClusterSnapshot snapshot;
     long begun = System.nanoTime();
     try {
       snapshot = operator.snapshot();
@@ -68,12 +65,8 @@ record Diagnosis(OperatorSession operator) {
     if (!operator.isWitness()) {
       findings.add(interruptions(snapshot));
     }
-    for (ElectionView view : snapshot.views()) {
-      findings.add(redundancy(snapshot.preview(view)));
-      idleLeader(snapshot.preview(view)).ifPresent(findings::add);
-      MixedApplications.in(view, snapshot.sessions())
-          .ifPresent(found -> findings.add(Finding.bad("election " + view.election(), found)));
-    }
+    snapshot.elections().forEach(election -> findings.addAll(ElectionDiagnosis.findings(election)));
+    snapshot.groups().forEach(group -> findings.add(ElectionDiagnosis.shards(group)));
     findings.addAll(RecordSizes.check(operator, snapshot.views()));
     findings.addAll(
         new VoterDiagnosis(operator).findings(move.filter(MoveReport::needsOldStore).isPresent()));
@@ -147,7 +140,7 @@ record Diagnosis(OperatorSession operator) {
                     + " days are necessary"));
   }
 
-  private Finding interruptions(OperatorSession.Snapshot snapshot) {
+  private Finding interruptions(ClusterSnapshot snapshot) {
     String what = "interruptions";
     Interruptions found = snapshot.interruptions();
     if (found.equals(Interruptions.NONE)) {
@@ -202,7 +195,7 @@ record Diagnosis(OperatorSession operator) {
   }
 
   private Finding clocks(Map<String, NodeView> sessions) {
-    Map<String, Duration> behind = operator.clocksBehind(sessions.keySet());
+    Map<String, Duration> behind = operator.snapshots().clocksBehind(sessions.keySet());
     if (behind.isEmpty()) {
       return Finding.note("clocks", "not compared, because no node renews its session");
     }
@@ -227,48 +220,5 @@ record Diagnosis(OperatorSession operator) {
             String.join(", ", wrong)
                 + ". The end of a pause and the times in the history depend on these clocks;"
                 + " elections do not");
-  }
-
-  /** Checks whether a node that does no work is blocking an application. */
-  static Optional<Finding> idleLeader(SuccessionPreview preview) {
-    String what = "election " + preview.view().election();
-    return IdleLeader.in(preview)
-        .map(found -> Finding.bad(what, "nobody works: " + found))
-        .or(() -> IdleLeader.possibleIn(preview).map(found -> Finding.note(what, found)));
-  }
-
-  /** Checks that an election has a leader, and a standby that can take over. */
-  static Finding redundancy(SuccessionPreview preview) {
-    ElectionView view = preview.view();
-    List<String> able =
-        view.candidates().stream()
-            .filter(view::mayLead)
-            .filter(preview::isAlive)
-            .map(Candidate::node)
-            .toList();
-    String what = "election " + view.election();
-    if (able.isEmpty()) {
-      return Finding.bad(what, "no candidate is alive and may lead. Start a node, or undrain one");
-    }
-    if (!preview.succession().leader().leads()) {
-      return Finding.bad(
-          what,
-          "has no leader"
-              + preview.loss().map(loss -> ": " + loss).orElse("")
-              + ". See 'primacy explain "
-              + view.election()
-              + "'");
-    }
-    Optional<Directive> pause = view.leader().map(Holder::node).flatMap(preview::pause);
-    if (pause.isPresent()) {
-      return Finding.note(
-          what,
-          Texts.directive(pause.get(), preview.clock())
-              + ": if the leader is lost, no other node takes over");
-    }
-    String alive = String.join(", ", able);
-    return able.size() == 1
-        ? Finding.note(what, "only " + alive + " can lead: if it is lost, there is no leader")
-        : Finding.good(what, alive + " can lead: tolerates the loss of " + (able.size() - 1));
   }
 }

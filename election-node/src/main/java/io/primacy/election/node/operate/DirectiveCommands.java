@@ -6,11 +6,13 @@ import io.primacy.election.Candidacy;
 import io.primacy.election.DamagedRecordException;
 import io.primacy.election.Directives.Directive;
 import io.primacy.election.ElectionView;
+import io.primacy.election.internal.Administration;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.node.console.StatusDocument;
 import io.primacy.election.node.operate.CommandOptions.Confirmation;
+import io.primacy.election.service.internal.ElectionSnapshot;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.time.Clock;
 import java.time.Duration;
@@ -20,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
@@ -96,6 +99,11 @@ public final class DirectiveCommands {
       options.print(text, object);
     }
 
+    /** Returns whether clearing a directive has also ended a cool-down. */
+    boolean endCoolDown(OperatorSession operator, String election) {
+      return false;
+    }
+
     /** Checks what can be checked without the configuration. */
     void checkArguments() {}
 
@@ -135,9 +143,17 @@ public final class DirectiveCommands {
                 .anyMatch(each -> each.kind() == kind && each.node().equals(node));
         operator.awaitChange(
             "change " + election, operator.operations().clear(election, kind, node, by));
-        print(
-            election + ": " + Texts.cleared(kind, node, wasSet) + ".",
-            Json.done(election, "lift " + Json.word(kind)).put("was_there", wasSet));
+        String text = Texts.cleared(kind, node, wasSet);
+        ObjectNode json = Json.done(election, "lift " + Json.word(kind)).put("was_there", wasSet);
+        if (endCoolDown(operator, election)) {
+          text =
+              (wasSet ? text + ", and " : "")
+                  + "the cool-down of "
+                  + node.orElseThrow()
+                  + " is over";
+          json.put("cool_down_ended", true);
+        }
+        print(election + ": " + text + ".", json);
       }
     }
   }
@@ -280,12 +296,19 @@ public final class DirectiveCommands {
   }
 
   /** Ends a pause early. */
-  @Command(name = "resume", description = "End a pause.", mixinStandardHelpOptions = true)
+  @Command(
+      name = "resume",
+      description = "End a pause. With --node, also end that node's cool-down.",
+      mixinStandardHelpOptions = true)
   public static final class Resume extends DirectiveCommand {
 
     @Mixin private final ElectionSelection selection = new ElectionSelection();
 
-    @Option(names = "--node", paramLabel = "NODE", description = "End only the pause of this node.")
+    @Option(
+        names = "--node",
+        paramLabel = "NODE",
+        description =
+            "End only this node's pause, and its cool-down after 'step-down' or a failed start.")
     private @Nullable String node;
 
     @Override
@@ -308,6 +331,28 @@ public final class DirectiveCommands {
         warnIfNeverSeen(operator, Optional.empty(), views);
       }
       clear(operator, elections, Directive.Kind.PAUSE, named);
+    }
+
+    @Override
+    boolean endCoolDown(OperatorSession operator, String election) {
+      Administration store = operator.administration();
+      Set<String> cooling =
+          operator.await("read " + election, store.details(election)).coolDowns().keySet();
+      if (node == null) {
+        cooling.forEach(
+            name ->
+                options.warn(
+                    name
+                        + " is still cooling down. End that with 'primacy resume "
+                        + election
+                        + " --node "
+                        + name
+                        + " --reason needed-again'."));
+      } else if (cooling.contains(node)) {
+        operator.awaitChange("change " + election, store.endCoolDown(election, node, actor()));
+        return true;
+      }
+      return false;
     }
   }
 
@@ -436,7 +481,7 @@ public final class DirectiveCommands {
       String name = operator.knownOrFutureNode(operator.nodeOrOwn(node), views);
       boolean seen = warnIfNeverSeen(operator, Optional.of(name), views);
       Actor actor = actor();
-      List<SuccessionPreview> previews = operator.previews(views);
+      List<SuccessionPreview> previews = operator.previews(elections);
       previews.forEach(preview -> IdleLeader.after(preview, name).ifPresent(options::warn));
       List<String> withoutSuccessor = withoutSuccessor(previews, name);
       confirmation.confirm(
@@ -450,8 +495,14 @@ public final class DirectiveCommands {
                       + " now."));
       set(operator, elections, Directive.drain(name, actor, System.currentTimeMillis()));
       try {
-        elections.forEach(
-            election -> operator.awaitHandover(noLongerLeads(operator, election, name)));
+        // An idle election may name a dead node for good.
+        previews.stream()
+            .map(SuccessionPreview::election)
+            .filter(election -> election.idle().isEmpty())
+            .map(ElectionSnapshot::name)
+            .forEach(
+                election ->
+                    operator.awaitHandover(election, noLongerLeads(operator, election, name)));
       } catch (CommandException e) {
         throw new CommandException(
             ExitCode.NO,
@@ -494,7 +545,7 @@ public final class DirectiveCommands {
      * help.
      */
     private static String whyNot(OperatorSession operator, List<String> elections, String drained) {
-      return operator.previews(operator.views(elections)).stream()
+      return operator.previews(elections).stream()
           .flatMap(
               preview ->
                   preview.view().candidates().stream()

@@ -7,11 +7,12 @@ import io.primacy.election.ElectionView.Cleared;
 import io.primacy.election.ElectionView.Holder;
 import io.primacy.election.ElectionView.Transition;
 import io.primacy.election.Timing;
+import io.primacy.election.internal.WorkState;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Json;
-import io.primacy.election.service.internal.StoredTime;
 import io.primacy.election.node.console.Table;
 import io.primacy.election.service.LeaderState;
+import io.primacy.election.service.internal.StoredTime;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,8 +38,7 @@ public final class ExplainCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     try (OperatorSession operator = options.open()) {
-      ElectionView view = operator.view(operator.known(election));
-      SuccessionPreview preview = operator.preview(view);
+      SuccessionPreview preview = operator.preview(operator.known(election));
       List<String> sentences = new Explanation(preview, operator.config().timing()).sentences();
       var object = Json.object().put("election", election);
       sentences.forEach(object.putArray("sentences")::add);
@@ -58,6 +58,12 @@ public final class ExplainCommand implements Callable<Integer> {
           state.leads()
               ? whyItLeads(view.leader().orElseThrow())
               : whyNoLeader() + whatHappened(state));
+      preview
+          .election()
+          .work()
+          .filter(work -> work != WorkState.ACTIVE)
+          .ifPresent(work -> sentences.add("Its work is still " + Json.word(work) + "."));
+      preview.idle().ifPresent(idle -> sentences.add("It is " + idle + "."));
       for (Directive directive : view.directives().all()) {
         sentences.add(
             Texts.directive(directive, preview.clock())

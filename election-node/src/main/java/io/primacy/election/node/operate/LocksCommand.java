@@ -1,10 +1,13 @@
 package io.primacy.election.node.operate;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.primacy.election.LockSetView;
+import io.primacy.election.NodeView;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Json;
 import java.time.Clock;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -36,10 +39,13 @@ public final class LocksCommand implements Callable<Integer> {
       if (set == null) {
         listSets(operator);
       } else {
+        LockSetView stored = LockSets.read(operator, set);
+        Map<String, NodeView> sessions =
+            operator.snapshots().sessions(stored.sessions().keySet(), OperatorSession::fail);
         LockReport report =
             new LockReport(
                 operator.config().namespace(),
-                LockSets.read(operator, set),
+                new LockSetView(set, stored.keys(), sessions),
                 Clock.systemUTC().millis());
         options.print(() -> report.text(options.ansi()), report::json);
       }

@@ -135,7 +135,14 @@ record Namespaces(CommandConfig config, Duration limit, Optional<StoreContents> 
    * @throws CommandException with the choices, if there are several
    */
   OperatorSession openOnly() {
-    return openOnly(names());
+    // A command with a mistyped namespace creates one, which must not make all others ambiguous.
+    List<String> all = names();
+    List<String> used =
+        contents.stream()
+            .flatMap(found -> found.namespacesWithNodes().stream())
+            .filter(all::contains)
+            .toList();
+    return openOnly(used.isEmpty() ? all : used);
   }
 
   private OperatorSession openOnly(List<String> names) {

@@ -5,21 +5,21 @@ import io.primacy.election.ElectionException;
 import io.primacy.election.ElectionView;
 import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
-import io.primacy.election.Interruptions;
 import io.primacy.election.Names;
 import io.primacy.election.NodeView;
 import io.primacy.election.Operations;
-import io.primacy.election.ShardGroupView;
 import io.primacy.election.StoreMove;
 import io.primacy.election.Timing;
+import io.primacy.election.internal.Administration;
+import io.primacy.election.internal.WorkState;
 import io.primacy.election.node.config.CommandConfig;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
-import io.primacy.election.service.internal.RenewalTimes;
 import io.primacy.election.node.run.StoreProbe;
+import io.primacy.election.service.internal.ClusterSnapshot;
+import io.primacy.election.service.internal.ElectionSnapshot;
 import io.primacy.election.spi.Registration;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -27,18 +27,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -52,9 +49,10 @@ final class OperatorSession implements AutoCloseable {
   private static final int CALL_TIMEOUTS = Operations.CALL_TIMEOUTS_PER_CHANGE + 2;
 
   /**
-   * A move gives up by itself when a store stops answering, so this only limits a very slow one.
+   * A move or a snapshot gives up by itself when a store stops answering, so this only limits a
+   * very slow one.
    */
-  private static final Duration LONGEST_MOVE = Duration.ofHours(1);
+  private static final Duration LONGEST_WALK = Duration.ofHours(1);
 
   private final CommandConfig target;
   private final Elections elections;
@@ -200,7 +198,7 @@ final class OperatorSession implements AutoCloseable {
   /** The longest lease of all open sessions; zero if there is none. */
   Duration longestLease() {
     List<String> nodes = contents.map(found -> found.nodes(config().namespace())).orElse(List.of());
-    return read(nodes, Duration.ZERO, damaged -> {}).values().stream()
+    return snapshots().sessionsAtOnce(nodes).values().stream()
         .filter(NodeView::open)
         .map(NodeView::lease)
         .max(Duration::compareTo)
@@ -248,86 +246,55 @@ final class OperatorSession implements AutoCloseable {
   }
 
   /**
-   * The current elections, sessions and shard groups, and the records that cannot be read.
-   *
-   * @param groups the shard groups among these elections
-   * @param readAt when the sessions were read
-   */
-  record Snapshot(
-      List<ElectionView> views,
-      Map<String, NodeView> sessions,
-      List<ShardGroupView> groups,
-      List<DamagedRecordException> damaged,
-      Instant readAt) {
-
-    /** Who led an election when the sessions were read. */
-    SuccessionPreview preview(ElectionView view) {
-      return new SuccessionPreview(view, sessions, readAt);
-    }
-
-    /** The present leases of the leaders, by node. */
-    Map<String, Duration> leases() {
-      Map<String, Duration> leases = new TreeMap<>();
-      views.stream()
-          .flatMap(view -> view.leader().stream())
-          .map(leader -> sessions.get(leader.node()))
-          .filter(Objects::nonNull)
-          .forEach(session -> leases.put(session.node(), session.lease()));
-      return leases;
-    }
-
-    /** The renewal interruptions of all these nodes, combined. */
-    Interruptions interruptions() {
-      return sessions.values().stream()
-          .map(NodeView::interruptions)
-          .reduce(Interruptions.NONE, Interruptions::and);
-    }
-  }
-
-  /**
    * Reads all configured elections, even if some records are unreadable. Fails if the store does
    * not answer, even for a witness, which has no elections.
    */
-  Snapshot snapshot() {
+  ClusterSnapshot snapshot() {
     if (isWitness()) {
       requireAnswer();
     }
-    return snapshot(isWitness() ? List.of() : names());
+    return snapshots().everything(isWitness() ? List.of() : names(), target.elections());
   }
 
-  /** The same for some elections. */
-  Snapshot snapshot(List<String> wanted) {
-    List<DamagedRecordException> damaged = new ArrayList<>();
-    List<ElectionView> views = views(wanted, damaged::add);
-    Map<String, NodeView> sessions = sessions(views, damaged::add);
-    Instant readAt = Instant.now(); // Reading the shards can take longer than a lease.
-    return new Snapshot(views, sessions, shardGroups(wanted, damaged::add), damaged, readAt);
+  /** A reader that knows nothing about the nodes' clocks yet. */
+  Snapshots snapshots() {
+    Snapshots.Store store =
+        new Snapshots.Store() {
+          @Override
+          public <T> CompletionStage<T> call(String what, Supplier<CompletionStage<T>> read) {
+            return withRetries(read)
+                .orTimeout(wait.toNanos(), TimeUnit.NANOSECONDS)
+                .exceptionallyCompose(
+                    why ->
+                        CompletableFuture.failedFuture(
+                            why instanceof TimeoutException ? new TimeoutException(what) : why));
+          }
+
+          @Override
+          public <T> T await(CompletionStage<T> reads) {
+            return OperatorSession.this.await("read the elections", LONGEST_WALK, reads);
+          }
+        };
+    return new Snapshots(elections, store, wait);
   }
 
   /**
-   * Reads the sessions of an election, and judges them at that moment.
+   * Reads elections again with their sessions, and judges them at that moment.
    *
    * @throws DamagedRecordException if a record cannot be read
    */
-  SuccessionPreview preview(ElectionView view) {
-    return previews(List.of(view)).get(0);
+  List<SuccessionPreview> previews(List<String> wanted) {
+    ClusterSnapshot snapshot = snapshots().elections(wanted);
+    snapshot.damaged().forEach(OperatorSession::fail);
+    return snapshot.elections().stream().map(SuccessionPreview::new).toList();
   }
 
-  /** The same for several elections, in their order. */
-  List<SuccessionPreview> previews(List<ElectionView> views) {
-    Map<String, NodeView> sessions = sessions(views);
-    Instant readAt = Instant.now();
-    return views.stream().map(view -> new SuccessionPreview(view, sessions, readAt)).toList();
+  SuccessionPreview preview(String election) {
+    return previews(List.of(election)).get(0);
   }
 
-  /** Reads the shard groups among these elections. */
-  List<ShardGroupView> shardGroups(
-      Collection<String> wanted, Consumer<DamagedRecordException> unreadable) {
-    Map<String, CompletionStage<ShardGroupView>> asked = new LinkedHashMap<>();
-    wanted.forEach(name -> asked.put(name, withRetries(() -> operations().shards(name))));
-    return readable("read the shards of ", asked, unreadable).values().stream()
-        .filter(group -> group.shards() > 0)
-        .toList();
+  Administration administration() {
+    return Administration.of(elections);
   }
 
   private void requireAnswer() {
@@ -389,13 +356,6 @@ final class OperatorSession implements AutoCloseable {
     return await("read " + election, withRetries(() -> operations().election(election)));
   }
 
-  /** Reads elections from the store, and not from the memory of their observers. */
-  void reread(Collection<String> wanted, Consumer<DamagedRecordException> unreadable) {
-    Map<String, CompletionStage<ElectionView>> asked = new LinkedHashMap<>();
-    wanted.forEach(name -> asked.put(name, withRetries(() -> operations().election(name))));
-    readable("read ", asked, unreadable);
-  }
-
   /**
    * Retries a read until the command's timeout. An operation gives up after a number of call
    * timeouts, which can be much sooner. A failure before that is a refusal, and is not retried.
@@ -433,81 +393,6 @@ final class OperatorSession implements AutoCloseable {
           }
         });
     return found;
-  }
-
-  /**
-   * Reads the sessions of all nodes in these elections, by node. The times of their renewals are on
-   * the clock of this machine. If the clock of a node is wrong, or the node is dead, this takes up
-   * to half a lease.
-   *
-   * @throws DamagedRecordException if a record cannot be read
-   */
-  Map<String, NodeView> sessions(Collection<ElectionView> views) {
-    return sessions(views, OperatorSession::fail);
-  }
-
-  private Map<String, NodeView> sessions(
-      Collection<ElectionView> views, Consumer<DamagedRecordException> unreadable) {
-    return sessions(views, new RenewalTimes(), unreadable);
-  }
-
-  /** The same for repeated reads, reusing what is already known about clock skew. */
-  Map<String, NodeView> sessions(
-      Collection<ElectionView> views,
-      RenewalTimes times,
-      Consumer<DamagedRecordException> unreadable) {
-    TreeSet<String> nodes = new TreeSet<>();
-    for (ElectionView view : views) {
-      view.candidates().forEach(candidate -> nodes.add(candidate.node()));
-      view.leader().ifPresent(leader -> nodes.add(leader.node()));
-    }
-    times.retain(nodes);
-    return sessions(nodes, times, RenewalTimes::areSure, unreadable);
-  }
-
-  /** How far the clocks of these nodes are behind that of this machine, if they are running. */
-  Map<String, Duration> clocksBehind(Collection<String> nodes) {
-    RenewalTimes times = new RenewalTimes();
-    sessions(nodes, times, RenewalTimes::areMeasured, damaged -> {});
-    Map<String, Duration> behind = new TreeMap<>();
-    nodes.forEach(node -> times.behind(node).ifPresent(time -> behind.put(node, time)));
-    return behind;
-  }
-
-  /** Rereads sessions until enough is known about their renewals, or the timeout expires. */
-  private Map<String, NodeView> sessions(
-      Collection<String> nodes,
-      RenewalTimes times,
-      Predicate<RenewalTimes> isEnough,
-      Consumer<DamagedRecordException> unreadable) {
-    long end = System.nanoTime() + wait.toNanos();
-    Map<String, NodeView> found = read(nodes, Duration.ZERO, unreadable);
-    found.replaceAll((node, read) -> corrected(read, times));
-    while (!isEnough.test(times) && System.nanoTime() - end < 0) {
-      found = read(found.keySet(), config().timing().renewEvery().dividedBy(8), damaged -> {});
-      found.replaceAll((node, read) -> corrected(read, times));
-    }
-    return found;
-  }
-
-  private static NodeView corrected(NodeView read, RenewalTimes times) {
-    return times.correct(read, System.nanoTime(), System.currentTimeMillis());
-  }
-
-  private Map<String, NodeView> read(
-      Collection<String> nodes, Duration delay, Consumer<DamagedRecordException> unreadable) {
-    Executor later =
-        CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run);
-    Map<String, CompletionStage<NodeView>> asked = new TreeMap<>();
-    for (String name : nodes) {
-      asked.put(
-          name,
-          delay.isZero()
-              ? withRetries(() -> operations().node(name))
-              : CompletableFuture.runAsync(() -> {}, later)
-                  .thenCompose(now -> withRetries(() -> operations().node(name))));
-    }
-    return readable("read the session of ", asked, unreadable);
   }
 
   /**
@@ -607,22 +492,40 @@ final class OperatorSession implements AutoCloseable {
   Optional<StoreMove> pendingMove() {
     return config().moveFrom().isEmpty()
         ? Optional.empty()
-        : await("show the state of the move", LONGEST_MOVE, operations().pendingMove());
+        : await("show the state of the move", LONGEST_WALK, operations().pendingMove());
   }
 
   void awaitMove(CompletionStage<Void> stage) {
-    await("move the records", LONGEST_MOVE, stage);
+    await("move the records", LONGEST_WALK, stage);
   }
 
-  /** Waits for a handover. */
-  <T> T awaitHandover(CompletionStage<T> stage) {
-    var timing = config().timing();
-    return await(
+  /** Waits for a handover, and starts again whenever it finds a live leader that is stopping. */
+  <T> T awaitHandover(String election, CompletionStage<T> stage) {
+    Timing timing = config().timing();
+    CompletableFuture<Boolean> done = stage.toCompletableFuture().handle((result, failure) -> true);
+    Snapshots snapshots = snapshots();
+    long begun = System.nanoTime();
+    while (!await(
         "change the leader",
-        wait.plus(timing.drainLimit())
-            .plus(timing.lease().multipliedBy(5))
-            .plus(timing.callTimeout().multipliedBy(2 * CALL_TIMEOUTS)),
-        stage);
+        LONGEST_WALK,
+        done.copy().completeOnTimeout(false, timing.lease().toNanos(), TimeUnit.NANOSECONDS))) {
+      Optional<ElectionSnapshot> found = snapshots.electionIfPossible(election);
+      Duration lease =
+          found.stream()
+              .flatMap(each -> each.sessions().values().stream())
+              .map(NodeView::lease)
+              .reduce(timing.lease(), BinaryOperator.maxBy(Duration::compareTo));
+      Duration limit =
+          wait.plus(timing.drainLimit())
+              .plus(lease.multipliedBy(5))
+              .plus(timing.callTimeout().multipliedBy(2 * CALL_TIMEOUTS));
+      if (found.flatMap(ElectionSnapshot::work).equals(Optional.of(WorkState.STOPPING))) {
+        begun = System.nanoTime();
+      } else if (!done.isDone() && System.nanoTime() - begun > limit.toNanos()) {
+        throw new CommandException(ExitCode.UNAVAILABLE, noAnswer("change the leader", limit));
+      }
+    }
+    return await("change the leader", stage);
   }
 
   /** Returns when another node leads, or when the limit is over. */
@@ -647,6 +550,11 @@ final class OperatorSession implements AutoCloseable {
     } catch (TimeoutException e) {
       throw new CommandException(ExitCode.UNAVAILABLE, noAnswer(what, limit));
     } catch (ExecutionException e) {
+      if (e.getCause() instanceof TimeoutException oneRead) {
+        throw new CommandException(
+            ExitCode.UNAVAILABLE,
+            noAnswer(Objects.requireNonNullElse(oneRead.getMessage(), what), wait));
+      }
       if (e.getCause() instanceof DamagedRecordException damaged) {
         throw damaged;
       }

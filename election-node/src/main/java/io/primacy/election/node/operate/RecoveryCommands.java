@@ -82,7 +82,7 @@ public final class RecoveryCommands {
             "The session of "
                 + known
                 + " is "
-                + Texts.session(before, clock)
+                + Texts.session(before, before.incarnation(), clock)
                 + ". If its process runs, two nodes may lead for up to "
                 + Texts.length(lease)
                 + ". Your proof that it does not run: "

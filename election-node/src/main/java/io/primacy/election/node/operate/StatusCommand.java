@@ -3,6 +3,7 @@ package io.primacy.election.node.operate;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.NodeThreads;
+import io.primacy.election.service.internal.ClusterSnapshot;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,8 +27,9 @@ import picocli.CommandLine.Parameters;
     description = {
       "Show the leader and the candidates of each election.",
       "With only a URL, shows all namespaces of the store.",
-      "Also shows tokens, directives and the last changes of leader. Exits with 1 if an election has"
-          + " no leader, a shard has no owner, or a record cannot be read."
+      "Also shows whether the work is active, and jobs, shards, voters, directives and the last changes"
+          + " of leader. Exits with 1 if an election that needs a leader has none, a shard has no"
+          + " owner, or a record cannot be read."
     },
     mixinStandardHelpOptions = true)
 public final class StatusCommand implements Callable<Integer> {
@@ -125,17 +127,16 @@ public final class StatusCommand implements Callable<Integer> {
       }
       return new StatusReport(
           operator.config(),
-          snapshot(operator, wanted),
-          MoveReport.read(operator),
-          VoterReport.readIfPossible(operator));
+          snapshot(operator, wanted).withVoters(VoterReport.readIfPossible(operator).groups()),
+          MoveReport.read(operator));
     }
   }
 
-  private static OperatorSession.Snapshot snapshot(OperatorSession operator, List<String> wanted) {
+  private static ClusterSnapshot snapshot(OperatorSession operator, List<String> wanted) {
     try {
       return wanted.isEmpty()
           ? operator.snapshot()
-          : operator.snapshot(wanted.stream().map(operator::known).toList());
+          : operator.snapshots().everything(wanted.stream().map(operator::known).toList(), wanted);
     } catch (CommandException e) {
       throw VoterReport.explain(e, () -> VoterReport.readIfPossible(operator));
     }

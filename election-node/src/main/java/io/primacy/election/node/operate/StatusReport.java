@@ -12,14 +12,20 @@ import io.primacy.election.NodeView;
 import io.primacy.election.ShardGroupView;
 import io.primacy.election.VoterGroup;
 import io.primacy.election.internal.VoterTexts;
+import io.primacy.election.internal.WorkState;
 import io.primacy.election.node.console.ExitCode;
-import io.primacy.election.node.console.StatusDocument;
+import io.primacy.election.node.console.Json;
 import io.primacy.election.node.console.Table;
 import io.primacy.election.node.operate.HistoryCommand.TransitionHistory;
 import io.primacy.election.service.ElectionService;
 import io.primacy.election.service.LeaderState;
+import io.primacy.election.service.internal.ClusterSnapshot;
+import io.primacy.election.service.internal.ElectionSnapshot;
+import io.primacy.election.service.internal.JobSnapshot;
+import io.primacy.election.service.internal.StatusFields;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,28 +38,17 @@ import picocli.CommandLine.Help.Ansi.Style;
 import picocli.CommandLine.Help.ColorScheme;
 
 /** The status as text, JSON and exit code. All describe the moment of the snapshot. */
-record StatusReport(
-    ElectionsConfig config,
-    OperatorSession.Snapshot snapshot,
-    Optional<MoveReport> move,
-    VoterReport voters) {
+record StatusReport(ElectionsConfig config, ClusterSnapshot snapshot, Optional<MoveReport> move) {
 
   /** The most problem shards that the text output lists. */
   private static final int MAX_PROBLEMS = 20;
 
-  StatusReport(ElectionsConfig config, OperatorSession.Snapshot snapshot) {
-    this(config, snapshot, Optional.empty(), VoterReport.NONE);
+  StatusReport(ElectionsConfig config, ClusterSnapshot snapshot) {
+    this(config, snapshot, Optional.empty());
   }
 
   int exitCode() {
-    boolean allHaveLeaders =
-        snapshot.damaged().isEmpty()
-            && snapshot.views().stream()
-                .allMatch(view -> snapshot.preview(view).succession().leader().leads())
-            && snapshot.groups().stream()
-                .flatMap(group -> group.problems().stream())
-                .noneMatch(problem -> problem.kind() == ShardGroupView.Kind.NO_OWNER);
-    return allHaveLeaders ? ExitCode.OK : ExitCode.NO;
+    return snapshot.isWell() ? ExitCode.OK : ExitCode.NO;
   }
 
   private Clock clock() {
@@ -61,14 +56,9 @@ record StatusReport(
   }
 
   ObjectNode json() {
-    StatusDocument document = new StatusDocument(config, clock()).addUnreadable(snapshot.damaged());
-    snapshot.views().forEach(view -> document.add(view, snapshot.sessions()));
-    document.addShardGroups(snapshot.groups()).add(snapshot.interruptions());
-    move.ifPresent(report -> document.json().set("move", report.json()));
-    if (!voters.groups().isEmpty()) {
-      document.json().set("voter_groups", voters.json());
-    }
-    return document.json();
+    ObjectNode document = Json.object(StatusFields.of(config, snapshot));
+    move.ifPresent(report -> document.set("move", report.json()));
+    return document;
   }
 
   String text(Ansi ansi) {
@@ -83,6 +73,7 @@ record StatusReport(
     text.append(Table.wrapped(title, 2)).append(System.lineSeparator());
     move.ifPresent(
         report -> text.append(line(ansi, Style.fg_yellow, "move", ": " + report.text(), 2)));
+    VoterReport voters = new VoterReport(snapshot.voters());
     for (VoterGroup group : voters.groups()) {
       Style style = VoterReport.isWell(group) ? Style.bold : Style.fg_red;
       text.append(
@@ -98,7 +89,7 @@ record StatusReport(
           .append(" is a witness: its configuration contains no elections. The store answers.")
           .append(System.lineSeparator());
     }
-    snapshot.views().forEach(view -> append(text, view, ansi));
+    snapshot.elections().forEach(each -> append(text, new SuccessionPreview(each), ansi));
     snapshot.groups().forEach(group -> append(text, group, ansi));
     return text.toString();
   }
@@ -125,26 +116,35 @@ record StatusReport(
     }
   }
 
-  private void append(StringBuilder text, ElectionView view, Ansi ansi) {
+  private void append(StringBuilder text, SuccessionPreview preview, Ansi ansi) {
+    ElectionView view = preview.view();
     String nl = System.lineSeparator();
-    text.append(nl).append(headline(view, ansi));
+    text.append(nl).append(headline(preview, ansi));
+    if (!preview.election().needsLeader() && preview.election().details().retiredBy().isPresent()) {
+      return;
+    }
+    text.append(work(preview.election(), ansi));
     refusedWrites(view).forEach(each -> text.append(Table.wrapped(each, 4)).append(nl));
     MixedApplications.in(view, snapshot.sessions())
         .map(found -> Table.wrapped("  " + found, 4))
         .ifPresent(line -> text.append(line).append(nl));
-    IdleLeader.in(snapshot.preview(view))
+    IdleLeader.in(preview)
         .ifPresent(
             found -> text.append(line(ansi, Style.fg_red, "  nobody works", ": " + found, 4)));
     directives(view, ansi).forEach(text::append);
     if (!view.candidates().isEmpty()) {
-      text.append(nl).append(candidates(view).render(ansi, 2));
+      text.append(nl).append(candidates(preview).render(ansi, 2));
       for (Candidate candidate : view.candidates()) {
+        preview
+            .coolDown(candidate)
+            .ifPresent(found -> text.append(Table.wrapped("  " + found, 4)).append(nl));
         SuccessionPreview.health(candidate)
             .map(why -> "  " + candidate.node() + ": health check failed: " + why)
             .map(line -> Table.wrapped(line, 4))
             .ifPresent(line -> text.append(line).append(nl));
       }
     }
+    appendJobs(text, preview.election().jobs(), ansi);
     if (!view.transitions().isEmpty()) {
       text.append(nl)
           .append(new TransitionHistory(view, Map.of(), clock()).table(5).render(ansi, 2));
@@ -166,8 +166,8 @@ record StatusReport(
     return coloured + System.lineSeparator();
   }
 
-  private String headline(ElectionView view, Ansi ansi) {
-    SuccessionPreview preview = snapshot.preview(view);
+  private String headline(SuccessionPreview preview, Ansi ansi) {
+    ElectionView view = preview.view();
     LeaderState state = preview.succession().leader();
     String last = view.token().map(token -> ", token " + token).orElse("");
     String leader = view.leader().map(Holder::node).map(preview::withProcess).orElse("");
@@ -177,7 +177,9 @@ record StatusReport(
               "led by "
                   + leader
                   + last
-                  + StatusDocument.leadsSince(view)
+                  + preview
+                      .election()
+                      .since()
                       .map(at -> ", for " + Texts.length(Duration.between(at, snapshot.readAt())))
                       .orElse("");
           case TAKES_OVER -> "passed to " + leader + ", which has not confirmed yet" + last;
@@ -188,7 +190,50 @@ record StatusReport(
                   ? "no leader" + last.replace("token", "last token")
                   : "no record: no node has campaigned yet";
         };
-    return line(ansi, state.leads() ? Style.bold : Style.fg_red, view.election(), "  " + found, 2);
+    if (!preview.election().needsLeader()) {
+      return line(ansi, Style.faint, view.election(), "  " + preview.idle().orElseThrow(), 2);
+    }
+    String why = preview.idle().filter(any -> view.exists()).map(idle -> "; " + idle).orElse("");
+    return line(
+        ansi, state.leads() ? Style.bold : Style.fg_red, view.election(), "  " + found + why, 2);
+  }
+
+  private static String work(ElectionSnapshot election, Ansi ansi) {
+    if (election.succession().leader() != LeaderState.LEADS) {
+      return "";
+    }
+    boolean active = election.work().equals(Optional.of(WorkState.ACTIVE));
+    String state = election.work().map(Json::word).orElse("not published by this leader");
+    return line(ansi, active ? Style.fg_green : Style.fg_yellow, "  work: " + state, "", 4);
+  }
+
+  private void appendJobs(StringBuilder text, List<JobSnapshot> jobs, Ansi ansi) {
+    if (jobs.isEmpty()) {
+      return;
+    }
+    Table table = new Table("job", "last run", "result", "next run", "missed#").compact();
+    for (JobSnapshot job : jobs) {
+      table.row(
+          job.name(),
+          job.lastRun().map(this::relative).orElse("never"),
+          Json.word(job.result()),
+          job.nextRun().map(this::relative).orElse("unknown"),
+          Long.toString(job.run().missed()));
+    }
+    text.append(System.lineSeparator()).append(table.render(ansi, 2));
+    for (JobSnapshot job : jobs) {
+      job.problem()
+          .ifPresent(
+              problem ->
+                  text.append(line(ansi, Style.fg_yellow, "  " + job.name(), " " + problem, 4)));
+    }
+  }
+
+  private String relative(Instant time) {
+    Duration ahead = Duration.between(snapshot.readAt(), time);
+    return time.isAfter(snapshot.readAt())
+        ? "in " + Texts.length(ahead)
+        : Texts.length(ahead.abs()) + " ago";
   }
 
   /** Describes the nodes that tried to write after another node had taken over. */
@@ -235,11 +280,12 @@ record StatusReport(
     return ": " + by.reason() + " (" + by.name() + ")";
   }
 
-  private Table candidates(ElectionView view) {
+  private static Table candidates(SuccessionPreview preview) {
+    ElectionView view = preview.view();
     Table table =
         new Table("candidate", "priority#", "may lead", "session", "process", "attributes")
             .compact();
-    boolean isLed = snapshot.preview(view).succession().leader().leads();
+    boolean isLed = preview.succession().leader().leads();
     for (Candidate candidate : view.candidates()) {
       StringBuilder attributes = new StringBuilder();
       Map<String, String> others = new TreeMap<>(candidate.attributes());
@@ -257,8 +303,8 @@ record StatusReport(
           candidate.node() + (leads ? " (leads)" : ""),
           Integer.toString(priority),
           mayLead(view, candidate),
-          session(candidate.node()),
-          Optional.ofNullable(snapshot.sessions().get(candidate.node()))
+          preview.sessions().containsKey(candidate.node()) ? preview.session(candidate.node()) : "",
+          Optional.ofNullable(preview.sessions().get(candidate.node()))
               .flatMap(NodeView::process)
               .orElse(""),
           attributes.toString().strip());
@@ -271,10 +317,5 @@ record StatusReport(
       return "drained";
     }
     return candidate.eligible() ? "yes" : "no";
-  }
-
-  private String session(String node) {
-    NodeView session = snapshot.sessions().get(node);
-    return session == null ? "" : Texts.session(session, clock());
   }
 }

@@ -4,17 +4,22 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.primacy.election.ElectionView;
 import io.primacy.election.ShardGroupView;
 import io.primacy.election.VoterGroup;
+import io.primacy.election.internal.WorkState;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Json;
+import io.primacy.election.service.internal.ClusterSnapshot;
+import io.primacy.election.service.internal.ElectionSnapshot;
+import io.primacy.election.service.internal.SnapshotReader;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Checks whether a node can be stopped without leaving an election without a leader. */
@@ -23,7 +28,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Check whether a node can be stopped now.",
       "Shows what would happen in each election. Exits with 1 if an election that the node leads would"
-          + " have no leader, or one that does no work, or if the store would lose its majority of"
+          + " have no leader, or one that does no work, or if the store might lose its majority of"
           + " voters. Exits with 2 if the node or the namespace has never been seen."
     },
     mixinStandardHelpOptions = true)
@@ -42,15 +47,21 @@ public final class StopCheckCommand implements Callable<Integer> {
       description = "The node or witness. Default: the node in the configuration file.")
   private @Nullable String node;
 
+  @Option(
+      names = "--ignore-voters",
+      description = "Check only the elections, because you have checked the voters yourself.")
+  private boolean ignoreVoters;
+
   @Override
   public Integer call() {
     Namespaces namespaces = options.namespaces();
     // The file of a witness need not name the namespace of the nodes.
     try (OperatorSession operator =
         namespaces.config().isWitness() ? namespaces.openOnly() : namespaces.openWithElections()) {
-      List<ElectionView> views = new ArrayList<>(operator.views(operator.names()));
+      List<ElectionView> views = operator.views(operator.names());
       String given = OperatorSession.requireValid("node", operator.nodeOrOwn(node));
-      VoterReport voters = VoterReport.read(operator);
+      VoterReport voters =
+          ignoreVoters ? VoterReport.readIfPossible(operator) : VoterReport.read(operator);
       Optional<String> voter = voters.nodeOf(given);
       String name = voter.orElse(given);
       boolean isWitness = voter.isPresent() && !operator.hasEverRun(name);
@@ -59,18 +70,36 @@ public final class StopCheckCommand implements Callable<Integer> {
   }
 
   private static List<Finding> checkElections(
-      OperatorSession operator, String node, List<ElectionView> views) {
-    String name = operator.seenNode(node, views);
-    List<ShardGroupView> groups =
-        new ArrayList<>(operator.shardGroups(operator.names(), OperatorSession::fail));
-    addUnlisted(operator, name, views, groups);
+      OperatorSession operator, String node, List<ElectionView> listedViews) {
+    String name = operator.seenNode(node, listedViews);
+    List<String> listed = operator.names();
+    // Stopping the node also affects its elections that the file omits or misspells.
+    ClusterSnapshot snapshot =
+        operator
+            .snapshots()
+            .everything(
+                Stream.concat(listed.stream(), operator.stored().stream()).distinct().toList(),
+                operator.target().elections());
+    List<ElectionSnapshot> elections =
+        snapshot.elections().stream()
+            .filter(
+                each ->
+                    listed.contains(each.name())
+                        || SnapshotReader.nodesOf(List.of(each.view())).contains(name))
+            .toList();
+    List<ElectionView> views = elections.stream().map(ElectionSnapshot::view).toList();
+    snapshot.damaged().stream()
+        .filter(record -> matters(record.key(), listed, views))
+        .forEach(OperatorSession::fail);
     if (views.stream().noneMatch(ElectionView::exists)) {
       throw OperatorSession.refused(
           operator.neverSeen(Optional.empty(), views).orElseGet(operator::noElections));
     }
     List<Finding> findings = new ArrayList<>();
-    operator.previews(views).forEach(preview -> findings.add(check(preview, name)));
-    groups.forEach(group -> findings.add(check(group, name)));
+    elections.forEach(each -> findings.add(check(new SuccessionPreview(each), name)));
+    snapshot.groups().stream()
+        .filter(group -> listed.contains(group.group()) || group.owned().containsKey(name))
+        .forEach(group -> findings.add(check(group, name)));
     return findings;
   }
 
@@ -80,18 +109,18 @@ public final class StopCheckCommand implements Callable<Integer> {
       lines.add("No node has ever had the name " + name + ", so it counts as a witness.");
     }
     boolean may = findings.stream().allMatch(Finding::harmless);
-    String yes = "Yes: " + name + " may be stopped.";
+
     ArrayNode majorities = Json.array();
     for (VoterGroup group : voters.groups().stream().filter(VoterGroup::inUse).toList()) {
-      MajorityCheck check = MajorityCheck.of(group, name);
+      MajorityCheck check =
+          ignoreVoters
+              ? new MajorityCheck(true, "not checked, as requested.")
+              : MajorityCheck.of(group, name);
       lines.add(voters.subject(group) + ": " + check.sentence());
       majorities.add(Json.object(check).put("store", group.store()));
       may &= check.harmless();
-      if (group.voters().isEmpty()) {
-        yes = "Yes: " + name + " may be stopped, but only if you know that the other voters run.";
-      }
     }
-    lines.add(may ? yes : "No: do not stop " + name + " now.");
+    lines.add(may ? "Yes: " + name + " may be stopped." : "No: do not stop " + name + " now.");
     var object = Json.object().put("node", name).put("may_stop", may);
     var array = object.putArray("elections");
     findings.forEach(finding -> array.add(Json.object(finding)));
@@ -100,26 +129,13 @@ public final class StopCheckCommand implements Callable<Integer> {
     return may ? ExitCode.OK : ExitCode.NO;
   }
 
-  /**
-   * Adds the node's elections that the operator's file omits or misspells, because stopping the
-   * node affects them too.
-   */
-  private static void addUnlisted(
-      OperatorSession operator,
-      String node,
-      List<ElectionView> views,
-      List<ShardGroupView> groups) {
-    Set<String> unlisted = new TreeSet<>(operator.stored());
-    operator.names().forEach(unlisted::remove);
-    operator.views(unlisted, damaged -> {}).stream()
-        .filter(
-            view ->
-                view.candidate(node).isPresent()
-                    || view.leader().filter(leader -> leader.node().equals(node)).isPresent())
-        .forEach(views::add);
-    operator.shardGroups(unlisted, damaged -> {}).stream()
-        .filter(group -> group.owned().containsKey(node))
-        .forEach(groups::add);
+  /** Damage in other services' records, or in those of jobs, does not affect the answer. */
+  private static boolean matters(RecordKey damaged, List<String> listed, List<ElectionView> views) {
+    return switch (damaged.kind()) {
+      case "sessions" -> SnapshotReader.nodesOf(views).contains(damaged.name());
+      case "jobs" -> false;
+      default -> listed.stream().anyMatch(name -> (damaged.name() + ".").startsWith(name + "."));
+    };
   }
 
   /** Names only the shards that no other node would own. */
@@ -150,7 +166,14 @@ public final class StopCheckCommand implements Callable<Integer> {
 
   static Finding check(SuccessionPreview preview, String node) {
     String election = preview.view().election();
+    if (!preview.election().needsLeader()) {
+      return new Finding(election, true, election + ": " + preview.idle().orElseThrow() + ".");
+    }
     if (!preview.isLedBy(node)) {
+      String starting =
+          preview.election().work().equals(Optional.of(WorkState.STARTING))
+              ? " The leader's work is still starting."
+              : "";
       boolean isLastCandidate =
           preview.view().candidate(node).isPresent()
               && !preview.hasLivingLeader()
@@ -158,7 +181,7 @@ public final class StopCheckCommand implements Callable<Integer> {
       return isLastCandidate
           ? new Finding(
               election, false, election + ": has no live leader, and no other live node may lead.")
-          : new Finding(election, true, election + ": " + node + " does not lead it.");
+          : new Finding(election, true, election + ": " + node + " does not lead it." + starting);
     }
     Optional<String> pause =
         preview.pause(node).map(directive -> Texts.directive(directive, preview.clock()));

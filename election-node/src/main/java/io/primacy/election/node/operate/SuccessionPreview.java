@@ -7,6 +7,7 @@ import io.primacy.election.ElectionView.Holder;
 import io.primacy.election.NodeView;
 import io.primacy.election.service.ElectionService;
 import io.primacy.election.service.Succession;
+import io.primacy.election.service.internal.ElectionSnapshot;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -17,36 +18,44 @@ import java.util.Optional;
 /**
  * Explains which node leads an election, which one would take over, and why the others do not.
  * {@link Succession} decides this.
- *
- * @param sessions the sessions of its candidates, by node
- * @param readAt when the sessions were read. They are evaluated at this time, because with a
- *     running clock a slow command would conclude that a healthy leader has stopped renewing its
- *     session
  */
-record SuccessionPreview(ElectionView view, Map<String, NodeView> sessions, Instant readAt) {
+record SuccessionPreview(ElectionSnapshot election) {
 
-  /** A clock fixed at {@link #readAt}. */
+  SuccessionPreview(ElectionView view, Map<String, NodeView> sessions, Instant readAt) {
+    this(ElectionSnapshot.of(view, sessions, readAt));
+  }
+
+  ElectionView view() {
+    return election.view();
+  }
+
+  Map<String, NodeView> sessions() {
+    return election.sessions();
+  }
+
+  /** A clock fixed at the moment of the snapshot. */
   Clock clock() {
-    return Clock.fixed(readAt, ZoneOffset.UTC);
+    return Clock.fixed(election.readAt(), ZoneOffset.UTC);
   }
 
   Succession succession() {
-    return new Succession(view, sessions, readAt.toEpochMilli());
+    return election.succession();
   }
 
   boolean isLedBy(String node) {
-    return view.leader().filter(leader -> leader.node().equals(node)).isPresent();
+    return election.idle().isEmpty()
+        && view().leader().filter(leader -> leader.node().equals(node)).isPresent();
   }
 
   /** Whether the leader is known to be alive. */
   boolean hasLivingLeader() {
-    return view.leader().filter(leader -> sessions.containsKey(leader.node())).isPresent()
+    return view().leader().filter(leader -> sessions().containsKey(leader.node())).isPresent()
         && succession().leader().leads();
   }
 
   /** What happened to the recorded leader, if it no longer leads. */
   Optional<String> loss() {
-    String leader = view.leader().map(Holder::node).map(this::withProcess).orElse("");
+    String leader = view().leader().map(Holder::node).map(this::withProcess).orElse("");
     return switch (succession().leader()) {
       case SILENT -> Optional.of(leader + " does not renew its session");
       case ENDED -> Optional.of("the session of " + leader + " is over");
@@ -76,7 +85,7 @@ record SuccessionPreview(ElectionView view, Map<String, NodeView> sessions, Inst
   /** The node with its process, if that is known: {@code n1 (4711@host-a)}. */
   String withProcess(String node) {
     return node
-        + Optional.ofNullable(sessions.get(node))
+        + Optional.ofNullable(sessions().get(node))
             .filter(NodeView::open)
             .flatMap(NodeView::process)
             .map(process -> " (" + process + ")")
@@ -89,7 +98,7 @@ record SuccessionPreview(ElectionView view, Map<String, NodeView> sessions, Inst
     if (isLedBy(node)) {
       return Optional.empty();
     }
-    Optional<Directive> drain = view.directives().of(Directive.Kind.DRAIN, node);
+    Optional<Directive> drain = view().directives().of(Directive.Kind.DRAIN, node);
     if (drain.isPresent()) {
       return Optional.of(
           node
@@ -100,6 +109,23 @@ record SuccessionPreview(ElectionView view, Map<String, NodeView> sessions, Inst
               + "). End the drain with 'primacy undrain "
               + node
               + " --reason maintenance-done'.");
+    }
+    Optional<String> coolDown = coolDown(candidate);
+    if (coolDown.isPresent()) {
+      return coolDown.map(
+          text ->
+              text
+                  + health(candidate)
+                      .map(why -> " A health check has also failed: " + why + ".")
+                      .orElse(""));
+    }
+    if (!candidate.eligible()
+        && health(candidate).isEmpty()
+        && isAlive(candidate)
+        && hasSteppedDown(node)) {
+      return Optional.of(
+          node
+              + " is not eligible, and does not publish why. It may still be cooling down after its 'step-down'; restarting it ends that.");
     }
     if (!candidate.eligible()) {
       return Optional.of(
@@ -121,13 +147,62 @@ record SuccessionPreview(ElectionView view, Map<String, NodeView> sessions, Inst
             + " can lead and is number "
             + (place(node) + 1)
             + " in line (priority "
-            + view.directives().priority(node, candidate.priority())
-            + (view.directives().isPreferred(node) ? ", preferred" : "")
+            + view().directives().priority(node, candidate.priority())
+            + (view().directives().isPreferred(node) ? ", preferred" : "")
             + "). Without a pause, it leads after the leader stops, or after 'primacy handover "
-            + view.election()
+            + view().election()
             + " "
             + node
             + " --reason maintenance'.");
+  }
+
+  /** The cool-down of a candidate, and how to end it. */
+  Optional<String> coolDown(Candidate candidate) {
+    return election
+        .coolDown(candidate)
+        .map(
+            found ->
+                candidate.node()
+                    + " is cooling down until "
+                    + Texts.moment(found.until())
+                    + (found.afterFailure()
+                        ? ", because its work did not start."
+                        : ", after its 'step-down'.")
+                    + " End the cool-down with 'primacy resume "
+                    + election.name()
+                    + " --node "
+                    + candidate.node()
+                    + " --reason needed-again'.");
+  }
+
+  private boolean hasSteppedDown(String node) {
+    return view().transitions().stream()
+        .filter(change -> change.from().equals(Optional.of(node)))
+        .reduce((earlier, later) -> later)
+        .filter(last -> last.cause().equals("step-down"))
+        .isPresent();
+  }
+
+  /** Why the election needs no leader. */
+  Optional<String> idle() {
+    return election
+        .idle()
+        .map(
+            idle ->
+                switch (idle) {
+                  case NEVER_USED -> "unused: it has never had a candidate";
+                  case BETWEEN_RUNS ->
+                      "idle between runs of 'exec --once'"
+                          + loss()
+                              .map(loss -> "; the last run did not hand over, and " + loss)
+                              .orElse("");
+                  case RETIRED ->
+                      election
+                          .details()
+                          .retiredBy()
+                          .map(by -> "retired by " + by.name() + " (" + by.reason() + ")")
+                          .orElseThrow();
+                });
   }
 
   /** The failed health checks of a candidate. */
@@ -136,14 +211,19 @@ record SuccessionPreview(ElectionView view, Map<String, NodeView> sessions, Inst
   }
 
   String session(String node) {
-    NodeView session = sessions.get(node);
-    return session == null ? "missing" : Texts.session(session, clock());
+    NodeView session = sessions().get(node);
+    return session == null
+        ? "missing"
+        : Texts.session(
+            session,
+            view().candidate(node).map(Candidate::incarnation).orElse(session.incarnation()),
+            clock());
   }
 
   /* The position among the candidates that do not lead, from 0. */
   private int place(String node) {
     List<String> others =
-        view.candidates().stream().map(Candidate::node).filter(name -> !isLedBy(name)).toList();
+        view().candidates().stream().map(Candidate::node).filter(name -> !isLedBy(name)).toList();
     return others.indexOf(node);
   }
 }

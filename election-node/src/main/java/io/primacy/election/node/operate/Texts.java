@@ -6,6 +6,7 @@ import io.primacy.election.Interruptions;
 import io.primacy.election.NodeView;
 import io.primacy.election.ShardGroupView;
 import io.primacy.election.Timing;
+import io.primacy.election.internal.Liveness;
 import io.primacy.election.service.internal.StoredTime;
 import io.primacy.election.spi.Nearest;
 import java.time.Clock;
@@ -119,22 +120,19 @@ public final class Texts {
     return left.isNegative() ? ", over" : ", " + length(left) + " left";
   }
 
-  /** The state of a session, according to the clocks of its node and of this machine. */
-  public static String session(NodeView node, Clock clock) {
-    if (!node.exists()) {
-      return "missing";
-    }
-    if (!node.open()) {
-      return "closed";
-    }
-    if (node.renewedAt().isEmpty()) {
-      return "open";
-    }
-    long age = clock.millis() - node.renewedAt().getAsLong();
-    long left = node.lease().toMillis() - age;
-    return left > 0
-        ? String.format(Locale.ROOT, "alive, %.1f s left", left / 1000.0)
-        : "silent " + length(Duration.ofMillis(age));
+  /** The state of the session with this incarnation. */
+  public static String session(NodeView node, long incarnation, Clock clock) {
+    long age = clock.millis() - node.renewedAt().orElse(0);
+    return switch (Liveness.of(node, incarnation, clock.millis())) {
+      case MISSING -> "missing";
+      case ENDED -> node.open() ? "replaced" : "closed";
+      case SILENT -> "silent " + length(Duration.ofMillis(age));
+      case ALIVE ->
+          node.renewedAt().isEmpty()
+              ? "open"
+              : String.format(
+                  Locale.ROOT, "alive, %.1f s left", (node.lease().toMillis() - age) / 1000.0);
+    };
   }
 
   /** A shard with a problem, for example {@code 17: no owner}. */

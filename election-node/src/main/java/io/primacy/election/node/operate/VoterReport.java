@@ -1,7 +1,5 @@
 package io.primacy.election.node.operate;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.Operations;
 import io.primacy.election.VoterGroup;
@@ -10,7 +8,6 @@ import io.primacy.election.VoterStatus.State;
 import io.primacy.election.internal.VoterTexts;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
-import io.primacy.election.node.console.Json;
 import io.primacy.election.node.run.StoreProbe;
 import java.util.List;
 import java.util.Optional;
@@ -110,24 +107,5 @@ record VoterReport(List<VoterGroup> groups) {
                     .filter(voter -> voter.name().equals(name))
                     .map(voter -> voter.node().orElse(name))
                     .findFirst());
-  }
-
-  ArrayNode json() {
-    ArrayNode array = Json.array();
-    for (VoterGroup group : groups) {
-      ObjectNode object =
-          array.addObject().put("store", group.store()).put("in_use", group.inUse());
-      object.put("spare", group.voters().isEmpty() ? null : Integer.valueOf(group.spare()));
-      ArrayNode voters = object.putArray("voters");
-      for (VoterStatus voter : group.voters()) {
-        voters
-            .addObject()
-            .put("name", voter.name())
-            .put("node", voter.node().orElse(null))
-            .put("state", Json.word(voter.state()))
-            .put("detail", voter.detail());
-      }
-    }
-    return array;
   }
 }

@@ -1,11 +1,11 @@
 package io.primacy.election.node.operate;
 
 import io.primacy.election.ElectionView;
-import io.primacy.election.NodeView;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
-import io.primacy.election.service.internal.RenewalTimes;
 import io.primacy.election.service.Succession;
+import io.primacy.election.service.internal.ClusterSnapshot;
+import io.primacy.election.service.internal.ElectionSnapshot;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -65,7 +65,6 @@ public final class WatchCommand implements Callable<Integer> {
 
   private final BlockingQueue<ElectionView> changes = new LinkedBlockingQueue<>();
   private final Set<String> observed = new HashSet<>();
-  private final RenewalTimes renewals = new RenewalTimes();
 
   /** What was printed last, by election. */
   private final Map<String, WatchedElection> shown = new LinkedHashMap<>();
@@ -84,13 +83,14 @@ public final class WatchCommand implements Callable<Integer> {
   }
 
   private void follow(OperatorSession operator) throws InterruptedException {
+    Snapshots snapshots = operator.snapshots();
     long begun = System.nanoTime();
     long end = begun + TimeUnit.SECONDS.toNanos(seconds == 0 ? Integer.MAX_VALUE : seconds);
     long nextLook = begun + CHECK_INTERVAL.toNanos();
     long nextListing = begun + LIST_EVERY.toNanos();
     for (long now = begun; now - end < 0; now = System.nanoTime()) {
       if (now - nextLook >= 0) {
-        checkAll(operator);
+        judge(snapshots, shown.values().stream().map(WatchedElection::view).toList(), false);
         long pause =
             Math.min(
                 (System.nanoTime() - now) * PAUSE_FACTOR,
@@ -105,7 +105,7 @@ public final class WatchCommand implements Callable<Integer> {
       }
       ElectionView change = changes.poll(Math.min(end - now, nextLook - now), TimeUnit.NANOSECONDS);
       if (change != null) {
-        judge(operator, List.of(change), new HashMap<>(), true);
+        judge(snapshots, List.of(change), true);
       }
     }
   }
@@ -116,55 +116,41 @@ public final class WatchCommand implements Callable<Integer> {
     }
   }
 
-  /*
-   * Reads the elections only to detect problems. The views come from the observers, which deliver
-   * them in order.
-   */
-  private void checkAll(OperatorSession operator) {
-    List<ElectionView> views = shown.values().stream().map(WatchedElection::view).toList();
-    Map<String, String> problems = new HashMap<>();
+  /* The views come from the observers, which deliver them in order. The snapshot adds the rest. */
+  private void judge(Snapshots snapshots, List<ElectionView> views, boolean isChange) {
+    ClusterSnapshot snapshot;
     try {
-      operator.reread(
-          shown.keySet(),
-          damaged -> problems.put(damaged.key().name(), String.valueOf(damaged.getMessage())));
+      snapshot = snapshots.withSessionsOf(views);
     } catch (CommandException e) {
       views.forEach(
-          view -> show(WatchedElection.unknown(view, String.valueOf(e.getMessage())), false));
+          view -> show(WatchedElection.unknown(view, String.valueOf(e.getMessage())), isChange));
       return;
     }
-    if (changes.isEmpty()) { // Otherwise these views are out of date.
-      judge(operator, views, problems, false);
+    Map<String, ElectionSnapshot> current = new HashMap<>();
+    snapshot.elections().forEach(each -> current.put(each.name(), each));
+    for (ElectionView view : views) {
+      Optional<ElectionSnapshot> same =
+          Optional.ofNullable(current.get(view.election()))
+              .filter(found -> found.view().version() == view.version());
+      Optional<String> problem = damage(snapshot, view);
+      if (problem.isPresent()) {
+        show(WatchedElection.unknown(view, problem.get()), isChange);
+      } else if (isChange
+          || same.isPresent()) { // Otherwise an observer is about to report a change.
+        Succession succession =
+            new Succession(view, snapshot.sessions(), snapshot.readAt().toEpochMilli());
+        show(WatchedElection.of(succession, same.flatMap(ElectionSnapshot::work)), isChange);
+      }
     }
   }
 
-  private void judge(
-      OperatorSession operator,
-      List<ElectionView> views,
-      Map<String, String> problems,
-      boolean isChange) {
-    Map<String, NodeView> sessions = Map.of();
-    Map<String, String> unreadable = new HashMap<>();
-    try {
-      sessions =
-          operator.sessions(
-              views,
-              renewals,
-              damaged ->
-                  unreadable.put(damaged.key().name(), String.valueOf(damaged.getMessage())));
-    } catch (CommandException e) {
-      views.forEach(view -> problems.put(view.election(), String.valueOf(e.getMessage())));
-    }
-    long now = System.currentTimeMillis();
-    for (ElectionView view : views) {
-      Optional<String> problem =
-          Optional.ofNullable(problems.get(view.election()))
-              .or(() -> view.leader().map(leader -> unreadable.get(leader.node())));
-      show(
-          problem.isPresent()
-              ? WatchedElection.unknown(view, problem.get())
-              : WatchedElection.of(new Succession(view, sessions, now)),
-          isChange);
-    }
+  private static Optional<String> damage(ClusterSnapshot snapshot, ElectionView view) {
+    Set<String> needed = new HashSet<>(Set.of("elections/" + view.election()));
+    view.leader().ifPresent(leader -> needed.add("sessions/" + leader.node()));
+    return snapshot.damaged().stream()
+        .filter(record -> needed.contains(record.key().toString()))
+        .findFirst()
+        .map(Throwable::getMessage);
   }
 
   private void show(WatchedElection now, boolean isChange) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.FencingToken;
+import io.primacy.election.internal.WorkState;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.node.console.StatusDocument;
 import io.primacy.election.node.console.Table;
@@ -21,24 +22,30 @@ import java.util.Optional;
  * @param problem why it is unknown who leads; then the view is the last one that was read
  */
 record WatchedElection(
-    ElectionView view, LeaderState state, List<String> gone, Optional<String> problem) {
+    ElectionView view,
+    LeaderState state,
+    List<String> gone,
+    Optional<String> problem,
+    Optional<WorkState> work) {
 
-  static WatchedElection of(Succession election) {
+  static WatchedElection of(Succession election, Optional<WorkState> work) {
     List<String> gone =
         election.view().candidates().stream()
             .filter(candidate -> !election.isAlive(candidate))
             .map(Candidate::node)
             .toList();
-    return new WatchedElection(election.view(), election.leader(), gone, Optional.empty());
+    return new WatchedElection(election.view(), election.leader(), gone, Optional.empty(), work);
   }
 
   static WatchedElection unknown(ElectionView view, String problem) {
-    return new WatchedElection(view, LeaderState.NONE, List.of(), Optional.of(problem));
+    return new WatchedElection(
+        view, LeaderState.NONE, List.of(), Optional.of(problem), Optional.empty());
   }
 
   /** Ignores the text of a problem, because it changes during an outage. */
   boolean hasStateOf(WatchedElection other) {
     return state == other.state
+        && work.equals(other.work)
         && gone.equals(other.gone)
         && problem.isPresent() == other.problem.isPresent();
   }
@@ -67,6 +74,7 @@ record WatchedElection(
             .toList();
     line.append("; candidates ")
         .append(candidates.isEmpty() ? "none" : String.join(", ", candidates));
+    work.ifPresent(found -> line.append("; work ").append(Json.word(found)));
     view.directives().all().forEach(d -> line.append("; ").append(Texts.directive(d, clock)));
     view.request().ifPresent(request -> line.append("; requested: ").append(request.want()));
     return line.toString();
@@ -80,7 +88,8 @@ record WatchedElection(
             .put("leader", view.leader().map(ElectionView.Holder::node).orElse(null))
             .put("token", view.token().map(FencingToken::value).orElse(null))
             .put("confirmed", view.confirmed())
-            .put("leads", state.leads());
+            .put("leads", state.leads())
+            .put("work", work.map(Json::word).orElse(null));
     ArrayNode candidates = object.putArray("candidates");
     view.candidates().forEach(candidate -> candidates.add(candidate.node()));
     ArrayNode directives = object.putArray("directives");

@@ -10,19 +10,20 @@ import io.primacy.election.Candidacy;
 import io.primacy.election.Contender;
 import io.primacy.election.ElectionView;
 import io.primacy.election.Elections;
+import io.primacy.election.NodeView;
 import io.primacy.election.SessionView;
 import io.primacy.election.node.console.Json;
-import io.primacy.election.node.console.StatusDocument;
 import io.primacy.election.node.metrics.NodeMetrics;
 import io.primacy.election.service.LifecycleState;
 import io.primacy.election.service.NodeStatus;
 import io.primacy.election.service.health.HealthCheck;
+import io.primacy.election.service.internal.ClusterSnapshot;
+import io.primacy.election.service.internal.ElectionSnapshot;
+import io.primacy.election.service.internal.StatusFields;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -233,15 +234,22 @@ class NodeEndpointsTest {
     turn("ledger", LifecycleState.Phase.ACTIVE, token());
     JsonNode status = Json.parse(ask("status").body()).orElseThrow();
     ElectionView view = elections.election("ledger").view().orElseThrow();
-    Clock clock = Clock.fixed(Instant.ofEpochMilli(elections.wallMillis()), ZoneOffset.UTC);
-    ObjectNode command =
-        new StatusDocument(elections.config(), clock)
-            .add(view, Map.of("n1", elections.watched("n1").orElseThrow()))
-            .json();
+    Instant now = Instant.ofEpochMilli(elections.wallMillis());
+    Map<String, NodeView> sessions = Map.of("n1", elections.watched("n1").orElseThrow());
+    ClusterSnapshot snapshot =
+        new ClusterSnapshot(
+            List.of(ElectionSnapshot.of(view, sessions, now)),
+            sessions,
+            List.of(),
+            List.of(),
+            List.of(),
+            now);
+    ObjectNode command = Json.object(StatusFields.of(elections.config(), snapshot));
     ObjectNode endpoint = status.path("elections").path(0).deepCopy();
     endpoint.remove("this_node");
     ObjectNode printed = (ObjectNode) command.path("elections").path(0);
     assertEquals("[]", printed.remove("successors").toString(), "a node does not know all of them");
+    printed.remove(List.of("work", "idle", "needs_leader", "on_demand", "retired", "jobs"));
     assertEquals(Json.line(printed), Json.line(endpoint));
   }
 

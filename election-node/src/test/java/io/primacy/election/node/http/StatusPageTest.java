@@ -15,6 +15,7 @@ import io.primacy.election.node.config.HttpConfig;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.service.LifecycleState;
 import io.primacy.election.service.NodeStatus;
+import io.primacy.election.service.internal.SnapshotCache;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
 import io.primacy.election.tck.wire.FreePorts;
@@ -43,8 +44,8 @@ class StatusPageTest {
   private final VirtualTime time = VirtualTime.seeded(7);
   private final SimulatedStore store = SimulatedStore.in(time);
   private final Elections elections = store.elections("n1");
-  private final RecordSnapshot snapshot =
-      new RecordSnapshot(
+  private final SnapshotCache snapshot =
+      new SnapshotCache(
           new NodeStatus(elections, List.of("ledger", "reports"), name -> STATE, List::of),
           Clock.systemUTC(),
           () -> time.time().nanoTime());
@@ -52,8 +53,8 @@ class StatusPageTest {
   @Test
   void allRequestsShareOneSnapshotAndItStaysWhileTheStoreIsDown() {
     lead();
-    assertFalse(snapshot.json().has("status"), "it does not wait for the store");
-    assertTrue(time.runUntil(() -> snapshot.json().has("status"), SOON));
+    assertFalse(Json.object(snapshot.document()).has("status"), "it does not wait for the store");
+    assertTrue(time.runUntil(() -> Json.object(snapshot.document()).has("status"), SOON));
 
     JsonNode first = json();
     JsonNode ledger = first.path("status").path("elections").path(0);
@@ -141,7 +142,7 @@ class StatusPageTest {
   }
 
   private JsonNode json() {
-    return Json.parse(Json.line(snapshot.json())).orElseThrow();
+    return Json.parse(Json.line(Json.object(snapshot.document()))).orElseThrow();
   }
 
   private static String readAt(JsonNode answer) {

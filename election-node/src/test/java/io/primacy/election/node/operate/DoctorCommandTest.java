@@ -101,7 +101,8 @@ class DoctorCommandTest {
   void aLeaderWithoutWorkIsAProblemWhileAnApplicationStandsBy(
       String command1, String application1, String command2, String application2, Verdict verdict) {
     SuccessionPreview preview = preview(command1, application1, command2, application2);
-    assertEquals(verdict, Diagnosis.idleLeader(preview).map(Finding::verdict).orElse(Verdict.GOOD));
+    assertEquals(
+        verdict, ElectionDiagnosis.idleLeader(preview).map(Finding::verdict).orElse(Verdict.GOOD));
   }
 
   @ParameterizedTest
@@ -166,7 +167,7 @@ class DoctorCommandTest {
   /** n1 leads and has renewed its session before this time, n2 just now. */
   private static Finding redundancy(long ageMillis, Directives directives) {
     ElectionView view = view(directives, Map.of(), Map.of());
-    return Diagnosis.redundancy(
+    return ElectionDiagnosis.redundancy(
         new SuccessionPreview(
             view,
             Map.of(

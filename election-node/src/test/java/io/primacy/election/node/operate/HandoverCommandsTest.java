@@ -12,7 +12,6 @@ import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionView.Transition;
 import io.primacy.election.FencingToken;
 import io.primacy.election.HandoverOutcome;
-import io.primacy.election.node.operate.HandoverCommands.Drill;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -70,6 +69,6 @@ class HandoverCommandsTest {
             transitions,
             List.of(),
             0);
-    return Drill.wayBack(answer, after, "n1", "n2");
+    return DrillCommand.wayBack(answer, after, "n1", "n2");
   }
 }

@@ -22,12 +22,14 @@ import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.testing.Await;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -116,8 +118,14 @@ class OperatorCommandsTest {
     Answer answer = run("drain", "n2", "--reason", "test", "--yes");
 
     assertEquals(1, answer.code(), answer.out() + answer.err());
-    String why = "no node leads ledger. n1 is not eligible: its own setting, or a pause after";
+    String why = "no node leads ledger. n1 is cooling down until";
     assertThat(answer.err()).contains(why);
+
+    assertThat(run("explain", "ledger").out().replaceAll("\\s+", " "))
+        .contains("after its 'step-down'", "'primacy resume ledger --node n1 --reason");
+    assertThat(run("resume", "ledger", "--node", "n1", "--reason", "test").out())
+        .contains("the cool-down of n1 is over");
+    n1.election("ledger").awaitLeadership(Duration.ofSeconds(30));
   }
 
   @Test
@@ -134,6 +142,38 @@ class OperatorCommandsTest {
 
     assertEquals(1, answer.code(), answer.out() + answer.err());
     assertThat(answer.out()).contains("The drill failed. ledger is led by n1.");
+  }
+
+  @Test
+  void aHandoverIsNotDoneWhileTheWorkIsStarting() throws Exception {
+    campaign(n1, () -> {});
+    n1.election("ledger").awaitLeadership(LIMIT);
+    CompletableFuture<Void> ready = new CompletableFuture<>();
+    campaign(n2, ready::join);
+    try {
+      Answer answer =
+          run("handover", "ledger", "n2", "--start-timeout", "1", "--reason", "test", "--yes");
+
+      assertEquals(1, answer.code(), answer.out() + answer.err());
+      assertThat(answer.out()).contains("The work of n2 is still starting");
+      assertThat(run("status", "ledger").out()).contains("work: starting");
+    } finally {
+      ready.complete(null);
+    }
+    Await.await().until(() -> run("status", "ledger").out().contains("work: active"));
+  }
+
+  @Test
+  void aDrillHandsBackAndFailsIfTheOtherNodeNeverBecomesActive() throws Exception {
+    campaign(n1, () -> {});
+    n1.election("ledger").awaitLeadership(LIMIT);
+    campaign(n2, () -> get(n2.election("ledger").leadership().orElseThrow().ending()));
+
+    Answer answer = run("drill", "ledger", "--start-timeout", "2", "--reason", "test", "--yes");
+
+    assertEquals(1, answer.code(), answer.out() + answer.err());
+    assertThat(answer.out())
+        .contains("The work of n2 is still starting", "The drill failed. ledger is led by n1.");
   }
 
   @Test

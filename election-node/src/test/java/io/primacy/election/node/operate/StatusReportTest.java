@@ -27,6 +27,8 @@ import io.primacy.election.node.console.Json;
 import io.primacy.election.node.console.StatusDocument;
 import io.primacy.election.node.operate.HistoryCommand.TransitionHistory;
 import io.primacy.election.service.LeaderState;
+import io.primacy.election.service.internal.ClusterSnapshot;
+import io.primacy.election.service.internal.ElectionSnapshot;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.time.Clock;
@@ -166,6 +168,7 @@ class StatusReportTest {
         namespace demo on zookeeper, read at 2025-03-01 13:00:00 +01:00
 
         ledger  led by n2 (47@host-n2), token 17, for 1 min 15 s
+          work: not published by this leader
           n2 tried to write after another node had followed it: 3 writes were refused by
             the fence
           paused, 4 min 0 s left (until 2025-03-01 13:04:00 +01:00): patch day (alice)
@@ -216,9 +219,7 @@ class StatusReportTest {
     Map<String, NodeView> sessions =
         Map.of("n2", interrupted("n2", 40, 7), "n1", interrupted("n1", 700, 0));
     StatusReport report =
-        new StatusReport(
-            config,
-            new OperatorSession.Snapshot(List.of(led), sessions, List.of(), List.of(), NOW));
+        new StatusReport(config, snapshot(List.of(led), sessions, List.of(), List.of(), NOW));
 
     String text = report.text(Ansi.OFF);
     assertThat(text).doesNotContain("auto");
@@ -565,8 +566,7 @@ class StatusReportTest {
             Map.of("ledger", 3L));
     return new StatusReport(
         config,
-        new OperatorSession.Snapshot(
-            views, Map.of("n2", n2, "n1", session("n1", 3, 20_000)), groups, damaged, NOW));
+        snapshot(views, Map.of("n2", n2, "n1", session("n1", 3, 20_000)), groups, damaged, NOW));
   }
 
   /* The snapshot is much older than a lease, as it can be when a slow machine prints it. */
@@ -575,9 +575,7 @@ class StatusReportTest {
   void textJsonAndExitCodeJudgeTheMomentOfReading(long age, String text, String state, int code) {
     Map<String, NodeView> sessions = Map.of("n2", session("n2", 4, age));
     StatusReport report =
-        new StatusReport(
-            config,
-            new OperatorSession.Snapshot(List.of(led), sessions, List.of(), List.of(), NOW));
+        new StatusReport(config, snapshot(List.of(led), sessions, List.of(), List.of(), NOW));
 
     assertThat(report.text(Ansi.OFF)).contains(text);
     assertEquals(state, report.json().at("/elections/0/leader_state").asText());
@@ -590,7 +588,7 @@ class StatusReportTest {
     StatusReport report =
         new StatusReport(
             config,
-            new OperatorSession.Snapshot(
+            snapshot(
                 List.of(led), Map.of("n2", session("n2", 4, 10_000)), List.of(), List.of(), NOW));
     String text = report.text(Ansi.OFF).replaceAll("\\s+", " ");
     assertThat(text)
@@ -681,14 +679,12 @@ class StatusReportTest {
     TransitionHistory history = new TransitionHistory(view, Map.of(by, "CN=alice,O=Bank"), CLOCK);
     for (String text :
         List.of(
-            new StatusReport(
-                    config,
-                    new OperatorSession.Snapshot(
-                        List.of(view), sessions, List.of(), List.of(), NOW))
+            new StatusReport(config, snapshot(List.of(view), sessions, List.of(), List.of(), NOW))
                 .text(Ansi.OFF),
             history.table(10).render(Ansi.OFF, 0),
             history.cleared().render(Ansi.OFF, 0),
-            new WatchedElection(view, LeaderState.SILENT, List.of(), Optional.empty())
+            new WatchedElection(
+                    view, LeaderState.SILENT, List.of(), Optional.empty(), Optional.empty())
                 .line(CLOCK))) {
       assertEquals(List.of(), text.lines().filter(line -> line.length() > 80).toList(), text);
     }
@@ -738,7 +734,7 @@ class StatusReportTest {
   private StatusReport withApplications(Application ofN2, Application ofN1) {
     return new StatusReport(
         config,
-        new OperatorSession.Snapshot(
+        snapshot(
             List.of(led),
             Map.of("n2", of(ofN2, session("n2", 4, 0)), "n1", of(ofN1, session("n1", 3, 0))),
             List.of(),
@@ -767,5 +763,20 @@ class StatusReportTest {
         true,
         Duration.ofSeconds(10),
         OptionalLong.of(NOW.toEpochMilli() - ageMillis));
+  }
+
+  private static ClusterSnapshot snapshot(
+      List<ElectionView> views,
+      Map<String, NodeView> sessions,
+      List<ShardGroupView> groups,
+      List<DamagedRecordException> damaged,
+      Instant readAt) {
+    return new ClusterSnapshot(
+        views.stream().map(view -> ElectionSnapshot.of(view, sessions, readAt)).toList(),
+        sessions,
+        groups,
+        List.of(),
+        damaged,
+        readAt);
   }
 }

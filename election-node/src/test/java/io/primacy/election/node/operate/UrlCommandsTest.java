@@ -177,6 +177,26 @@ class UrlCommandsTest {
   }
 
   @Test
+  void onlyAnElectionThatIsInUseOrNamedNeedsALeader() throws Exception {
+    openVoter();
+    Elections node = campaign("shop", "n1", "payments");
+    node.election("payments").awaitLeadership(LIMIT);
+    expect(0, "paused", "pause", "paymnts", "--for", "1m", "--reason", "t", "--yes");
+    expect(0, "paused", "pause", "orders", "-n", "shpo", "--for", "1m", "--reason", "t", "--yes");
+    expect(0, "paymnts unused", "status");
+    expect(1, "paymnts no leader", "status", "paymnts");
+    expect(1, "it has live candidates: n1", "retire", "payments", "--reason", "t");
+    expect(2, "Closest: payments", "retire", "paymentss", "--reason", "t");
+
+    node.close();
+    expect(1, "'primacy retire payments --reason unused'", "doctor");
+    expect(0, "payments is retired", "retire", "payments", "--reason", "replaced");
+    expect(0, "payments retired by", "status");
+    expect(0, "Nothing is wrong", "doctor");
+    expect(1, "payments no leader", "status", "-c", file("namespace = shop", "payments"));
+  }
+
+  @Test
   void aMistypedNameIsNeverConfirmed() throws Exception {
     openVoter();
     campaign("payments", "n1", "payments").election("payments").awaitLeadership(LIMIT);
@@ -262,7 +282,10 @@ class UrlCommandsTest {
     try (OperatorSession operator = Namespaces.find(config, LIMIT).openOnly()) {
       opened.add(
           StatusPageServer.open(
-              new HttpConfig("127.0.0.1", http), operator.elections(), operator::listAgain));
+              new HttpConfig("127.0.0.1", http),
+              operator.elections(),
+              List.of(),
+              operator::listAgain));
       HttpClient client = HttpClient.newHttpClient();
       HttpRequest request =
           HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + http + "/cluster")).build();

@@ -1,6 +1,7 @@
 package io.primacy.election.service.health;
 
 import io.primacy.election.ConfigurationException;
+import io.primacy.election.service.internal.ElectionSnapshot;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
 import java.time.Instant;
@@ -74,7 +75,7 @@ public final class HealthMonitor implements AutoCloseable {
   /** One check and its damped result. Used only by the loop, except for the view. */
   private final class Watched {
 
-    private static final String NO_ANSWER = "no answer yet";
+    private static final String NO_ANSWER = ElectionSnapshot.HEALTH_PENDING;
 
     private final NamedCheck named;
     private final Executor thread;

@@ -4,6 +4,7 @@ import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.FencingToken;
 import io.primacy.election.NodeView;
+import io.primacy.election.Operations;
 import io.primacy.election.SessionView;
 import io.primacy.election.service.ElectionStatus;
 import io.primacy.election.service.NodeStatus;
@@ -11,24 +12,33 @@ import io.primacy.election.service.Succession;
 import io.primacy.spring.internal.jobs.JobSchedule;
 import io.primacy.spring.internal.jobs.JobStatus;
 import io.primacy.spring.internal.lifecycle.PrimacyLifecycle;
+import io.primacy.election.service.internal.SnapshotCache;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 
 /**
  * {@code /actuator/primacy}: what this instance knows about its elections. The fields have the
- * names that {@code primacy status --json} uses. Does not access the store.
+ * names that {@code primacy status --json} uses. Only {@code cluster} comes from the store.
  */
 @Endpoint(id = "primacy")
 public final class PrimacyEndpoint {
 
+  /** The endpoint must answer while the store is down, so it then returns the last snapshot. */
+  private static final long WAIT_MILLIS = 1_000;
+
   private final PrimacyLifecycle lifecycle;
+  // Both guarded by this.
+  private @Nullable Operations cached;
+  private @Nullable SnapshotCache cache;
 
   public PrimacyEndpoint(PrimacyLifecycle lifecycle) {
     this.lifecycle = lifecycle;
@@ -36,7 +46,25 @@ public final class PrimacyEndpoint {
 
   @ReadOperation
   public Map<String, Object> status() {
-    return document(lifecycle.status(), election -> lifecycle.jobs(election).status());
+    NodeStatus node = lifecycle.status();
+    SnapshotCache cluster = cacheOf(node);
+    cluster
+        .refresh()
+        .toCompletableFuture()
+        .completeOnTimeout(null, WAIT_MILLIS, TimeUnit.MILLISECONDS)
+        .join();
+    Map<String, Object> document = document(node, election -> lifecycle.jobs(election).status());
+    document.put("cluster", cluster.document());
+    return document;
+  }
+
+  /* A context that is stopped and started again has new elections. */
+  private synchronized SnapshotCache cacheOf(NodeStatus node) {
+    if (cache == null || !node.elections().operations().equals(cached)) {
+      cached = node.elections().operations();
+      cache = new SnapshotCache(node, node.clock(), System::nanoTime);
+    }
+    return cache;
   }
 
   /**

@@ -233,6 +233,12 @@ final class MonitoringTest {
     String process = ProcessHandle.current().pid() + "@";
     String found = String.valueOf(((Map<?, ?>) election.get("processes")).get("n1"));
     assertThat(found).startsWith(process);
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(endpoint.status().get("cluster"))
+                    .asString()
+                    .contains("work=active", "shard_groups=[]"));
     assertEquals("primacy", PrimacyEndpoint.class.getAnnotation(Endpoint.class).id());
   }
 

@@ -1,5 +1,6 @@
 package io.primacy.election.core.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.Actor;
@@ -8,6 +9,7 @@ import io.primacy.election.ElectionView;
 import io.primacy.election.HandoverOutcome;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Timing;
+import io.primacy.election.core.record.ElectionRecord;
 import io.primacy.election.internal.Administration;
 import io.primacy.election.internal.ElectionDetails;
 import io.primacy.election.internal.WorkState;
@@ -17,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** While only the event loop runs, a contender does not return. */
 class ElectionNotesTest extends ManualNodeFixture {
@@ -171,6 +175,33 @@ class ElectionNotesTest extends ManualNodeFixture {
     assertThat(details().used()).isFalse();
     joinAndLeave(Candidacy.plain().withEligible(false));
     assertThat(details().used()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"unused", "used", "retired", "on-demand"})
+  void aRecoveryDoesNotChangeWhetherAnElectionNeedsALeader(String kind) throws Exception {
+    if (kind.equals("unused")) {
+      store.put(LEDGER, "primacy/1\nelection epoch=0 reborn=0ms\n");
+    } else {
+      joinAndLeave(
+          Candidacy.plain()
+              .withAttributes(
+                  kind.equals("on-demand") ? Map.of("primacy.once", "true") : Map.of()));
+    }
+    if (kind.equals("retired")) {
+      Administration.of(node).retire(details().view(), ALICE);
+      pass(100);
+    }
+    ElectionDetails before = details();
+
+    ElectionRecord recovered =
+        ElectionRecord.decode(text(LEDGER).getBytes(UTF_8)).recovered(1_000, 0).recovered(2_000, 0);
+    store.put(LEDGER, new String(recovered.encode(), UTF_8));
+    assertThat(details()).usingRecursiveComparison().ignoringFields("view").isEqualTo(before);
+
+    joinAndLeave(Candidacy.plain().withEligible(false));
+    ElectionDetails inUse = details();
+    assertThat(inUse).isEqualTo(ElectionDetails.of(inUse.view()));
   }
 
   private void joinAndLeave(Candidacy candidacy) {

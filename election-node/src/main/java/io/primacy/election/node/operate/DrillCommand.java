@@ -1,0 +1,261 @@
+package io.primacy.election.node.operate;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.primacy.election.Actor;
+import io.primacy.election.ElectionView;
+import io.primacy.election.HandoverOutcome;
+import io.primacy.election.Timing;
+import io.primacy.election.node.console.ExitCode;
+import io.primacy.election.node.console.Json;
+import io.primacy.election.node.console.Table;
+import io.primacy.election.node.operate.CommandOptions.Confirmation;
+import io.primacy.election.service.internal.ElectionSnapshot;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Hands over to another node and back, to show that failover works. */
+@Command(
+    name = "drill",
+    description = {
+      "Test in production whether another node can take over.",
+      "Hands an election over to the best other candidate, waits until its work is active, and hands"
+          + " it back. Prints how long that took. Exits with 0 if the work became active on both"
+          + " nodes, otherwise with 1."
+    },
+    mixinStandardHelpOptions = true)
+public final class DrillCommand implements Callable<Integer> {
+
+  private static final int LONGEST = 3600;
+
+  @Mixin private final CommandOptions options = new CommandOptions();
+  @Mixin private final Confirmation confirmation = new Confirmation();
+  @Mixin private final WorkStart.Waiter waiter = new WorkStart.Waiter();
+
+  @Parameters(paramLabel = "ELECTION", description = "The election.")
+  private String election = "";
+
+  @Option(
+      names = "--hold",
+      paramLabel = "SECONDS",
+      converter = Seconds.class,
+      defaultValue = "10",
+      description = "How long the other node works, at most 3600. Default: ${DEFAULT-VALUE}.")
+  private int hold;
+
+  /**
+   * One change of leader.
+   *
+   * @param tookMillis from the request until the new leader has confirmed
+   * @param withoutLeaderMillis from the end of the old leader's work to the change
+   * @param hasOwnLimit whether the old leader publishes its work, so that its own drain limit
+   *     counts
+   */
+  private record Change(
+      String from,
+      String to,
+      HandoverOutcome outcome,
+      long tookMillis,
+      @Nullable Long withoutLeaderMillis,
+      long limitMillis,
+      boolean hasOwnLimit,
+      Optional<WorkStart> start) {
+
+    boolean isGood() {
+      return outcome == HandoverOutcome.HANDED_OVER
+          && (hasOwnLimit || tookMillis <= limitMillis)
+          && hasStarted();
+    }
+
+    boolean hasStarted() {
+      return outcome.isDone() && start.filter(WorkStart::isBad).isEmpty();
+    }
+
+    boolean isChecked() {
+      return start.filter(work -> work.result() == WorkStart.Result.ACTIVE).isPresent();
+    }
+
+    String sentence() {
+      return outcome.isDone()
+          ? from
+              + " -> "
+              + to
+              + ": took "
+              + tookMillis
+              + (hasOwnLimit ? " ms, " : " ms (limit " + limitMillis + " ms), ")
+              + (withoutLeaderMillis == null ? "unknown time" : withoutLeaderMillis + " ms")
+              + " of it without a leader"
+              + (outcome == HandoverOutcome.HANDED_OVER ? "." : "; " + outcome.sentence() + ".")
+          : from + " -> " + to + ": not done, " + outcome.sentence() + ".";
+    }
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    waiter.check(options);
+    if (hold < 0 || hold > LONGEST) {
+      throw options.usage("--hold " + hold + ": write 0 to " + LONGEST + " seconds.");
+    }
+    try (OperatorSession operator = options.open()) {
+      ElectionView view = operator.view(operator.known(election));
+      Actor actor = confirmation.actor(options);
+      if (view.leader().isEmpty()) {
+        return finish(List.of(), election + " has no leader.");
+      }
+      String leader = view.leader().get().node();
+      SuccessionPreview preview = operator.preview(election);
+      Optional<String> next = preview.successorOf(leader).map(ElectionView.Candidate::node);
+      if (next.isEmpty()) {
+        return finish(List.of(), "No other node can lead " + election + ". Nothing was changed.");
+      }
+      IdleLeader.after(preview, leader).ifPresent(options::warn);
+      confirmation.confirm(
+          options,
+          leader + " hands " + election + " over to " + next.get() + ", which hands it back.");
+      List<Change> changes = new ArrayList<>();
+      changes.add(change(operator, operator.current(election), leader, next.get(), actor, false));
+      if (changes.get(0).hasStarted()) {
+        operator.awaitAnotherLeader(election, next.get(), Duration.ofSeconds(hold));
+        changes.add(change(operator, preview.view(), next.get(), leader, actor, true));
+      } else if (changes.get(0).outcome().isDone()) {
+        // The service is down, or runs on a third node.
+        ElectionView now = operator.current(election);
+        Optional<String> other =
+            now.leader().map(ElectionView.Holder::node).filter(node -> !node.equals(leader));
+        if (other.isPresent()) {
+          changes.add(change(operator, now, other.get(), leader, actor, false));
+        }
+      }
+      return finish(changes, changes.stream().allMatch(Change::isGood) ? "" : failure(operator));
+    }
+  }
+
+  private String failure(OperatorSession operator) {
+    ElectionSnapshot now = operator.snapshots().election(election);
+    return "The drill failed. "
+        + election
+        + HandoverCommands.whoLeads(new SuccessionPreview(now))
+        + "."
+        + now.work().map(work -> " Its work is " + Json.word(work) + ".").orElse("")
+        + " See 'primacy history "
+        + election
+        + "'.";
+  }
+
+  /**
+   * @param before the election before the leadership that this change is about
+   */
+  private Change change(
+      OperatorSession operator,
+      ElectionView before,
+      String from,
+      String to,
+      Actor actor,
+      boolean isWayBack)
+      throws InterruptedException {
+    boolean hasOwnLimit =
+        operator
+            .await("read " + election, operator.administration().details(election))
+            .work()
+            .isPresent();
+    options.printProgress("Asking " + from + " to hand " + election + " over to " + to + " ...");
+    long begun = System.nanoTime();
+    HandoverOutcome answer =
+        operator.awaitHandover(election, operator.operations().handOver(election, to, actor));
+    long took = Duration.ofNanos(System.nanoTime() - begun).toMillis();
+    ElectionView after = operator.current(election);
+    List<ElectionView.Transition> transitions = after.transitions();
+    OptionalLong gap =
+        transitions.isEmpty()
+            ? OptionalLong.empty()
+            : transitions.get(transitions.size() - 1).gapMillis();
+    Timing timing = operator.config().timing();
+    HandoverOutcome outcome = isWayBack ? wayBack(answer, after, to, from) : answer;
+    return new Change(
+        from,
+        to,
+        outcome,
+        took,
+        gap.isPresent() ? gap.getAsLong() : null,
+        timing.drainLimit().plus(timing.lease()).toMillis(),
+        hasOwnLimit,
+        outcome.isDone()
+            ? waiter.await(options, operator, before, Optional.of(to))
+            : Optional.empty());
+  }
+
+  /**
+   * The outcome of handing back. The last two changes of leader must be the drill's own; any other
+   * change means that the second node failed. With failback, the first node may have taken over
+   * again before it was asked to.
+   *
+   * @param answer the outcome of the request to hand back
+   */
+  static HandoverOutcome wayBack(
+      HandoverOutcome answer, ElectionView after, String first, String second) {
+    List<ElectionView.Transition> changes = after.transitions();
+    int last = changes.size() - 1;
+    boolean asIntended =
+        last > 0
+            && isChange(changes.get(last - 1), first, second, List.of("handover"))
+            && isChange(changes.get(last), second, first, List.of("handover", "failback"));
+    if (answer != HandoverOutcome.ALREADY_LEADER && !answer.isDone()) {
+      return answer;
+    }
+    if (!asIntended) {
+      return HandoverOutcome.OVERTAKEN;
+    }
+    return answer.isDone() ? answer : HandoverOutcome.HANDED_OVER;
+  }
+
+  private static boolean isChange(
+      ElectionView.Transition change, String from, String to, List<String> causes) {
+    return change.from().equals(Optional.of(from))
+        && change.node().equals(Optional.of(to))
+        && causes.contains(change.cause());
+  }
+
+  private int finish(List<Change> changes, String problem) {
+    StringBuilder text = new StringBuilder();
+    for (Change change : changes) {
+      text.append(change.sentence()).append(System.lineSeparator());
+      change
+          .start()
+          .ifPresent(
+              work ->
+                  text.append(Table.wrapped("  " + work.sentence(), 2))
+                      .append(System.lineSeparator()));
+    }
+    String success =
+        changes.stream().allMatch(Change::isChecked)
+            ? "The drill succeeded."
+            : "The drill succeeded. It could not check that the work ran on both nodes.";
+    text.append(problem.isEmpty() ? success : problem);
+    ObjectNode object = Json.done(election, "drill").put("done", problem.isEmpty());
+    object.put("problem", problem.isEmpty() ? null : problem);
+    ArrayNode array = object.putArray("changes");
+    for (Change change : changes) {
+      array
+          .addObject()
+          .put("from", change.from())
+          .put("to", change.to())
+          .put("outcome", change.outcome().name())
+          .put("took_ms", change.tookMillis())
+          .put("without_leader_ms", change.withoutLeaderMillis())
+          .put("limit_ms", change.limitMillis())
+          .put("work", change.start().map(WorkStart::result).map(Json::word).orElse(null))
+          .put("start_ms", change.start().map(WorkStart::millis).orElse(null));
+    }
+    options.print(text.toString(), object);
+    return problem.isEmpty() ? ExitCode.OK : ExitCode.NO;
+  }
+}

@@ -1,0 +1,133 @@
+package io.primacy.election.node.operate;
+
+import io.primacy.election.Directives.Directive;
+import io.primacy.election.ElectionView;
+import io.primacy.election.ElectionView.Candidate;
+import io.primacy.election.ElectionView.Holder;
+import io.primacy.election.ShardGroupView;
+import io.primacy.election.internal.WorkState;
+import io.primacy.election.node.console.Json;
+import io.primacy.election.service.internal.ElectionSnapshot;
+import io.primacy.election.service.internal.JobSnapshot;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The checks of {@code doctor} for one election, with its work, jobs and shards. */
+final class ElectionDiagnosis {
+
+  /** The default start limit of a component. A longer start is an outage, even if it is allowed. */
+  private static final Duration LONG_START = Duration.ofMinutes(1);
+
+  private ElectionDiagnosis() {}
+
+  static List<Finding> findings(ElectionSnapshot election) {
+    SuccessionPreview preview = new SuccessionPreview(election);
+    String what = "election " + election.name();
+    if (!election.needsLeader()) {
+      return List.of(Finding.note(what, preview.idle().orElseThrow()));
+    }
+    List<Finding> findings = new ArrayList<>(List.of(redundancy(preview)));
+    election
+        .work()
+        .filter(work -> work != WorkState.ACTIVE)
+        .ifPresent(work -> findings.add(inactive(what, election, work)));
+    idleLeader(preview).ifPresent(findings::add);
+    MixedApplications.in(election.view(), election.sessions())
+        .ifPresent(found -> findings.add(Finding.bad(what, found)));
+    for (JobSnapshot job : election.jobs()) {
+      job.problem()
+          .ifPresent(
+              problem -> findings.add(Finding.note(what, "the job " + job.name() + " " + problem)));
+    }
+    return findings;
+  }
+
+  private static Finding inactive(String what, ElectionSnapshot election, WorkState work) {
+    String leader = election.view().leader().orElseThrow().node();
+    Duration age = Duration.between(election.since().orElse(election.readAt()), election.readAt());
+    return work == WorkState.STARTING && age.compareTo(LONG_START) > 0
+        ? Finding.bad(
+            what, leader + " has been starting its work for " + Texts.length(age) + ". See its log")
+        : Finding.note(what, leader + " leads, but its work is " + Json.word(work));
+  }
+
+  static Finding shards(ShardGroupView group) {
+    String what = "shards of " + group.group();
+    long orphans = count(group, ShardGroupView.Kind.NO_OWNER);
+    long alone = count(group, ShardGroupView.Kind.NO_STANDBY);
+    if (orphans > 0) {
+      return Finding.bad(
+          what,
+          orphans
+              + " of "
+              + group.shards()
+              + " have no owner. See 'primacy status "
+              + group.group()
+              + "'");
+    }
+    return alone > 0
+        ? Finding.note(what, alone + " of " + group.shards() + " have no live standby")
+        : Finding.good(what, "all " + group.shards() + " have an owner and a standby");
+  }
+
+  private static long count(ShardGroupView group, ShardGroupView.Kind kind) {
+    return group.problems().stream().filter(problem -> problem.kind() == kind).count();
+  }
+
+  private static String adviceWithoutCandidates(ElectionSnapshot election) {
+    if (!election.livingCandidates().isEmpty()) {
+      return ". See 'primacy explain " + election.name() + "'";
+    }
+    return election.named()
+        ? ""
+        : ". If it is no longer used, run 'primacy retire " + election.name() + " --reason unused'";
+  }
+
+  /** Checks whether a node that does no work is blocking an application. */
+  static Optional<Finding> idleLeader(SuccessionPreview preview) {
+    String what = "election " + preview.view().election();
+    return IdleLeader.in(preview)
+        .map(found -> Finding.bad(what, "nobody works: " + found))
+        .or(() -> IdleLeader.possibleIn(preview).map(found -> Finding.note(what, found)));
+  }
+
+  /** Checks that an election has a leader, and a standby that can take over. */
+  static Finding redundancy(SuccessionPreview preview) {
+    ElectionView view = preview.view();
+    List<String> able =
+        view.candidates().stream()
+            .filter(view::mayLead)
+            .filter(preview::isAlive)
+            .map(Candidate::node)
+            .toList();
+    String what = "election " + view.election();
+    if (able.isEmpty()) {
+      return Finding.bad(
+          what,
+          "no candidate is alive and may lead. Start a node, or undrain one"
+              + adviceWithoutCandidates(preview.election()));
+    }
+    if (!preview.succession().leader().leads()) {
+      return Finding.bad(
+          what,
+          "has no leader"
+              + preview.loss().map(loss -> ": " + loss).orElse("")
+              + ". See 'primacy explain "
+              + view.election()
+              + "'");
+    }
+    Optional<Directive> pause = view.leader().map(Holder::node).flatMap(preview::pause);
+    if (pause.isPresent()) {
+      return Finding.note(
+          what,
+          Texts.directive(pause.get(), preview.clock())
+              + ": if the leader is lost, no other node takes over");
+    }
+    String alive = String.join(", ", able);
+    return able.size() == 1
+        ? Finding.note(what, "only " + alive + " can lead: if it is lost, there is no leader")
+        : Finding.good(what, alive + " can lead: tolerates the loss of " + (able.size() - 1));
+  }
+}

@@ -1,0 +1,133 @@
+package io.primacy.election.node.operate;
+
+import io.primacy.election.DamagedRecordException;
+import io.primacy.election.ElectionView;
+import io.primacy.election.Elections;
+import io.primacy.election.NodeView;
+import io.primacy.election.node.console.CommandException;
+import io.primacy.election.service.internal.ClusterSnapshot;
+import io.primacy.election.service.internal.ElectionSnapshot;
+import io.primacy.election.service.internal.RenewalTimes;
+import io.primacy.election.service.internal.SnapshotReader;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Reads snapshots for a command, which answers only once and therefore has to be sure who is alive.
+ * If a node is dead or its clock is wrong, the first read takes up to half a lease.
+ */
+final class Snapshots {
+
+  /** Applies the command's time limit to each read, and turns failures into its errors. */
+  interface Store extends SnapshotReader.Calls {
+    <T> T await(CompletionStage<T> reads);
+  }
+
+  private static final int READS_AT_ONCE = 256;
+
+  private final Store store;
+  private final SnapshotReader reader;
+  private final Duration limit;
+  private final Executor afterPause;
+
+  Snapshots(Elections elections, Store store, Duration limit) {
+    this.store = store;
+    this.reader =
+        new SnapshotReader(elections, store, READS_AT_ONCE, Clock.systemUTC(), System::nanoTime);
+    this.limit = limit;
+    this.afterPause =
+        CompletableFuture.delayedExecutor(
+            elections.config().timing().renewEvery().toNanos() / 8,
+            TimeUnit.NANOSECONDS,
+            Runnable::run);
+  }
+
+  /**
+   * @param named those that the command line or the file names
+   */
+  ClusterSnapshot everything(Collection<String> elections, Collection<String> named) {
+    return judge(store.await(reader.everything(elections)), named);
+  }
+
+  /** Without shards and jobs. */
+  ClusterSnapshot elections(Collection<String> elections) {
+    return judge(store.await(reader.elections(elections)), elections);
+  }
+
+  /** Reads elections again, and also the sessions of the nodes that have left them since. */
+  ClusterSnapshot withSessionsOf(List<ElectionView> earlier) {
+    List<String> names = earlier.stream().map(ElectionView::election).toList();
+    SnapshotReader.Records records = store.await(reader.elections(names));
+    Set<String> nodes = new TreeSet<>(records.nodes());
+    nodes.addAll(SnapshotReader.nodesOf(earlier));
+    return records.judge(names, sessions(nodes, records::addDamaged), Instant.now());
+  }
+
+  /** Fails if the record of the election is damaged, but not if a session is. */
+  ElectionSnapshot election(String name) {
+    ClusterSnapshot snapshot = elections(List.of(name));
+    return snapshot.elections().stream().findFirst().orElseThrow(() -> snapshot.damaged().get(0));
+  }
+
+  /** For a caller whose own request is going to report a failure of the store. */
+  Optional<ElectionSnapshot> electionIfPossible(String name) {
+    try {
+      return Optional.of(election(name));
+    } catch (CommandException | DamagedRecordException e) {
+      return Optional.empty();
+    }
+  }
+
+  private ClusterSnapshot judge(SnapshotReader.Records records, Collection<String> named) {
+    Map<String, NodeView> sessions = sessions(records.nodes(), records::addDamaged);
+    return records.judge(named, sessions, Instant.now());
+  }
+
+  Map<String, NodeView> sessions(
+      Collection<String> nodes, Consumer<DamagedRecordException> unreadable) {
+    return readUntil(RenewalTimes::areSure, nodes, unreadable);
+  }
+
+  /** Does not find out who is alive. */
+  Map<String, NodeView> sessionsAtOnce(Collection<String> nodes) {
+    return readUntil(times -> true, nodes, damaged -> {});
+  }
+
+  /** How far the clocks of these nodes are behind that of this machine, if they are running. */
+  Map<String, Duration> clocksBehind(Collection<String> nodes) {
+    Map<String, Duration> behind = new TreeMap<>();
+    for (String node : readUntil(RenewalTimes::areMeasured, nodes, damaged -> {}).keySet()) {
+      reader.renewals(times -> times.behind(node)).ifPresent(time -> behind.put(node, time));
+    }
+    return behind;
+  }
+
+  private Map<String, NodeView> readUntil(
+      Predicate<RenewalTimes> isEnough,
+      Collection<String> nodes,
+      Consumer<DamagedRecordException> unreadable) {
+    long end = System.nanoTime() + limit.toNanos();
+    Map<String, NodeView> found = store.await(reader.sessions(nodes, unreadable));
+    while (!reader.renewals(isEnough::test) && System.nanoTime() - end < 0) {
+      found =
+          store.await(
+              CompletableFuture.supplyAsync(found::keySet, afterPause)
+                  .thenCompose(readable -> reader.sessions(readable, unreadable)));
+    }
+    return found;
+  }
+}

@@ -1,0 +1,141 @@
+package io.primacy.election.node.operate;
+
+import io.primacy.election.ElectionView;
+import io.primacy.election.FencingToken;
+import io.primacy.election.internal.WorkState;
+import io.primacy.election.service.internal.ElectionSnapshot;
+import java.time.Duration;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/**
+ * What became of the work of a new leader.
+ *
+ * @param millis how long the command waited for this result
+ * @param reason why it failed, if the node has published that
+ */
+record WorkStart(String node, Result result, long millis, Optional<String> reason) {
+
+  enum Result {
+    ACTIVE,
+    /** The command stopped waiting. */
+    STARTING,
+    /** The leadership ended before the work was seen to be active. */
+    FAILED,
+    /** The node does not publish it. */
+    UNKNOWN
+  }
+
+  boolean isBad() {
+    return result == Result.STARTING || result == Result.FAILED;
+  }
+
+  String sentence() {
+    return switch (result) {
+      case ACTIVE -> "The work of " + node + " is active after " + millis + " ms.";
+      case STARTING -> "The work of " + node + " is still starting after " + millis + " ms.";
+      case FAILED ->
+          "The work of "
+              + node
+              + " did not become active: its leadership ended after "
+              + millis
+              + " ms"
+              + reason.map(why -> " (" + why + ")").orElse("")
+              + ".";
+      case UNKNOWN ->
+          "Not checked: whether the work of "
+              + node
+              + " has started, because that node does not publish it.";
+    };
+  }
+
+  /**
+   * Judges the first leadership after a token.
+   *
+   * @param target only a leadership of this node counts; empty for any
+   */
+  static WorkStart of(
+      ElectionSnapshot election, long afterToken, Optional<String> target, long millis) {
+    ElectionView view = election.view();
+    Optional<ElectionView.Transition> elected =
+        view.transitions().stream()
+            .filter(each -> each.token().value() > afterToken && each.node().isPresent())
+            .filter(each -> target.isEmpty() || each.node().equals(target))
+            .findFirst();
+    String node =
+        elected.flatMap(ElectionView.Transition::node).or(() -> target).orElse("the new leader");
+    Result result;
+    if (elected.isEmpty()) {
+      result = view.exists() ? Result.STARTING : Result.FAILED; // The read may be stale.
+    } else if (!election.isLed() || !view.token().equals(Optional.of(elected.get().token()))) {
+      result = Result.FAILED;
+    } else {
+      result =
+          election
+              .work()
+              .map(WorkStart::result)
+              .orElse(view.confirmed() ? Result.UNKNOWN : Result.STARTING);
+    }
+    return new WorkStart(
+        node, result, millis, view.candidate(node).flatMap(SuccessionPreview::health));
+  }
+
+  /* A start that has failed is over only when its remains have stopped. */
+  private static Result result(WorkState work) {
+    return work == WorkState.ACTIVE ? Result.ACTIVE : Result.STARTING;
+  }
+
+  /** Waits for the result. The nodes have their own start limits, so this one is a last resort. */
+  static final class Waiter {
+    private static final int LONGEST = 86_400;
+
+    @Option(
+        names = "--start-timeout",
+        paramLabel = "SECONDS",
+        converter = Seconds.class,
+        defaultValue = "10m",
+        description =
+            "How long to wait while the new leader reports that its work is starting; 0 does not"
+                + " check the work. Default: ${DEFAULT-VALUE}.")
+    private int timeout;
+
+    void check(CommandOptions options) {
+      if (timeout < 0 || timeout > LONGEST) {
+        throw options.usage("--start-timeout " + timeout + ": write 0 to " + LONGEST + " seconds.");
+      }
+    }
+
+    /**
+     * Follows the new leader until its work is active, or has failed.
+     *
+     * @param before the election before the handover
+     * @return empty if the operator does not want to wait
+     */
+    Optional<WorkStart> await(
+        CommandOptions options,
+        OperatorSession operator,
+        ElectionView before,
+        Optional<String> target)
+        throws InterruptedException {
+      if (timeout == 0) {
+        return Optional.empty();
+      }
+      Snapshots snapshots = operator.snapshots();
+      long token = before.token().map(FencingToken::value).orElse(0L);
+      long begun = System.nanoTime();
+      boolean announced = false;
+      while (true) {
+        long millis = Duration.ofNanos(System.nanoTime() - begun).toMillis();
+        WorkStart start = of(snapshots.election(before.election()), token, target, millis);
+        if (start.result() != Result.STARTING || millis >= timeout * 1_000L) {
+          return Optional.of(start);
+        }
+        if (!announced && millis >= 2_000) {
+          announced = true;
+          options.printProgress(start.node() + " leads. Waiting for its work to start ...");
+        }
+        Thread.sleep(Math.min(500, 20 + millis / 20));
+      }
+    }
+  }
+}

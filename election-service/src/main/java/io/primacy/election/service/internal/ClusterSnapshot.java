@@ -1,0 +1,64 @@
+package io.primacy.election.service.internal;
+
+import io.primacy.election.DamagedRecordException;
+import io.primacy.election.ElectionView;
+import io.primacy.election.Interruptions;
+import io.primacy.election.NodeView;
+import io.primacy.election.ShardGroupView;
+import io.primacy.election.VoterGroup;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/**
+ * The state of a namespace. Elections, shards and jobs are all judged by the same sessions at the
+ * same moment, so they cannot contradict each other. {@link SnapshotReader} reads it.
+ *
+ * @param groups the shard groups among these elections, unless they are retired
+ */
+public record ClusterSnapshot(
+    List<ElectionSnapshot> elections,
+    Map<String, NodeView> sessions,
+    List<ShardGroupView> groups,
+    List<VoterGroup> voters,
+    List<DamagedRecordException> damaged,
+    Instant readAt) {
+
+  public ClusterSnapshot withVoters(List<VoterGroup> found) {
+    return new ClusterSnapshot(elections, sessions, groups, found, damaged, readAt);
+  }
+
+  public List<ElectionView> views() {
+    return elections.stream().map(ElectionSnapshot::view).toList();
+  }
+
+  /** Whether all records can be read, and everything that needs a leader or an owner has one. */
+  public boolean isWell() {
+    return damaged.isEmpty()
+        && elections.stream().allMatch(election -> election.isLed() || !election.needsLeader())
+        && groups.stream()
+            .flatMap(group -> group.problems().stream())
+            .noneMatch(problem -> problem.kind() == ShardGroupView.Kind.NO_OWNER);
+  }
+
+  /** The present leases of the leaders, by node. */
+  public Map<String, Duration> leases() {
+    Map<String, Duration> leases = new TreeMap<>();
+    views().stream()
+        .flatMap(view -> view.leader().stream())
+        .map(leader -> sessions.get(leader.node()))
+        .filter(Objects::nonNull)
+        .forEach(session -> leases.put(session.node(), session.lease()));
+    return leases;
+  }
+
+  /** The renewal interruptions of all these nodes, combined. */
+  public Interruptions interruptions() {
+    return sessions.values().stream()
+        .map(NodeView::interruptions)
+        .reduce(Interruptions.NONE, Interruptions::and);
+  }
+}

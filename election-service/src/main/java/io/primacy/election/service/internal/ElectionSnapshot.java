@@ -1,0 +1,121 @@
+package io.primacy.election.service.internal;
+
+import io.primacy.election.ElectionView;
+import io.primacy.election.ElectionView.Candidate;
+import io.primacy.election.FencingToken;
+import io.primacy.election.JobRun;
+import io.primacy.election.NodeView;
+import io.primacy.election.internal.ElectionDetails;
+import io.primacy.election.internal.ElectionDetails.CoolDown;
+import io.primacy.election.internal.WorkState;
+import io.primacy.election.service.Succession;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * One election of a {@link ClusterSnapshot}.
+ *
+ * @param named whether the command line or the configuration names it; otherwise it was discovered
+ * @param readAt when the sessions were read. They are judged at this time, because with a running
+ *     clock a slow command would conclude that a healthy leader has stopped renewing
+ */
+public record ElectionSnapshot(
+    ElectionDetails details,
+    boolean named,
+    Map<String, JobRun> runs,
+    Map<String, NodeView> sessions,
+    Instant readAt) {
+
+  /** What a candidate publishes about a health check until its first result. */
+  public static final String HEALTH_PENDING = "no answer yet";
+
+  /** Why an election needs no leader. */
+  public enum Idle {
+    NEVER_USED,
+    BETWEEN_RUNS,
+    RETIRED
+  }
+
+  /** An election of which only the view is known. */
+  public static ElectionSnapshot of(
+      ElectionView view, Map<String, NodeView> sessions, Instant readAt) {
+    return new ElectionSnapshot(ElectionDetails.of(view), true, Map.of(), sessions, readAt);
+  }
+
+  public ElectionView view() {
+    return details.view();
+  }
+
+  public String name() {
+    return view().election();
+  }
+
+  public Succession succession() {
+    return new Succession(view(), sessions, readAt.toEpochMilli());
+  }
+
+  public boolean isLed() {
+    return succession().leader().leads();
+  }
+
+  /** When the leader was elected, if the record still contains that transition. */
+  public Optional<Instant> since() {
+    return view().transitions().stream()
+        .filter(
+            each -> view().leader().isPresent() && view().token().equals(Optional.of(each.token())))
+        .findFirst()
+        .map(each -> StoredTime.instant(each.wallMillis()));
+  }
+
+  /** Empty without a live leader, or if that does not publish it. */
+  public Optional<WorkState> work() {
+    return details.work().filter(any -> isLed());
+  }
+
+  public List<String> livingCandidates() {
+    return view().candidates().stream().filter(succession()::isAlive).map(Candidate::node).toList();
+  }
+
+  /** The cool-down of a candidate that is alive. */
+  public Optional<CoolDown> coolDown(Candidate candidate) {
+    return Optional.ofNullable(details.coolDowns().get(candidate.node()))
+        .filter(any -> succession().isAlive(candidate));
+  }
+
+  public Optional<Idle> idle() {
+    if (isLed()) {
+      return Optional.empty();
+    }
+    if (details.retiredBy().isPresent()) {
+      return Optional.of(Idle.RETIRED);
+    }
+    if (!details.used()) {
+      return Optional.of(Idle.NEVER_USED);
+    }
+    return details.onDemand() && !isRunBlocked()
+        ? Optional.of(Idle.BETWEEN_RUNS)
+        : Optional.empty();
+  }
+
+  /* Every run is a candidate for a moment before it leads, and that must not raise an alarm. */
+  private boolean isRunBlocked() {
+    return succession().successors().isEmpty()
+        && view().candidates().stream()
+            .filter(succession()::isAlive)
+            .anyMatch(run -> !run.attributes().getOrDefault("health", "").contains(HEALTH_PENDING));
+  }
+
+  /** Whether it is a problem if nobody leads this election, owns its shards or runs its jobs. */
+  public boolean needsLeader() {
+    return named || idle().isEmpty();
+  }
+
+  public List<JobSnapshot> jobs() {
+    Optional<FencingToken> leading = view().token().filter(any -> isLed());
+    return runs.entrySet().stream()
+        .map(job -> new JobSnapshot(job.getKey(), job.getValue(), leading, readAt))
+        .toList();
+  }
+}

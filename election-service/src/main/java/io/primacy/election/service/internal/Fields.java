@@ -1,0 +1,45 @@
+package io.primacy.election.service.internal;
+
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Builds a JSON object as a map, because the node and Spring Boot use different JSON libraries. */
+final class Fields {
+
+  private final Map<String, Object> values = new LinkedHashMap<>();
+
+  /** An empty optional becomes null. Times and enum constants become text. */
+  Fields put(String key, @Nullable Object value) {
+    values.put(key, plain(value));
+    return this;
+  }
+
+  Fields putIfPresent(String key, Optional<?> value) {
+    return value.isPresent() ? put(key, value) : this;
+  }
+
+  Map<String, Object> toMap() {
+    return values;
+  }
+
+  private static @Nullable Object plain(@Nullable Object value) {
+    if (value instanceof Optional<?> optional) {
+      return plain(optional.orElse(null));
+    }
+    if (value instanceof Stream<?> stream) {
+      return stream.map(Fields::plain).toList();
+    }
+    if (value instanceof Enum<?> constant) {
+      return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+    if (value instanceof Fields fields) {
+      return fields.values;
+    }
+    return value instanceof Instant ? value.toString() : value;
+  }
+}

@@ -1,0 +1,62 @@
+package io.primacy.election.service.internal;
+
+import io.primacy.election.FencingToken;
+import io.primacy.election.JobRun;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * A scheduled job, as its record shows it.
+ *
+ * @param leading the token of the live leader, if there is one
+ */
+public record JobSnapshot(String name, JobRun run, Optional<FencingToken> leading, Instant readAt) {
+
+  /** Allows for a failover, a busy scheduler and clocks that differ. */
+  private static final Duration TOLERANCE = Duration.ofMinutes(1);
+
+  /** A run stays open in the store after its leadership has ended. */
+  public JobRun.Result result() {
+    boolean abandoned =
+        isOpen(run.result()) && leading.filter(token -> token.value() == run.token()).isEmpty();
+    return run.interrupted() || abandoned ? JobRun.Result.UNFINISHED : run.result();
+  }
+
+  public Optional<Instant> lastRun() {
+    return run.result() == JobRun.Result.WAITING
+        ? Optional.empty()
+        : Optional.of(StoredTime.instant(run.startedAt()));
+  }
+
+  /** Empty if it is not recorded, or if a fixed delay begins only when the present run ends. */
+  public Optional<Instant> nextRun() {
+    return run.nextAt() == 0 || (isOpen(result()) && run.schedule().startsWith("delay-"))
+        ? Optional.empty()
+        : Optional.of(StoredTime.instant(run.nextAt()));
+  }
+
+  /** Also true for a job that the application no longer has. */
+  public boolean isOverdue() {
+    return nextRun().filter(next -> next.plus(TOLERANCE).isBefore(readAt)).isPresent();
+  }
+
+  /** What an operator should look at, as the end of a sentence about the job. */
+  public Optional<String> problem() {
+    if (isOverdue()) {
+      return Optional.of(
+          isOpen(result())
+              ? "is overdue, because it is still running"
+              : "is overdue, or was removed from the application");
+    }
+    return switch (result()) {
+      case FAILED -> Optional.of("failed in its last run");
+      case UNFINISHED -> Optional.of("did not finish its last run");
+      default -> Optional.empty();
+    };
+  }
+
+  private static boolean isOpen(JobRun.Result result) {
+    return result == JobRun.Result.RUNNING || result == JobRun.Result.REPEATING;
+  }
+}

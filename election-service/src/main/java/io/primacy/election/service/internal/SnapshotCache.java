@@ -1,0 +1,158 @@
+package io.primacy.election.service.internal;
+
+import io.primacy.election.Elections;
+import io.primacy.election.VoterGroup;
+import io.primacy.election.service.NodeStatus;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The latest {@link ClusterSnapshot}, for the status page and the actuator.
+ *
+ * <p>All requests share it, and trigger a refresh if it is stale. So the number of requests does
+ * not change the load on the store, and a node that nobody looks at reads nothing. While the store
+ * does not answer, the last snapshot stays.
+ */
+public final class SnapshotCache {
+
+  private static final Duration SHORTEST_INTERVAL = Duration.ofSeconds(1);
+
+  /** The pause between reads, as a multiple of their duration. */
+  private static final int PAUSE_FACTOR = 3;
+
+  /** One at a time, so that this node's renewals never queue behind many reads. */
+  private static final int READS_AT_ONCE = 1;
+
+  private final Elections elections;
+  private final List<String> named;
+  private final Supplier<CompletionStage<List<String>>> discover;
+  private final SnapshotReader reader;
+  private final Clock clock;
+  private final LongSupplier nanos;
+
+  // All guarded by this.
+  private Optional<Map<String, Object>> status = Optional.empty();
+  private Optional<String> problem = Optional.empty();
+  private CompletableFuture<Void> reading = CompletableFuture.completedFuture(null);
+  private long readAt;
+  private long took;
+  private long nextRead;
+
+  public SnapshotCache(NodeStatus node, Clock clock, LongSupplier nanos) {
+    this(node.elections(), node.names(), node.elections().operations()::elections, clock, nanos);
+  }
+
+  /**
+   * Creates an empty cache.
+ *
+ * @param named the configured elections, which come first
+   * @param discover finds the others
+   */
+  public SnapshotCache(
+      Elections elections,
+      List<String> named,
+      Supplier<CompletionStage<List<String>>> discover,
+      Clock clock,
+      LongSupplier nanos) {
+    this.elections = elections;
+    this.named = named;
+    this.discover = discover;
+    this.reader =
+        new SnapshotReader(elections, SnapshotReader.Calls.PLAIN, READS_AT_ONCE, clock, nanos);
+    this.clock = clock;
+    this.nanos = nanos;
+    this.nextRead = nanos.getAsLong();
+  }
+
+  /**
+   * Begins to read the next snapshot if it is time. The stage completes when no read is pending.
+   */
+  public CompletionStage<Void> refresh() {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    long begun = nanos.getAsLong();
+    synchronized (this) {
+      if (!reading.isDone() || begun - nextRead < 0) {
+        return reading.minimalCompletionStage();
+      }
+      reading = done;
+    }
+    read()
+        .whenComplete(
+            (fields, failure) -> {
+              ended(begun, fields);
+              done.complete(null);
+            });
+    return done.minimalCompletionStage();
+  }
+
+  /** The document of {@code /cluster}, from memory. Also begins a refresh. */
+  public Map<String, Object> document() {
+    refresh();
+    synchronized (this) {
+      Fields document = new Fields().put("node", elections.node()).put("problem", problem);
+      status.ifPresent(
+          fields ->
+              document
+                  .put("age_ms", Duration.ofNanos(nanos.getAsLong() - readAt).toMillis())
+                  .put("refresh_ms", Duration.ofNanos(interval()).toMillis())
+                  .put("checking", !reader.renewals(RenewalTimes::areSure))
+                  .put("status", fields));
+      return document.toMap();
+    }
+  }
+
+  private CompletionStage<Map<String, Object>> read() {
+    return CompletableFuture.completedFuture(discover)
+        .thenCompose(Supplier::get)
+        .thenApply(found -> Stream.concat(named.stream(), found.stream()).distinct().toList())
+        .thenCompose(reader::everything)
+        .thenCompose(
+            records ->
+                reader
+                    .sessions(records.nodes(), records::addDamaged)
+                    .thenApply(sessions -> records.judge(named, sessions, clock.instant())))
+        .thenCompose(snapshot -> voters().thenApply(snapshot::withVoters))
+        .thenApply(snapshot -> StatusFields.of(elections.config(), snapshot));
+  }
+
+  /* A candidate monitors the voters anyway. */
+  private CompletionStage<List<VoterGroup>> voters() {
+    List<VoterGroup> monitored = elections.voters();
+    VoterGroup unknown = new VoterGroup(elections.config().provider().name(), true, List.of());
+    return monitored.isEmpty()
+        ? elections.operations().voters().exceptionally(failure -> List.of(unknown))
+        : CompletableFuture.completedStage(monitored);
+  }
+
+  private synchronized void ended(long begun, @Nullable Map<String, Object> fields) {
+    long now = nanos.getAsLong();
+    if (fields == null) {
+      nextRead = now + SHORTEST_INTERVAL.toNanos();
+      problem =
+          Optional.of(
+              "the store ("
+                  + elections.config().provider().name()
+                  + ") does not answer "
+                  + elections.node());
+      return;
+    }
+    status = Optional.of(fields);
+    problem = Optional.empty();
+    readAt = begun;
+    took = now - begun;
+    nextRead = begun + interval();
+  }
+
+  private long interval() {
+    return Math.max(SHORTEST_INTERVAL.toNanos(), took * (1 + PAUSE_FACTOR));
+  }
+}

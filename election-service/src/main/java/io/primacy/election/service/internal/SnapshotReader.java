@@ -1,0 +1,225 @@
+package io.primacy.election.service.internal;
+
+import io.primacy.election.DamagedRecordException;
+import io.primacy.election.ElectionView;
+import io.primacy.election.Elections;
+import io.primacy.election.JobRun;
+import io.primacy.election.NodeView;
+import io.primacy.election.ShardGroupView;
+import io.primacy.election.internal.Administration;
+import io.primacy.election.internal.ElectionDetails;
+import io.primacy.election.internal.ShardPlan;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Reads a {@link ClusterSnapshot}: first the {@link Records}, and then the sessions that they name.
+ * It learns from each read how wrong the nodes' clocks are. No method waits.
+ */
+public final class SnapshotReader {
+
+  /** Lets the caller add retries and a time limit to each read. */
+  public interface Calls {
+    Calls PLAIN =
+        new Calls() {
+          @Override
+          public <T> CompletionStage<T> call(String what, Supplier<CompletionStage<T>> read) {
+            return read.get();
+          }
+        };
+
+    /**
+     * Performs one read.
+ *
+ * @param what for an error message, for example "read ledger"
+     */
+    <T> CompletionStage<T> call(String what, Supplier<CompletionStage<T>> read);
+  }
+
+  /** Everything except the sessions. Complete when the stage that returns it is. */
+  public static final class Records {
+    private final List<String> names;
+    private final Map<String, ElectionDetails> elections = new ConcurrentHashMap<>();
+    private final Map<String, Map<String, JobRun>> jobs = new ConcurrentHashMap<>();
+    private final Map<String, ShardPlan> plans = new ConcurrentHashMap<>();
+    private final Map<String, ElectionView> shards = new ConcurrentHashMap<>();
+    private final Map<String, DamagedRecordException> damaged = new ConcurrentSkipListMap<>();
+
+    private Records(Collection<String> names) {
+      this.names = List.copyOf(names);
+    }
+
+    public Set<String> nodes() {
+      return nodesOf(
+          Stream.concat(
+                  elections.values().stream().map(ElectionDetails::view), shards.values().stream())
+              .toList());
+    }
+
+    public void addDamaged(DamagedRecordException record) {
+      damaged.put(record.key().toString(), record);
+    }
+
+    /**
+     * Judges the records by these sessions.
+ *
+ * @param named the elections that were not merely discovered
+     */
+    public ClusterSnapshot judge(
+        Collection<String> named, Map<String, NodeView> read, Instant readAt) {
+      Map<String, NodeView> sessions = Map.copyOf(read);
+      List<ElectionSnapshot> judged = new ArrayList<>();
+      List<ShardGroupView> groups = new ArrayList<>();
+      for (String name : names) {
+        Optional<ElectionSnapshot> election =
+            Optional.ofNullable(elections.get(name))
+                .map(
+                    details ->
+                        new ElectionSnapshot(
+                            details,
+                            named.contains(name),
+                            jobs.getOrDefault(name, Map.of()),
+                            sessions,
+                            readAt));
+        election.ifPresent(judged::add);
+        ShardPlan plan = plans.get(name);
+        if (plan != null
+            && !plan.owners().isEmpty()
+            && election.map(ElectionSnapshot::needsLeader).orElse(true)) {
+          groups.add(plan.compare(shards, sessions, readAt.toEpochMilli()));
+        }
+      }
+      return new ClusterSnapshot(
+          judged, sessions, groups, List.of(), List.copyOf(damaged.values()), readAt);
+    }
+  }
+
+  private final Administration store;
+  private final Calls calls;
+  private final int readsAtOnce;
+  private final Clock clock;
+  private final LongSupplier nanos;
+  private final RenewalTimes renewals = new RenewalTimes(); // Guarded by this.
+
+  public SnapshotReader(
+      Elections elections, Calls calls, int readsAtOnce, Clock clock, LongSupplier nanos) {
+    this.store = Administration.of(elections);
+    this.calls = calls;
+    this.readsAtOnce = readsAtOnce;
+    this.clock = clock;
+    this.nanos = nanos;
+  }
+
+  /** Reads elections without their shards and jobs. */
+  public CompletionStage<Records> elections(Collection<String> names) {
+    return addElections(new Records(names));
+  }
+
+  /** Reads the elections last, because reading the shards can take longer than a lease. */
+  public CompletionStage<Records> everything(Collection<String> names) {
+    Records found = new Records(names);
+    return read("read the shards of ", names, store::plan, found.plans::put, found::addDamaged)
+        .thenApply(
+            done ->
+                found.plans.values().stream().flatMap(plan -> plan.elections().stream()).toList())
+        .thenCompose(
+            shards -> read("read ", shards, store::election, found.shards::put, found::addDamaged))
+        .thenCompose(
+            done ->
+                read("read the jobs of ", names, store::jobs, found.jobs::put, found::addDamaged))
+        .thenCompose(done -> addElections(found));
+  }
+
+  private CompletionStage<Records> addElections(Records found) {
+    return read("read ", found.names, store::details, found.elections::put, found::addDamaged)
+        .thenApply(done -> found);
+  }
+
+  /** Reads sessions, and converts the times of their renewals to the clock of this machine. */
+  public CompletionStage<Map<String, NodeView>> sessions(
+      Collection<String> nodes, Consumer<DamagedRecordException> unreadable) {
+    Map<String, NodeView> found = new ConcurrentSkipListMap<>();
+    List<DamagedRecordException> damaged = new CopyOnWriteArrayList<>();
+    return read("read the session of ", nodes, store::node, found::put, damaged::add)
+        .thenApply(
+            done -> {
+              damaged.forEach(unreadable);
+              return corrected(found);
+            });
+  }
+
+  private synchronized Map<String, NodeView> corrected(Map<String, NodeView> sessions) {
+    renewals.retain(sessions.keySet());
+    sessions.replaceAll(
+        (node, session) -> renewals.correct(session, nanos.getAsLong(), clock.millis()));
+    return sessions;
+  }
+
+  /** Asks what the reads so far have shown about the renewals. */
+  public synchronized <T> T renewals(Function<RenewalTimes, T> question) {
+    return question.apply(renewals);
+  }
+
+  /** The leaders and candidates of some elections. */
+  public static Set<String> nodesOf(Collection<ElectionView> elections) {
+    Set<String> nodes = new TreeSet<>();
+    for (ElectionView election : elections) {
+      election.candidates().forEach(candidate -> nodes.add(candidate.node()));
+      election.leader().ifPresent(leader -> nodes.add(leader.node()));
+    }
+    return nodes;
+  }
+
+  /** Reads in batches. A damaged record does not hide the others. */
+  private <T> CompletionStage<Void> read(
+      String what,
+      Collection<String> names,
+      Function<String, CompletionStage<T>> read,
+      BiConsumer<String, T> found,
+      Consumer<DamagedRecordException> damaged) {
+    Function<String, CompletableFuture<Void>> readOne =
+        name ->
+            calls
+                .call(what + name, () -> read.apply(name))
+                .thenAccept(record -> found.accept(name, record))
+                .exceptionally(
+                    failure -> {
+                      if (!(failure.getCause() instanceof DamagedRecordException record)) {
+                        throw new CompletionException(failure.getCause());
+                      }
+                      damaged.accept(record);
+                      return null;
+                    })
+                .toCompletableFuture();
+    List<String> all = List.copyOf(names);
+    CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
+    for (int i = 0; i < all.size(); i += readsAtOnce) {
+      List<String> batch = all.subList(i, Math.min(all.size(), i + readsAtOnce));
+      last =
+          last.thenCompose(
+              previous ->
+                  CompletableFuture.allOf(
+                      batch.stream().map(readOne).toArray(CompletableFuture<?>[]::new)));
+    }
+    return last;
+  }
+}
