@@ -12,8 +12,10 @@ record MajorityCheck(boolean harmless, String sentence) {
 
   static MajorityCheck of(VoterGroup group, String node) {
     if (group.voters().isEmpty()) {
-      // A store without this optional report must not block every restart for good.
-      return new MajorityCheck(true, VoterTexts.summary(group) + ".");
+      return new MajorityCheck(
+          false,
+          VoterTexts.summary(group)
+              + ". Check yourself that a majority would remain, and then add --ignore-voters.");
     }
     List<VoterStatus> own = votersOf(group, node);
     // A silent voter, or one of an earlier release, does not name its node, so it may be this one.

@@ -54,6 +54,7 @@ class LostVoterTest {
 
     witness.close();
     expect(1, "w does not answer", "n1", "stop-check", "n2");
+    expect(0, "voters: not checked", "n1", "stop-check", "n2", "--ignore-voters");
     expect(1, "No: do not stop n2 now.", "n1", "stop-check", "second");
     expect(1, "bad voters: 2 of 3 up to date; w does not answer", "n1", "doctor");
     expect(0, "\"state\":\"unreachable\"", "n1", "status", "--json");

@@ -37,7 +37,7 @@ class MajorityCheckTest {
     "a+n1 b- w-, n2, false, Cannot tell",
     "a+payments b+payments w-, payments-2, false, 1 of 3",
     "a+ b+ w-, n2, false, if n2 is a voter",
-    "'', n1, true, cannot tell"
+    "'', n1, false, --ignore-voters"
   })
   void aStopMustLeaveAMajority(String voters, String node, boolean harmless, String reason) {
     MajorityCheck check = MajorityCheck.of(group(voters), node);
