@@ -111,8 +111,8 @@ final class HandoverCall implements RecordClient.Listener<ElectionRecord> {
       return;
     }
     // Allows for a renewal by the target, the drain, the transfer and the confirmation.
-    Duration lease = Duration.ofMillis(election.orElseThrow().longestLease(context.leaseMillis()));
-    long most = context.timing().drainLimit().plus(lease.multipliedBy(4)).toNanos();
+    
+    long most = context.timing().drainLimit().plus(context.timing().lease().multipliedBy(4)).toNanos();
     limit.set(context.now() + most);
     record.follow();
   }

@@ -110,14 +110,16 @@ class ElectionNotesTest extends ManualNodeFixture {
     for (int i = 0; i < 64; i++) {
       busy.election("other-" + i);
     }
-    join(busy);
-    assertThat(details().work()).isEmpty();
+    LeaderElection election = join(busy);
+assertThat(details().work()).isEmpty();
 
-    join(node);
-    for (String target : List.of("n1", "n2")) {
-      node.operations().handOver("ledger", target, ALICE);
-      pass(2_000);
-    }
+join(node);
+election.withdraw();
+pass(2_000);
+join(busy);
+var outcome = node.operations().handOver("ledger", "n2", ALICE);
+pass(2_000);
+assertThat(outcome).isCompletedWithValue(HandoverOutcome.HANDED_OVER);
     assertThat(busy.election("ledger").leadership()).isPresent();
     assertThat(details().work()).contains(WorkState.ACTIVE);
   }
