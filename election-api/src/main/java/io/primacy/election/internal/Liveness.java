@@ -18,8 +18,8 @@ public enum Liveness {
 
   /**
    * Judges the session record of a node.
- *
- * @param incarnation the session that an election or a lock names
+   *
+   * @param incarnation the session that an election or a lock names
    * @param wallMillis the present time, on the clock of {@link NodeView#renewedAt}
    */
   public static Liveness of(@Nullable NodeView session, long incarnation, long wallMillis) {

@@ -13,7 +13,6 @@ import io.primacy.election.core.store.RecordClient;
 import io.primacy.election.core.store.RecordUpdate;
 import io.primacy.election.internal.WorkState;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -111,8 +110,9 @@ final class HandoverCall implements RecordClient.Listener<ElectionRecord> {
       return;
     }
     // Allows for a renewal by the target, the drain, the transfer and the confirmation.
-    
-    long most = context.timing().drainLimit().plus(context.timing().lease().multipliedBy(4)).toNanos();
+
+    long most =
+        context.timing().drainLimit().plus(context.timing().lease().multipliedBy(4)).toNanos();
     limit.set(context.now() + most);
     record.follow();
   }

@@ -53,8 +53,8 @@ public final class SnapshotCache {
 
   /**
    * Creates an empty cache.
- *
- * @param named the configured elections, which come first
+   *
+   * @param named the configured elections, which come first
    * @param discover finds the others
    */
   public SnapshotCache(

@@ -49,8 +49,8 @@ public final class SnapshotReader {
 
     /**
      * Performs one read.
- *
- * @param what for an error message, for example "read ledger"
+     *
+     * @param what for an error message, for example "read ledger"
      */
     <T> CompletionStage<T> call(String what, Supplier<CompletionStage<T>> read);
   }
@@ -81,8 +81,8 @@ public final class SnapshotReader {
 
     /**
      * Judges the records by these sessions.
- *
- * @param named the elections that were not merely discovered
+     *
+     * @param named the elections that were not merely discovered
      */
     public ClusterSnapshot judge(
         Collection<String> named, Map<String, NodeView> read, Instant readAt) {

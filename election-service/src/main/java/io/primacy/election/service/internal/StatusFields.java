@@ -227,8 +227,8 @@ public final class StatusFields {
 
   /**
    * A change of leader.
- *
- * @param certificates the verified name for each actor, if the store verifies certificates
+   *
+   * @param certificates the verified name for each actor, if the store verifies certificates
    */
   public static Map<String, Object> transition(
       ElectionView.Transition change, Map<Actor, String> certificates) {

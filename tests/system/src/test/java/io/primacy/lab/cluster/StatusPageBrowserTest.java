@@ -116,10 +116,14 @@ class StatusPageBrowserTest {
               "without_leader_ms": 9223372036854775807, "by": null, "reason": null}]}]}}
         """
             .replace("TIME", time);
-    show(cluster, "document.getElementById('timeline')?.textContent === 'Leaders over time'", "document.getElementById('age').textContent.startsWith('Live')");
-}
+    show(
+        cluster,
+        "document.getElementById('timeline')?.textContent === 'Leaders over time'",
+        "document.getElementById('age').textContent.startsWith('Live')");
+  }
 
-@Test void jobsShardsAndVotersAreShownAndALongReasonBreaksNoName() throws Exception {
+  @Test
+  void jobsShardsAndVotersAreShownAndALongReasonBreaksNoName() throws Exception {
     String cluster =
         """
         {"node": "n1", "problem": null, "age_ms": 0, "status": {"namespace": "test",
@@ -135,16 +139,20 @@ class StatusPageBrowserTest {
             "problems": [{"shard": "1", "problem": "no-owner"}]}],
           "voter_groups": [{"store": "raft", "in_use": true, "summary": "w does not answer",
             "voters": [{"name": "w", "state": "unreachable"}]}]}}
-        """.replace("REASON", "a long reason ".repeat(14));
-show(cluster,
-"/is starting.*w does not answer.*1 of 2 without an owner.*daily failed/" + ".test(document.getElementById('summary').textContent)",
-"document.querySelectorAll('#jobs, #shards, #voters').length === 3",
-"document.querySelector('section:has(#directives) tbody th span')" + ".getClientRects().length === 1");
-}
+        """
+            .replace("REASON", "a long reason ".repeat(14));
+    show(
+        cluster,
+        "/is starting.*w does not answer.*1 of 2 without an owner.*daily failed/"
+            + ".test(document.getElementById('summary').textContent)",
+        "document.querySelectorAll('#jobs, #shards, #voters').length === 3",
+        "document.querySelector('section:has(#directives) tbody th span')"
+            + ".getClientRects().length === 1");
+  }
 
-/** Opens the page with this answer for /cluster, and waits for each JavaScript condition. */
-private static void show(String cluster, String... conditions) throws Exception {
-HttpServer node =
+  /** Opens the page with this answer for /cluster, and waits for each JavaScript condition. */
+  private static void show(String cluster, String... conditions) throws Exception {
+    HttpServer node =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     try (Browser browser = new Browser();
         InputStream page = StatusDocument.class.getResourceAsStream("../http/status-page.html")) {
@@ -153,7 +161,9 @@ HttpServer node =
       node.createContext("/cluster", exchange -> send(exchange, cluster.getBytes(UTF_8)));
       node.start();
       browser.open("http://127.0.0.1:" + node.getAddress().getPort() + "/");
-      for (String condition : conditions) { browser.await(condition); }
+      for (String condition : conditions) {
+        browser.await(condition);
+      }
     } finally {
       node.stop(0);
     }

@@ -15,7 +15,6 @@ import io.primacy.election.internal.ElectionDetails;
 import io.primacy.election.internal.WorkState;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
@@ -111,15 +110,15 @@ class ElectionNotesTest extends ManualNodeFixture {
       busy.election("other-" + i);
     }
     LeaderElection election = join(busy);
-assertThat(details().work()).isEmpty();
+    assertThat(details().work()).isEmpty();
 
-join(node);
-election.withdraw();
-pass(2_000);
-join(busy);
-var outcome = node.operations().handOver("ledger", "n2", ALICE);
-pass(2_000);
-assertThat(outcome).isCompletedWithValue(HandoverOutcome.HANDED_OVER);
+    join(node);
+    election.withdraw();
+    pass(2_000);
+    join(busy);
+    var outcome = node.operations().handOver("ledger", "n2", ALICE);
+    pass(2_000);
+    assertThat(outcome).isCompletedWithValue(HandoverOutcome.HANDED_OVER);
     assertThat(busy.election("ledger").leadership()).isPresent();
     assertThat(details().work()).contains(WorkState.ACTIVE);
   }

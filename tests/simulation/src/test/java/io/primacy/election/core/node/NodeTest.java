@@ -287,11 +287,12 @@ class NodeTest extends ManualNodeFixture {
     node.election("first").campaign(Candidacy.plain(), nobody);
     pass(100);
     ledger().campaign(Candidacy.plain(), nobody);
-loop.pass(1_000); // The contender has not been called yet.
-assertThat(ledger().leadership()).isPresent(); assertEquals(2, store.writes.get(LEDGER), "it is made, and claimed above the version of that");
+    loop.pass(1_000); // The contender has not been called yet.
+    assertThat(ledger().leadership()).isPresent();
+    assertEquals(2, store.writes.get(LEDGER), "it is made, and claimed above the version of that");
     assertEquals(1, store.reads.get(LEDGER), "before the first write");
     pass(60_000);
-assertEquals(3, store.writes.get(LEDGER), "one more says that the work is active");
+    assertEquals(3, store.writes.get(LEDGER), "one more says that the work is active");
     assertEquals(1, store.reads.get(LEDGER));
   }
 
