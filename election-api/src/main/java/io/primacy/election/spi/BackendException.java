@@ -36,6 +36,12 @@ public final class BackendException extends RuntimeException {
     return new BackendException(message, cause, true);
   }
 
+  /** The message without passwords, because a driver's error can quote its URL. */
+  @Override
+  public String getMessage() {
+    return Secrets.redact(String.valueOf(super.getMessage()));
+  }
+
   public boolean isRefusal() {
     return refusal;
   }

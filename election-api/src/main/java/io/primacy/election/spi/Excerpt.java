@@ -15,9 +15,14 @@ public final class Excerpt {
 
   /**
    * The text itself, or the beginning of a long one and its length: {@code "abc... (1000
-   * characters)"}.
+   * characters)"}. Passwords are {@linkplain Secrets redacted} first, because a truncated URL is no
+   * longer recognizable.
    */
   public static String of(String text) {
+    return shortened(Secrets.redactAny(text));
+  }
+
+  private static String shortened(String text) {
     if (text.length() <= LONGEST) {
       return text;
     }

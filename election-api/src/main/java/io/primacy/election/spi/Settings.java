@@ -18,9 +18,6 @@ import java.util.regex.Pattern;
  */
 public final class Settings {
 
-  /* Matches user:password@host, and a password parameter. */
-  private static final Pattern URL_WITH_PASSWORD = Pattern.compile("(?is)://.*@|password=");
-
   private static final Pattern ELEMENT = Pattern.compile("(.+)\\[(\\d{1,9})]");
 
   private final Map<String, Setting<?>> declared;
@@ -121,7 +118,12 @@ public final class Settings {
     List<String> lines = new ArrayList<>();
     for (Setting<?> setting : declared.values()) {
       find(setting)
-          .ifPresent(v -> lines.add(setting.name() + " = " + (setting.isSecret() ? "***" : v)));
+          .ifPresent(
+              v ->
+                  lines.add(
+                      setting.name()
+                          + " = "
+                          + (setting.isSecret() ? "***" : Secrets.redactAny(v.toString()))));
     }
     passedThrough.keySet().forEach(key -> lines.add(key + " = ***"));
     return String.join("\n", lines);
@@ -168,7 +170,7 @@ public final class Settings {
       values.put(setting.name(), written.parse(setting));
     } catch (IllegalArgumentException e) {
       String raw = written.text();
-      boolean isSecret = setting.isSecret() || URL_WITH_PASSWORD.matcher(raw).find();
+      boolean isSecret = setting.isSecret() || !Secrets.redactValue(raw).equals(raw);
       String shown = isSecret ? "***" : "'" + Excerpt.of(raw.strip()) + "'";
       String what = String.valueOf(e.getMessage());
       String end = what.endsWith(".") ? "" : ".";

@@ -1,6 +1,7 @@
 package io.primacy.election.jdbc;
 
 import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.JvmProxy;
 import io.primacy.election.spi.jdbc.JdbcLogin;
 import io.primacy.election.spi.jdbc.ServerChoice;
 import java.sql.SQLException;
@@ -9,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Opens connections to the primary, choosing it from the servers listed in the URL. */
 public final class Primary<C extends SqlConnection> {
@@ -39,9 +41,32 @@ public final class Primary<C extends SqlConnection> {
   public C open() throws SQLException {
     List<JdbcLogin> servers = sql.servers(login.get());
     seen.forget();
-    return servers.size() == 1
-        ? connect(servers.get(0))
-        : choice.<WritableServer<C>>open(servers, this::inspect).connection();
+    try {
+      return servers.size() == 1
+          ? connect(servers.get(0))
+          : choice.<WritableServer<C>>open(servers, this::inspect).connection();
+    } catch (SQLException e) {
+      throw e.getCause() != null && String.valueOf(e.getSQLState()).startsWith("08")
+          ? withServers(e, servers)
+          : e;
+    }
+  }
+
+  /* A driver's network error names one server at most, and never a proxy. */
+  private SQLException withServers(SQLException e, List<JdbcLogin> servers) {
+    String tried =
+        servers.stream()
+            .map(sql::address)
+            .sorted()
+            .map(address -> address + JvmProxy.describe("socket://" + address))
+            .collect(Collectors.joining(" or "));
+    return String.valueOf(e.getMessage()).contains(tried)
+        ? e
+        : new SQLException(
+            "Cannot connect to " + tried + ": " + e.getMessage(),
+            e.getSQLState(),
+            e.getErrorCode(),
+            e);
   }
 
   ListedServers seen() {

@@ -9,9 +9,11 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /** Logs in with the MySQL or the MariaDB driver, whichever the application has. */
 final class Drivers {
@@ -25,7 +27,7 @@ final class Drivers {
       Pattern.compile(
           "jdbc:(?:mysql|mariadb)(?::(?<mode>sequential|failover|replication|loadbalance|"
               + "load-balance|load-balance-read|aurora))?:"
-              + "(?<address>//(?<hosts>[^/?]*)(?<database>/[^/?]+(?:\\?.*)?))");
+              + "//(?<hosts>[^/?]*)(?<database>/[^/?]+(?:\\?.*)?)");
 
   /*
    * Matches the URLs of drivers that find or start the server themselves, such as
@@ -35,10 +37,7 @@ final class Drivers {
   private static final Pattern WRAPPING_DRIVER_URL =
       Pattern.compile("jdbc[a-z0-9:-]+:(?:mysql|mariadb):[^/,]*//[^/?,]*/.*");
 
-  /*
-   * Matches only a host and port, because other forms of server address can contain a password.
-   */
-  private static final Pattern SERVER = Pattern.compile("//(?:[^/?]*@)?([\\w.:\\[\\]-]+)/");
+  private static final Pattern PREFERS_TLS = Pattern.compile("(?i)(?<=[?&]sslMode=)preferred");
 
   private static final List<String> SCHEMES = List.of("jdbc:mariadb:", "jdbc:mysql:");
 
@@ -94,14 +93,14 @@ final class Drivers {
     for (int i : isMysql ? new int[] {1, 0} : new int[] {0, 1}) {
       Optional<Driver> driver = driver(CLASSES.get(i));
       if (driver.isPresent()) {
-        try {
-          Connection connection =
-              driver.get().connect(SCHEMES.get(i) + url.group("address"), login.options());
-          if (connection != null) {
-            return connection;
-          }
-        } catch (SQLException e) {
-          throw withServer(e, url.group("address"));
+        String host = i == 0 ? Hosts.forMariadb(url.group("hosts")) : url.group("hosts");
+        Connection connection =
+            connect(
+                driver.get(),
+                SCHEMES.get(i) + "//" + host + url.group("database"),
+                login.options());
+        if (connection != null) {
+          return connection;
         }
       }
     }
@@ -121,22 +120,26 @@ final class Drivers {
   }
 
   /*
-   * Adds the server's address, because MySQL Connector/J does not say which server it cannot
-   * reach.
+   * MariaDB Connector/J lacks MySQL's sslMode=PREFERRED. Verification is tried first, because that
+   * driver refuses some ways of logging in without it.
    */
-  private static SQLException withServer(SQLException e, String url) {
-    Matcher server = SERVER.matcher(url);
-    String message = String.valueOf(e.getMessage());
-    if (!MysqlErrors.isConnectionError(e)
-        || !server.lookingAt()
-        || message.contains(server.group(1))) {
-      return e;
+  private static @Nullable Connection connect(Driver driver, String url, Properties options)
+      throws SQLException {
+    Matcher mode = PREFERS_TLS.matcher(url);
+    if (!url.startsWith("jdbc:mariadb:") || !mode.find()) {
+      return driver.connect(url, options);
     }
-    return new SQLException(
-        "Cannot connect to " + server.group(1) + ": " + message,
-        e.getSQLState(),
-        e.getErrorCode(),
-        e);
+    try {
+      return driver.connect(mode.replaceAll("verify-full"), options);
+    } catch (SQLException e) {
+      if (MysqlErrors.lacksTls(e)) {
+        return driver.connect(mode.replaceAll("disable"), options);
+      }
+      if (MysqlErrors.isUntrusted(e)) {
+        return driver.connect(mode.replaceAll("trust"), options);
+      }
+      throw e;
+    }
   }
 
   /** One URL for each host that can be the primary, which excludes hosts marked as replicas. */

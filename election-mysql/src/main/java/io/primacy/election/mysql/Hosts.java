@@ -75,6 +75,13 @@ final class Hosts {
             + value(host, "port").map(port -> ":" + port).orElse("");
   }
 
+  /** Rewrites {@code (host=db1,port=3306)}, which only MySQL Connector/J understands. */
+  static String forMariadb(String host) {
+    return host.startsWith("(")
+        ? ROLE_OF_ADDRESS.matcher("address=" + host.replaceAll("\\s*,\\s*", ")(")).replaceAll("")
+        : host;
+  }
+
   private static Optional<String> value(String host, String key) {
     Matcher value = Pattern.compile("(?i)[(,]\\s*" + key + "\\s*=([^,)]*)").matcher(host);
     return value.find() ? Optional.of(value.group(1).strip()) : Optional.empty();

@@ -114,8 +114,12 @@ final class MysqlErrors {
     return Stream.iterate(e, Objects::nonNull, Throwable::getCause).limit(20).toList();
   }
 
-  private static boolean isUntrusted(SQLException e, String message) {
-    return UNTRUSTED.matcher(message).find()
+  static boolean lacksTls(SQLException e) {
+    return firstLine(e).contains("ssl not enabled in the server");
+  }
+
+  static boolean isUntrusted(SQLException e) {
+    return UNTRUSTED.matcher(withCause(e)).find()
         || causes(e).stream()
             .anyMatch(
                 cause ->
@@ -129,7 +133,7 @@ final class MysqlErrors {
     if (expired.isPresent()) {
       return "The server cannot be trusted: " + expired.get() + ". Renew it there.";
     }
-    if (isUntrusted(e, message)) {
+    if (isUntrusted(e)) {
       return "The server's certificate is not trusted. Name its CA certificate in the database"
           + " URL: serverSslCert=ca.pem (MariaDB Connector/J) or trustCertificateKeyStoreUrl"
           + " (MySQL Connector/J). If the server's certificate does not contain the host name,"

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.primacy.election.jdbc.Primary;
 import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.jdbc.ConnectionName;
 import io.primacy.election.spi.jdbc.JdbcLogin;
 import io.primacy.election.spi.jdbc.MysqlDurability;
 import java.io.IOException;
@@ -15,6 +17,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.security.cert.CertPathValidatorException;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Properties;
 import javax.net.ssl.SSLHandshakeException;
@@ -44,9 +47,11 @@ final class ProblemsTest {
       Properties options = new Properties();
       options.setProperty("connectTimeout", "5000");
       JdbcLogin login = new JdbcLogin(start + server + "/app", options);
+      Duration limit = Duration.ofSeconds(5);
+      var sql = new MysqlServerSql(new ConnectionName("n1", "1"), MysqlDurability.AUTO, limit);
+      var primary = new Primary<>(sql, () -> login, limit);
       String message =
-          MysqlErrors.explain(assertThrows(SQLException.class, () -> Drivers.open(login)))
-              .getMessage();
+          MysqlErrors.explain(assertThrows(SQLException.class, primary::open)).getMessage();
       assertEquals(2, message.split(server, -1).length, message);
       assertEquals(2, message.split("Connection refused", -1).length, message);
       assertThat(message).contains("Check that the primary is running");

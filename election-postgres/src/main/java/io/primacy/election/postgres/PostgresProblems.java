@@ -2,12 +2,16 @@ package io.primacy.election.postgres;
 
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.embedded.TlsFiles;
+import java.io.IOException;
+import java.net.UnknownHostException;
 import java.sql.SQLException;
 import java.sql.SQLInvalidAuthorizationSpecException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Explains errors of PostgreSQL, and finds settings of a server with which it can lose commits. */
 final class PostgresProblems {
@@ -46,7 +50,23 @@ final class PostgresProblems {
   /** PostgreSQL's error message, followed by the remedy. */
   static String explain(SQLException e) {
     String message = String.valueOf(e.getMessage()).strip().lines().findFirst().orElse("");
+    if (message.endsWith("The connection attempt failed.")) {
+      message = message.substring(0, message.length() - 1) + networkError(e);
+    }
     return ("PostgreSQL: " + message + (message.endsWith(".") ? " " : ". ") + remedy(e)).strip();
+  }
+
+  /* The driver has one message for timeouts, unknown hosts and failing proxies. */
+  private static String networkError(SQLException e) {
+    return Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+        .limit(20) // Causes can form a cycle.
+        .filter(cause -> cause instanceof IOException && cause.getMessage() != null)
+        .findFirst()
+        .map(
+            cause ->
+                (cause instanceof UnknownHostException ? ": unknown host " : ": ")
+                    + cause.getMessage())
+        .orElse("");
   }
 
   /** Like {@link #explain}, but as an exception. It is a refusal if an operator must act first. */
@@ -55,7 +75,7 @@ final class PostgresProblems {
         lacksPassword(e) || (isWrongLogin(e) && !isAddressRejected(e))
             ? new SQLInvalidAuthorizationSpecException(e.getMessage(), e.getSQLState(), e)
             : e;
-    return isRefusal(e)
+    return isRefusal(e) || lacksPassword(e)
         ? BackendException.refused(explain(e), cause)
         : new BackendException(explain(e), cause);
   }

@@ -46,6 +46,12 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
   private static final String URL_FORM = "write jdbc:postgresql://host1:5432,host2:5432/database";
   private static final Pattern PASSWORD_PARAMETER = Pattern.compile("[?&]password=");
   private static final Pattern SERVERS = Pattern.compile("(?<=//)[^/?]*");
+  private static final Pattern WITHOUT_DATABASE = Pattern.compile("[^/?]*//[^/?]+\\?");
+
+  /** An @ before the parameters, or after a "port" that is really a password with a ? in it. */
+  private static final Pattern LOGIN_BEFORE_HOST =
+      Pattern.compile("[^?]*@|[^/?]*//[^/?:\\[]*:(?!\\d+[,/]).*@");
+
   private static final Pattern SCHEMA_NAME = Pattern.compile("[a-z_][a-z0-9_]{0,62}");
 
   static final Setting<String> URL =
@@ -232,7 +238,7 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
                     Matcher.quoteReplacement(
                         ServerList.requireCommas(found.group()).replaceAll("\\s*,\\s*", ",")));
     // The driver cannot parse user:password@host, and would log the URL with the password.
-    boolean hasUser = url.split("\\?", 2)[0].contains("@");
+    boolean hasUser = LOGIN_BEFORE_HOST.matcher(url).lookingAt();
     if (hasUser) {
       throw new IllegalArgumentException(
           !url.startsWith("jdbc:postgresql:")
@@ -240,7 +246,11 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
               : "write the user into election.postgres.user and the password into"
                   + " election.postgres.password, not into the URL");
     }
-    if (Driver.parseURL(url, new Properties()) == null) {
+    // The driver logs a URL that it rejects, so it first gets one without sslpassword.
+    String harmless = url.replaceAll("(?i)(password=)[^&]*", "$1");
+    if (WITHOUT_DATABASE.matcher(url).lookingAt()
+        || Driver.parseURL(harmless, new Properties()) == null
+        || Driver.parseURL(url, new Properties()) == null) {
       throw new IllegalArgumentException(URL_FORM);
     }
     return url;

@@ -62,6 +62,9 @@ final class PostgresProviderTest {
         "postgres://user:secret@host/app",
         "postgres://host/app?password=secret",
         "jdbc:postgresql://user:secret@host",
+        "jdbc:postgresql://user:secret?x@host/app",
+        "jdbc:postgresql://host?sslpassword=secret",
+        "jdbc:postgresql://host/app?sslpassword=secret%",
         "jdbc:postgresql://user:sec/secret@host/app",
         "jdbc:postgresql://host?password=secret",
         "jdbc:postgresql://host/app?password=secret"

@@ -8,6 +8,7 @@ import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.Hint;
 import io.primacy.election.spi.EventLoop;
+import io.primacy.election.spi.JvmProxy;
 import io.primacy.election.spi.ReconnectPause;
 import io.primacy.election.spi.Registration;
 import io.primacy.election.spi.TimeSource;
@@ -556,7 +557,7 @@ final class RemoteStore implements RecordStore {
     }
 
     private void note(ClientEndpoint endpoint, String what) {
-      notes.put(endpoint, what);
+      notes.put(endpoint, what + JvmProxy.describe("socket://" + endpoint));
     }
 
     private long silenceTimeoutNanos() {

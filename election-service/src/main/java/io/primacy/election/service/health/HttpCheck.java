@@ -1,5 +1,6 @@
 package io.primacy.election.service.health;
 
+import io.primacy.election.spi.JvmProxy;
 import io.primacy.election.spi.Setting;
 import java.io.IOException;
 import java.net.URI;
@@ -61,7 +62,11 @@ final class HttpCheck implements DescribedCheck {
   /* The path and the query can contain a token. */
   @Override
   public String attempt() {
-    return "GET " + url.getScheme() + "://" + url.getAuthority();
+    return "GET "
+        + url.getScheme()
+        + "://"
+        + url.getAuthority()
+        + JvmProxy.describe(url.toString());
   }
 
   private static String text(Set<Integer> codes) {

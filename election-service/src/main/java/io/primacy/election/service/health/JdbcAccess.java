@@ -1,7 +1,9 @@
 package io.primacy.election.service.health;
 
+import io.primacy.election.spi.Secrets;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.Settings;
+import java.net.URL;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -114,7 +116,7 @@ public record JdbcAccess(
   }
 
   private String redacted(String message) {
-    return password.map(secret -> message.replace(secret, "***")).orElse(message);
+    return Secrets.redact(password.map(secret -> message.replace(secret, "***")).orElse(message));
   }
 
   private static String url(String text) {

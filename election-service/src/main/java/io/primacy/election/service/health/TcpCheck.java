@@ -1,5 +1,6 @@
 package io.primacy.election.service.health;
 
+import io.primacy.election.spi.JvmProxy;
 import io.primacy.election.spi.Setting;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -42,6 +43,8 @@ final class TcpCheck implements DescribedCheck {
 
   @Override
   public String attempt() {
-    return "connect to " + Addresses.text(address);
+    return "connect to "
+        + Addresses.text(address)
+        + JvmProxy.describe("socket://" + Addresses.text(address));
   }
 }

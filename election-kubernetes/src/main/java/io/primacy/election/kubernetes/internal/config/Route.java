@@ -1,5 +1,6 @@
 package io.primacy.election.kubernetes.internal.config;
 
+import io.primacy.election.spi.JvmProxy;
 import java.net.URI;
 import java.util.Locale;
 import java.util.Optional;
@@ -71,6 +72,11 @@ public record Route(URI server, Optional<URI> proxy, Optional<String> serverName
   @Override
   public String toString() {
     return server
-        + proxy.map(p -> " through the proxy " + p.getHost() + ":" + p.getPort()).orElse("");
+        + proxy
+            .map(p -> " through the proxy " + p.getHost() + ":" + p.getPort())
+            .orElseGet(
+                () ->
+                    JvmProxy.describe(
+                        needsTunnel() ? "socket://" + server.getAuthority() : server.toString()));
   }
 }

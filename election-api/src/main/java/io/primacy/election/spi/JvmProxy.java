@@ -1,0 +1,36 @@
+package io.primacy.election.spi;
+
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.ProxySelector;
+import java.net.URI;
+import java.util.List;
+
+/**
+ * Names the proxy that the JVM chooses for a connection. It can come from JAVA_TOOL_OPTIONS or the
+ * operating system, and a client's error then blames a server that it never tried to reach.
+ */
+public final class JvmProxy {
+
+  private JvmProxy() {}
+
+  /**
+   * A phrase to append to the address in an error message; empty for a direct connection.
+   *
+   * @param target an HTTP URL, or {@code socket://HOST:PORT} for a plain socket
+   */
+  public static String describe(String target) {
+    ProxySelector selector = ProxySelector.getDefault();
+    Proxy.Type used = target.startsWith("socket:") ? Proxy.Type.SOCKS : Proxy.Type.HTTP;
+    try {
+      List<Proxy> chosen = selector == null ? List.of() : selector.select(URI.create(target));
+      return !chosen.isEmpty()
+              && chosen.get(0).type() == used
+              && chosen.get(0).address() instanceof InetSocketAddress proxy
+          ? " through the JVM's " + used + " proxy " + proxy.getHostString() + ":" + proxy.getPort()
+          : "";
+    } catch (IllegalArgumentException noHost) {
+      return "";
+    }
+  }
+}
