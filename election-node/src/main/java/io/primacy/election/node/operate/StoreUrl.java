@@ -1,7 +1,6 @@
 package io.primacy.election.node.operate;
 
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
+import java.net.URL;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,11 +20,16 @@ import java.util.stream.Stream;
  */
 record StoreUrl(String provider, Map<String, String> settings) {
 
-  private static final Pattern JDBC = Pattern.compile("jdbc:(postgresql|mysql|mariadb):.+");
-  private static final Pattern URL =
+  private static final Pattern DATABASE =
       Pattern.compile(
-          "(?<scheme>[a-z][a-z0-9-]*)://(?:(?<user>[^:@/?]*)(?::(?<password>[^@/?]*))?@)?"
-              + "(?<address>[^?@]*)(?:\\?(?<query>.*))?");
+          "jdbc:(postgresql|mysql|mariadb):.+|(postgres|postgresql|mysql|mariadb)://.*");
+
+  /** Drivers that pass the rest of the URL on to the database's own driver. */
+  private static final Pattern WRAPPER =
+      Pattern.compile("^jdbc:(p6spy|otel|tracing|log4jdbc|aws-wrapper):");
+
+  private static final Pattern URL =
+      Pattern.compile("(?<scheme>[a-z][a-z0-9-]*)://(?<address>[^?@]*)(?:\\?(?<query>.*))?");
 
   private static final String POSTGRES = "postgres";
   private static final String MYSQL = "mysql";
@@ -43,11 +47,24 @@ record StoreUrl(String provider, Map<String, String> settings) {
    * @throws CommandException if it has another form
    */
   static StoreUrl parse(String text) {
-    Matcher jdbc = JDBC.matcher(text);
-    if (jdbc.matches()) {
-      return new StoreUrl(
-          jdbc.group(1).equals("postgresql") ? POSTGRES : MYSQL, Map.of("url", text));
+    UrlLogin login = UrlLogin.split(WRAPPER.matcher(text).replaceFirst("jdbc:"));
+    boolean isDatabase = DATABASE.matcher(login.url()).matches();
+    if (isDatabase) {
+      login = login.withoutParameters();
     }
+    StoreUrl store = isDatabase ? database(login.url()) : other(login.url());
+    return store.with(USER, login.user()).with(PASSWORD, login.password());
+  }
+
+  private static StoreUrl database(String text) {
+    String url =
+        text.startsWith("jdbc:") ? text : "jdbc:" + text.replaceFirst("^postgres:", "postgresql:");
+    return url.startsWith("jdbc:postgresql:")
+        ? new StoreUrl(POSTGRES, Map.of("url", url))
+        : new StoreUrl(MYSQL, Map.of("url", url));
+  }
+
+  private static StoreUrl other(String text) {
     Matcher url = URL.matcher(text);
     if (!url.matches()) {
       throw OperatorSession.refused(
@@ -55,19 +72,10 @@ record StoreUrl(String provider, Map<String, String> settings) {
               + " jdbc:mysql://HOST/DATABASE, zookeeper://HOST:PORT, kubernetes://NAMESPACE or"
               + " raft://HOST:PORT.");
     }
-    String scheme = url.group("scheme").equals(POSTGRES) ? "postgresql" : url.group("scheme");
-    String address = url.group("address");
+    String provider = url.group("scheme");
     String query = Objects.requireNonNullElse(url.group("query"), "");
-    String asJdbc = "jdbc:" + scheme + "://" + address + (query.isEmpty() ? "" : "?" + query);
-    StoreUrl store = JDBC.matcher(asJdbc).matches() ? parse(asJdbc) : other(scheme, address, query);
-    return store
-        .with(USER, Optional.ofNullable(url.group(USER)).map(StoreUrl::decoded))
-        .with(PASSWORD, Optional.ofNullable(url.group(PASSWORD)).map(StoreUrl::decoded));
-  }
-
-  private static StoreUrl other(String provider, String address, String query) {
     Map<String, String> settings = new TreeMap<>();
-    String place = address.replaceFirst("/$", "");
+    String place = url.group("address").replaceFirst("/$", "");
     if (!place.isEmpty()) {
       String voters = place.contains("=") ? "members" : "connect";
       settings.put(provider.equals("kubernetes") ? "namespace" : voters, place);
@@ -77,17 +85,10 @@ record StoreUrl(String provider, Map<String, String> settings) {
       if (equals < 1) {
         throw OperatorSession.refused("Write each parameter of the URL as SETTING=VALUE.");
       }
-      settings.put(parameter.substring(0, equals), decoded(parameter.substring(equals + 1)));
+      settings.put(
+          parameter.substring(0, equals), UrlLogin.decoded(parameter.substring(equals + 1)));
     }
     return new StoreUrl(provider, settings);
-  }
-
-  private static String decoded(String text) {
-    try {
-      return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
-    } catch (IllegalArgumentException e) {
-      throw OperatorSession.refused("The URL contains an incomplete escape. Write % as %25.");
-    }
   }
 
   /** Sets or replaces a setting, if there is a value. */
@@ -160,6 +161,9 @@ record StoreUrl(String provider, Map<String, String> settings) {
       own.put("auth", own.remove(USER) + ":" + own.remove(PASSWORD));
     } else if (provider.equals(ZOOKEEPER) && own.containsKey(USER)) {
       throw OperatorSession.refused("A ZooKeeper user needs a password. Set PRIMACY_PASSWORD.");
+    }
+    if (provider.equals(MYSQL)) {
+      own.computeIfPresent("url", (key, url) -> MysqlTlsMode.makeExplicit(url));
     }
     Map<String, String> keys = new TreeMap<>(Map.of("election.provider", provider));
     own.forEach((setting, value) -> keys.put("election." + provider + "." + setting, value));

@@ -31,6 +31,13 @@ class StoreUrlTest {
         "postgres://app:a%40b+c@db1/app | postgres | {password=a@b+c, url=jdbc:postgresql://db1/app, user=app}",
         "zookeeper://zk1:2181,zk2:2181/apps | zookeeper | {connect=zk1:2181,zk2:2181/apps}",
         "kubernetes://shop/?context=prod | kubernetes | {context=prod, namespace=shop}",
+        "jdbc:postgresql://db1:5/app?user=a@b&password=x@y+%26&ssl=true | postgres | {password=x@y &, url=jdbc:postgresql://db1:5/app?ssl=true, user=a@b}",
+        "jdbc:p6spy:postgresql://[::1]:5/app?password=x | postgres | {password=x, url=jdbc:postgresql://[::1]:5/app}",
+        "postgres://app:a?b=c/d@e#@db1/app | postgres | {password=a?b=c/d@e#, url=jdbc:postgresql://db1/app, user=app}",
+        "postgres://app:12?x@db1/app | postgres | {password=12?x, url=jdbc:postgresql://db1/app, user=app}",
+        "jdbc:mariadb://db1/app?password=50%+&user=u | mysql | {password=50%+, url=jdbc:mariadb://db1/app, user=u}",
+        "jdbc:mysql://u:x@db1,u:x@db2/app | mysql | {password=x, url=jdbc:mysql://db1,db2/app, user=u}",
+        "jdbc:mysql://address=(host=db1)(user=u)(password=x@y)/app | mysql | {password=x@y, url=jdbc:mysql://address=(host=db1)/app, user=u}",
         "kubernetes:// | kubernetes | {}",
         "raft://a:7801,b:7801 | raft | {connect=a:7801,b:7801}",
         "atomix://n1=a:5679,n2=b:5679 | atomix | {members=n1=a:5679,n2=b:5679}",
@@ -54,6 +61,22 @@ class StoreUrlTest {
     CommandException refused = assertThrows(CommandException.class, () -> StoreUrl.parse(text));
     assertEquals(2, refused.exitCode());
     assertThat(refused.getMessage()).doesNotContain("secret");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "mysql, a=b, a=b&sslMode=PREFERRED",
+    "mysql, useSSL=false, sslMode=DISABLED",
+    "mysql, useSSL=true&requireSSL=true, sslMode=REQUIRED",
+    "mysql, ssl-mode=VERIFY_CA, sslMode=VERIFY_CA",
+    "mysql, verifyServerCertificate=true, verifyServerCertificate=true",
+    "mariadb, serverSslCert=ca.pem, serverSslCert=ca.pem",
+    "mariadb, useSsl=true, useSsl=true"
+  })
+  void tlsIsAsStrictAsTheUrlDemands(String scheme, String given, String used) {
+    String start = "jdbc:" + scheme + "://db1/app?";
+    assertThat(StoreUrl.parse(start + given).keys())
+        .containsEntry("election.mysql.url", start + used);
   }
 
   @Test

@@ -1,0 +1,42 @@
+package io.primacy.election.node.operate;
+
+import java.util.regex.Pattern;
+
+/**
+ * Gives a MySQL or MariaDB URL the TLS mode that it has in an application. The bundled driver would
+ * otherwise demand a trusted certificate, which no default installation has.
+ */
+final class MysqlTlsMode {
+
+  private static final Pattern USE_SSL = Pattern.compile("(?i)(?<=[?&])(?:use|require)SSL=\\w*&?");
+
+  private MysqlTlsMode() {}
+
+  static String makeExplicit(String text) {
+    String url = text.replaceFirst("(?i)(?<=[?&])ssl-mode=", "sslMode=");
+    if (has(url, "ssl-?mode=")) {
+      return url;
+    }
+    if (has(url, "useSSL=(false|no|0)")) {
+      return with(url, "DISABLED");
+    }
+    boolean demandsTls = has(url, "(use|require)SSL=(true|yes|1)");
+    // Never weaken a URL that asks for verification. MariaDB's useSsl does, but MySQL's does not.
+    if (has(
+            url,
+            "verifyServerCertificate=(true|yes)|serverSslCert|trust|ssl|tls=|keyStore|localSocket|pipe=")
+        || (demandsTls && url.startsWith("jdbc:mariadb:"))) {
+      return url;
+    }
+    return with(url, demandsTls ? "REQUIRED" : "PREFERRED");
+  }
+
+  private static boolean has(String url, String parameter) {
+    return Pattern.compile("(?i)[?&(,](" + parameter + ")").matcher(url).find();
+  }
+
+  private static String with(String url, String mode) {
+    String rest = USE_SSL.matcher(url).replaceAll("").replaceFirst("[?&]$", "");
+    return rest + (rest.contains("?") ? "&" : "?") + "sslMode=" + mode;
+  }
+}

@@ -1,0 +1,83 @@
+package io.primacy.election.node.operate;
+
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A URL whose login has been taken out, so that no driver can log it. */
+record UrlLogin(String url, Optional<String> user, Optional<String> password) {
+
+  /*
+   * People rarely escape a password, so it can contain @, / and ?. A parameter can contain @ too.
+   * The login is therefore the shortest prefix, if any, that leaves a well-formed address.
+   */
+  private static final Pattern BEFORE_HOST =
+      Pattern.compile(
+          "(?s)(?<scheme>[^/]*//)(?:(?<user>[^:/?]*?)(?::(?<password>.*?))?@)??"
+              + "(?![\\w.%-]*:(?!\\d+[,/?]).*@)" // What follows a host's colon must be a port.
+              + "(?<rest>(?:\\([^()]*\\)|[^?@])*+(?:\\?(?:[^@]*|[\\w.&-]+=.*))?)");
+
+  /** MySQL's form with a login before each host. */
+  private static final Pattern REPEATED = Pattern.compile("//([^@/]+@)[^@/]+,\\1");
+
+  static UrlLogin split(String text) {
+    Matcher repeated = REPEATED.matcher(text);
+    Matcher parts =
+        BEFORE_HOST.matcher(repeated.find() ? text.replace("," + repeated.group(1), ",") : text);
+    return parts.matches()
+        ? new UrlLogin(
+            parts.group("scheme") + parts.group("rest"),
+            Optional.ofNullable(parts.group("user")).map(UrlLogin::decoded),
+            Optional.ofNullable(parts.group("password")).map(UrlLogin::decoded))
+        : new UrlLogin(text, Optional.empty(), Optional.empty());
+  }
+
+  /** Also takes the login out of a database URL's parameters, if they contain a password. */
+  UrlLogin withoutParameters() {
+    Optional<String> secret = value("password");
+    if (secret.isEmpty()) {
+      return this;
+    }
+    String rest = parameter("(?:user|password)").matcher(url).replaceAll("");
+    return new UrlLogin(
+        rest.replace(",)", ")").replace("()", "").replaceFirst("[?&]$", ""),
+        value("user").or(() -> user),
+        secret);
+  }
+
+  /* Matches ?name=value, and MySQL's (host=db1,name=value). */
+  private static Pattern parameter(String name) {
+    return Pattern.compile("(?i)(?<=[?&])" + name + "=([^&]*)&?|(?<=[(,])" + name + "=([^,)]*),?");
+  }
+
+  private Optional<String> value(String name) {
+    return parameter(name)
+        .matcher(url)
+        .results()
+        .reduce((earlier, later) -> later)
+        .map(found -> asDriverReads(found.group(found.group(1) == null ? 2 : 1)));
+  }
+
+  /* MariaDB's driver decodes nothing. The other two also read + as a space, unlike psql. */
+  private String asDriverReads(String value) {
+    return url.startsWith("jdbc:mariadb:")
+        ? value
+        : decoded(url.startsWith("jdbc:") ? value.replace('+', ' ') : value);
+  }
+
+  static String decoded(String text) {
+    try {
+      return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
+    } catch (IllegalArgumentException e) {
+      throw OperatorSession.refused("The URL contains an incomplete escape. Write % as %25.");
+    }
+  }
+
+  /** Omits the values, which may be secret. */
+  @Override
+  public String toString() {
+    return "UrlLogin";
+  }
+}
