@@ -1,7 +1,6 @@
 package io.primacy.election.node;
 
 import io.primacy.election.node.backends.InstalledBackends;
-import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.LogConfigurator;
 import io.primacy.election.node.console.NodeThreads;
 import io.primacy.election.node.console.Output.Failure;
@@ -39,7 +38,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
-import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The command {@code primacy}. */
 @Command(
@@ -58,6 +56,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "70:A bug in Primacy.",
       "71:A supervised node crashed repeatedly and is not restarted.",
       "73:A file cannot be written.",
+      "75:'exec --once' did not get the leadership in time.",
       "76:A component did not stop in time (lifecycle.when-stuck = halt).",
       "78:The configuration cannot be used."
     })
@@ -132,7 +131,7 @@ public final class Main {
       return StatusCommand.of(config, out).call();
     } catch (RuntimeException e) {
       PrintWriter err = new PrintWriter(System.err, false, Charset.defaultCharset());
-      return print(Failure.of(e), false, out, err);
+      return print(Failure.of(e, List.of(config.toString())), false, out, err);
     }
   }
 
@@ -223,12 +222,12 @@ public final class Main {
     @Override
     public int handleExecutionException(
         Exception exception, CommandLine command, ParseResult parsed) {
-      return print(Failure.of(exception), json, command);
+      return print(Failure.of(exception, parsed.originalArgs()), json, command);
     }
 
     @Override
     public int handleParseException(ParameterException exception, String[] args) {
-      return print(usage(exception), json, exception.getCommandLine());
+      return print(UsageErrors.explain(exception, List.of(args)), json, exception.getCommandLine());
     }
   }
 
@@ -241,23 +240,5 @@ public final class Main {
     writer.println(json ? failure.json() : failure.text());
     writer.flush();
     return failure.exitCode();
-  }
-
-  private static Failure usage(ParameterException exception) {
-    CommandLine command = exception.getCommandLine();
-    String name = command.getCommandSpec().qualifiedName();
-    StringBuilder sentence =
-        new StringBuilder(
-            String.valueOf(exception.getMessage())
-                .replace("is not an int", "is not a whole number"));
-    if (!sentence.toString().endsWith(".")) {
-      sentence.append('.');
-    }
-    if (exception instanceof UnmatchedArgumentException unmatched
-        && !unmatched.getSuggestions().isEmpty()) {
-      sentence.append(" Closest: ").append(unmatched.getSuggestions().get(0)).append('.');
-    }
-    sentence.append(" See '").append(name).append(" --help'.");
-    return new Failure(ExitCode.USAGE, List.of(sentence.toString()));
   }
 }

@@ -1,7 +1,10 @@
 package io.primacy.election.node;
 
+import io.primacy.testing.JavaCommand;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import picocli.CommandLine;
 
 /** Commands as a shell would give them, inside this process. */
@@ -14,6 +17,23 @@ public final class Commands {
 
   public static Answer run(String... arguments) {
     return run(Main.commandLine(arguments), arguments);
+  }
+
+  /** The command in a JVM of its own, for tests of its log or its child processes. */
+  static JavaCommand process(String... options) {
+    JavaCommand java =
+        JavaCommand.of(Main.class)
+            .options("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
+            .options(options);
+    String backends = System.getProperty("primacy.backends");
+    return backends == null ? java : java.options("-Dprimacy.backends=" + backends);
+  }
+
+  /** Waits for a process whose standard output fits into a pipe. */
+  static Answer answerOf(Process process) throws IOException, InterruptedException {
+    String err = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
+    String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    return new Answer(process.waitFor(), out, err);
   }
 
   /** Executes another command line than the node's. */

@@ -1,6 +1,7 @@
 package io.primacy.election.node.config;
 
 import io.primacy.election.spi.ElectionProvider;
+import io.primacy.election.spi.Secrets;
 import io.primacy.election.spi.Setting;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -65,6 +66,10 @@ public final class ConfigSnapshot {
     return new ConfigSnapshot(file, values, shown, nodeAsWritten);
   }
 
+  boolean hasFile() {
+    return !file.toString().isEmpty();
+  }
+
   Path file() {
     return file;
   }
@@ -92,7 +97,7 @@ public final class ConfigSnapshot {
   }
 
   private String show(String key, String value) {
-    return value.equals(ABSENT) || shown.contains(key) ? value : HIDDEN;
+    return value.equals(ABSENT) || shown.contains(key) ? Secrets.redactValue(value) : HIDDEN;
   }
 
   /*

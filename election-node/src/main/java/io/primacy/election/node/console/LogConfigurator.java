@@ -12,8 +12,10 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.EncoderBase;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import io.primacy.election.spi.Excerpt;
+import io.primacy.election.spi.Secrets;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,6 +72,15 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }
 
+  /**
+   * Turns off the node's logs, except for levels that the user has set. Call this before logging.
+   */
+  public static void silence() {
+    for (String log : List.of("", ".transitions", ".audit", ".lease")) {
+      System.getProperties().putIfAbsent("primacy.log" + log, "OFF");
+    }
+  }
+
   private void setLevel(LoggerContext context, String logger, String property, String byDefault) {
     String written = System.getProperty(property, byDefault);
     Level level = Level.toLevel(written, null);
@@ -88,6 +99,7 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
     public static void select() {
       System.setProperty("slf4j.provider", Provider.class.getName());
       System.setProperty("slf4j.internal.verbosity", "WARN"); // Otherwise, SLF4J prints the choice.
+      JdkLogBridge.select();
     }
 
     @Override
@@ -158,7 +170,8 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
         lines.setPattern(PATTERN);
         lines.start();
       }
-      return requireNonNull(lines).encode(event);
+      return Secrets.redact(requireNonNull(lines).getLayout().doLayout(event))
+          .getBytes(Charset.defaultCharset());
     }
 
     @Override

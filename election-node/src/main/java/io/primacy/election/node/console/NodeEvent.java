@@ -1,7 +1,9 @@
 package io.primacy.election.node.console;
 
+import io.primacy.election.spi.Secrets;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +17,17 @@ import org.jspecify.annotations.Nullable;
 public record NodeEvent(String kind, String sentence, Map<String, Object> fields) {
 
   public NodeEvent {
-    fields = Collections.unmodifiableMap(new LinkedHashMap<>(fields));
+    sentence = Secrets.redact(sentence);
+    fields = new LinkedHashMap<>(fields);
+    fields.replaceAll((name, value) -> redacted(value));
+    fields = Collections.unmodifiableMap(fields);
+  }
+
+  private static Object redacted(Object value) {
+    if (value instanceof List<?> list) {
+      return list.stream().map(NodeEvent::redacted).toList();
+    }
+    return value instanceof String text ? Secrets.redact(text) : value;
   }
 
   /** An event without fields. */

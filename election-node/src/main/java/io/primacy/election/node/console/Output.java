@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.DamagedRecordException;
 import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.Secrets;
 import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
@@ -32,17 +33,29 @@ public final class Output {
   public record Failure(int exitCode, List<String> sentences) {
 
     public Failure {
-      sentences = List.copyOf(sentences);
+      sentences = sentences.stream().map(Secrets::redact).toList();
+    }
+
+    /** Redacts the arguments that a message quotes. Only they show where a password ends. */
+    public static String withoutSecrets(String message, List<String> arguments) {
+      String text = message;
+      for (String argument : arguments) {
+        String value = argument.replaceFirst("^--[a-z-]+=", "");
+        text = text.replace(value, Secrets.redactValue(value));
+      }
+      return text;
     }
 
     /** Explains an exception to the user of the command. */
-    public static Failure of(Throwable cause) {
-      String message = String.valueOf(cause.getMessage());
+    public static Failure of(Throwable cause, List<String> arguments) {
+      String message = withoutSecrets(String.valueOf(cause.getMessage()), arguments);
       if (cause instanceof CommandException e) {
         return new Failure(e.exitCode(), List.of(message));
       }
       if (cause instanceof ConfigurationException e) {
-        return new Failure(ExitCode.CONFIGURATION, e.problems());
+        return new Failure(
+            ExitCode.CONFIGURATION,
+            e.problems().stream().map(problem -> withoutSecrets(problem, arguments)).toList());
       }
       if (cause instanceof BackendException) {
         return new Failure(ExitCode.CONFIGURATION, List.of(message));
