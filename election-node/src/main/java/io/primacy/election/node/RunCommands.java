@@ -9,21 +9,28 @@ import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.config.NodeConfig.WitnessConfig;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.EventPrinter;
+import io.primacy.election.node.console.EventSink;
 import io.primacy.election.node.console.ExitCode;
+import io.primacy.election.node.console.LogConfigurator;
 import io.primacy.election.node.console.NodeThreads;
 import io.primacy.election.node.console.Output;
+import io.primacy.election.node.exec.OnceOptions;
 import io.primacy.election.node.exec.ProcessGroup;
 import io.primacy.election.node.exec.ProgramEvents;
 import io.primacy.election.node.exec.ProgramRunner;
+import io.primacy.election.node.exec.QuietEvents;
 import io.primacy.election.node.http.WitnessEndpoints;
+import io.primacy.election.node.operate.StoreOptions;
 import io.primacy.election.node.run.NodeCommand;
 import io.primacy.election.node.run.NodeProcess;
 import io.primacy.election.node.run.SupervisorConnection;
 import io.primacy.election.node.run.WitnessProcess;
 import io.primacy.election.node.supervise.Supervisor;
 import io.primacy.election.service.ElectionService;
+import io.primacy.election.spi.Secrets;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -120,13 +127,17 @@ final class RunCommands {
         "Run a program while this node leads an election.",
         "A program that exits is restarted, even after exit code 0, unless --once is given.",
         "Kills the program before another node can lead. Prints each event on one line to standard"
-            + " error. SIGTERM and Ctrl-C stop the program, hand over and stop the node."
+            + " error. SIGTERM and Ctrl-C stop the program, hand over and stop the node.",
+        "With a URL, the node takes a free name, the namespace is 'default' unless you name one, and there is no password prompt."
       },
       mixinStandardHelpOptions = true)
   static final class Exec implements Callable<Integer> {
 
     /** The system property that tells the node which process group holds the program. */
     private static final String GROUP = "primacy.group";
+
+    /** The system property that tells the node when its supervisor started. */
+    private static final String STARTED = "primacy.started";
 
     @Parameters(index = "0", paramLabel = "ELECTION", description = "The election.")
     private String election = "";
@@ -139,20 +150,9 @@ final class RunCommands {
                 + " configuration file.")
     private List<String> command = List.of();
 
-    @Option(
-        names = "--once",
-        description =
-            "Wait for the leadership, run the program once, hand over, and exit with its code.")
-    private boolean once;
+    @Mixin private final OnceArguments onceArguments = new OnceArguments();
 
-    @Option(
-        names = {"-c", "--config"},
-        required = true,
-        defaultValue = "${env:PRIMACY_CONFIG}",
-        paramLabel = "FILE",
-        description =
-            "The configuration file. Default: PRIMACY_CONFIG. Example: docs/examples/node.conf.")
-    private @Nullable Path config;
+    @Mixin private final StoreOptions store = new StoreOptions();
 
     @Mixin private final Output output = new Output();
 
@@ -160,7 +160,13 @@ final class RunCommands {
 
     @Override
     public Integer call() throws InterruptedException {
-      NodeConfig node = NodeConfig.read(requireNonNull(config));
+      Optional<OnceOptions> once =
+          onceArguments.read(
+              Long.getLong(STARTED, ManagementFactory.getRuntimeMXBean().getStartTime()));
+      if (onceArguments.isQuiet()) {
+        LogConfigurator.silence();
+      }
+      NodeConfig node = store.readNode(election, System.getenv());
       if (!command.isEmpty()) {
         node = node.with(node.elections(), node.exec().withCommand(command));
       }
@@ -169,13 +175,21 @@ final class RunCommands {
       requireProgram(node.exec().command());
       PrintWriter errors =
           requireNonNull(spec).commandLine().getErr(); // Standard output belongs to the program.
-      EventPrinter events = printer(node.elections().node(), output, errors);
+      EventSink events = printer(node.elections().node(), output, errors);
+      if (onceArguments.isQuiet()) {
+        events = new QuietEvents(events, once.orElseThrow());
+      }
       return System.getProperty(SupervisorConnection.PROPERTY) == null
-          ? supervise(node, events)
-          : lead(node, events);
+          ? supervise(node, once, events)
+          : lead(node, once, events);
     }
 
-    private int supervise(NodeConfig node, EventPrinter events) throws InterruptedException {
+    private int supervise(NodeConfig node, Optional<OnceOptions> once, EventSink events)
+        throws InterruptedException {
+      String url = System.getenv().getOrDefault("PRIMACY_URL", "");
+      if (!node.exec().passSecrets() && !Secrets.redactValue(url).equals(url)) {
+        events.accept(ProgramEvents.inheritsPassword());
+      }
       ProcessGroup group;
       try {
         group = ProcessGroup.create(node.elections().node());
@@ -184,27 +198,20 @@ final class RunCommands {
         events.accept(ProgramEvents.withoutCgroup(String.valueOf(e.getMessage())));
       }
       List<String> arguments = new ArrayList<>(List.of("-D" + GROUP + "=" + group.id()));
-      arguments.addAll(List.of(MAIN_CLASS, "exec", election, "--config", String.valueOf(config)));
-      if (output.json()) {
-        arguments.add("--json");
-      }
-      if (once) {
-        arguments.add("--once");
-      }
-      if (!command.isEmpty()) {
-        arguments.add("--");
-        arguments.addAll(command);
-      }
-      return once
+      once.ifPresent(options -> arguments.add("-D" + STARTED + "=" + options.startedAt()));
+      arguments.add(MAIN_CLASS);
+      arguments.addAll(requireNonNull(spec).root().commandLine().getParseResult().originalArgs());
+      return once.isPresent()
           ? Supervisor.runOnce(node, events, arguments, group)
           : Supervisor.run(node, events, arguments, Optional.of(group));
     }
 
-    private int lead(NodeConfig node, EventPrinter events) throws InterruptedException {
+    private int lead(NodeConfig node, Optional<OnceOptions> once, EventSink events)
+        throws InterruptedException {
       ProcessGroup group = ProcessGroup.of(requireNonNull(System.getProperty(GROUP)));
       ProgramRunner runner =
-          once
-              ? ProgramRunner.once(election, node, group, events, Exec::exit)
+          once.isPresent()
+              ? ProgramRunner.once(election, node, group, events, once.get(), Exec::exit)
               : new ProgramRunner(election, node, group, events);
       ElectionsConfig elections = node.elections().withDrainLimit(ProgramRunner.LONGEST_DRAIN);
       throw NodeProcess.run(node.with(elections, node.exec()), events, runner);

@@ -16,11 +16,28 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("jdk")
 class MainTest {
 
   @TempDir Path directory;
+
+  @ParameterizedTest
+  @CsvSource({
+    "--no-wait, Add --once",
+    "--once --timeout=0, at least 1 second",
+    "--once --min-hold=-1, 0 seconds or more",
+    "--once --no-wait -E 256, 0 to 255",
+    "--once -E 1, needs --no-wait",
+    "--namespace=a, cannot combine"
+  })
+  void contradictoryOptionsOfExecAreRefused(String options, String advice) {
+    Answer answer = run(("exec ledger --config x " + options + " -- true").split(" "));
+    assertEquals(2, answer.code());
+    assertThat(answer.err()).contains(advice);
+  }
 
   @Test
   void anUnknownCommandNamesTheNearest() {

@@ -3,6 +3,7 @@ package io.primacy.election.node.config;
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.Providers;
+import io.primacy.election.spi.JvmProxy;
 import io.primacy.election.spi.Settings;
 import io.primacy.election.spi.embedded.VoterSettings;
 import java.nio.file.Path;
@@ -11,6 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The configuration of an operator command, from a file or a URL. Unlike a node, a command needs
@@ -29,6 +33,8 @@ public final class CommandConfig {
 
   private static final String NAMESPACE = "election.namespace";
   private static final String MOVE_FROM = "election.move-from.";
+  private static final Pattern HOSTS = Pattern.compile("jdbc:[\\w:-]+//([\\w.:,\\[\\]-]+)/");
+  private static final int LONGEST_PREFIX = 100; // Leaves room for the number of a node.
   private static final String LEASE = "election.timing.lease";
 
   private final Map<String, String> keys;
@@ -81,6 +87,18 @@ public final class CommandConfig {
 
   public CommandConfig inNamespace(String namespace) {
     return with(NAMESPACE, namespace);
+  }
+
+  /**
+   * A node in this store that runs a program. It takes a free name, because host names would leave
+   * a session record behind for every container that ever ran.
+   */
+  public NodeConfig asNodeOf(String election) {
+    Map<String, String> named = new TreeMap<>(keys);
+    named.put(
+        APPLICATION, "exec-" + election.substring(0, Math.min(election.length(), LONGEST_PREFIX)));
+    named.put("election.shared", "true"); // The prefix does not identify an application.
+    return NodeConfigReader.withDefaults(ElectionsConfig.parse(named, providers), election);
   }
 
   public CommandConfig withLease(Duration lease) {
@@ -181,8 +199,21 @@ public final class CommandConfig {
         + ") cannot be used: "
         + why
         + (why.endsWith(".") ? "" : ".")
+        + serversMissingFrom(why)
         + (file.isPresent()
             ? " Also check the settings election." + provider + ".*."
             : " Also check the URL, --user and PRIMACY_PASSWORD.");
+  }
+
+  /* A command can time out before the database driver has said where it is connecting. */
+  private String serversMissingFrom(String why) {
+    Matcher hosts =
+        HOSTS.matcher(keys.getOrDefault("election." + store.provider().name() + ".url", ""));
+    List<String> servers = hosts.lookingAt() ? List.of(hosts.group(1).split(",")) : List.of();
+    return servers.stream().allMatch(why::contains)
+        ? ""
+        : servers.stream()
+            .map(server -> server + JvmProxy.describe("socket://" + server))
+            .collect(Collectors.joining(" and ", " Tried ", "."));
   }
 }

@@ -67,7 +67,7 @@ public record NodeConfig(
    * @throws ConfigurationException listing all problems
    */
   public NodeConfig again() {
-    return read(snapshot.file());
+    return snapshot.hasFile() ? read(snapshot.file()) : this;
   }
 
   /**

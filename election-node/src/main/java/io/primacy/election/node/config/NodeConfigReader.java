@@ -1,5 +1,7 @@
 package io.primacy.election.node.config;
 
+import com.typesafe.config.ConfigFactory;
+import io.primacy.election.Candidacy;
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.Providers;
@@ -109,6 +111,24 @@ final class NodeConfigReader {
         read, candidacies, checks, database, lifecycle, watchdog, http, statistics, exec, snapshot);
   }
 
+  /** A node that has no file, and therefore the defaults of all other sections. */
+  static NodeConfig withDefaults(ElectionsConfig elections, String election) {
+    Section empty =
+        Section.root(ConfigFactory.empty().root(), new ConfigProblems(SourceFiles.of(Path.of(""))));
+    Timing timing = elections.timing();
+    return new NodeConfig(
+        elections,
+        List.of(new CandidacyConfig(election, Candidacy.plain())),
+        List.of(),
+        Optional.empty(),
+        LifecycleSection.read(empty, Optional.of(timing)),
+        WatchdogConfig.read(empty, timing.lease()),
+        Optional.empty(),
+        Optional.empty(),
+        ExecConfig.ofLease(timing.lease()),
+        ConfigSnapshot.nothing());
+  }
+
   /** Reads a file in which the node and the elections are optional. */
   CommandConfig readForCommands() {
     forCommands = true;
@@ -162,7 +182,7 @@ final class NodeConfigReader {
             "primacy."
                 + section
                 + ": a witness votes and is never a candidate. Leave it out, or start a node with"
-                + " 'primacy run'.");
+                + " 'primacy run --config FILE'.");
       }
     }
     if (elections.flatMap(ElectionsConfig::moveFrom).isPresent()) {

@@ -27,6 +27,9 @@ public final class ExitCode {
   /** A file cannot be written. */
   public static final int CANNOT_WRITE = 73;
 
+  /** {@code exec --once} did not get the leadership in time. */
+  public static final int TIMED_OUT = 75;
+
   /** A component did not stop in time, so the process halted. */
   public static final int STUCK = 76;
 

@@ -2,6 +2,7 @@ package io.primacy.election.node.exec;
 
 import io.primacy.election.node.console.NodeThreads;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -252,6 +254,28 @@ public final class ProcessGroup {
     return found;
   }
 
+  /** Sends SIGTERM to all processes. Does not wait. */
+  void terminate() {
+    if (cgroup.isEmpty()) {
+      scan();
+      known.forEach(ProcessHandle::destroy);
+      return;
+    }
+    try (Stream<Path> files = Files.walk(cgroup.get())) { // The program may have created subgroups.
+      for (Path members : files.filter(file -> file.endsWith("cgroup.procs")).toList()) {
+        signal(members, ProcessHandle::destroy);
+      }
+    } catch (IOException | UncheckedIOException e) {
+      LOG.log(Level.WARNING, "Cannot send SIGTERM to the processes in " + cgroup.get(), e);
+    }
+  }
+
+  private static void signal(Path members, Consumer<ProcessHandle> signal) throws IOException {
+    for (String pid : Files.readAllLines(members)) {
+      ProcessHandle.of(Long.parseLong(pid)).ifPresent(signal);
+    }
+  }
+
   /** Sends SIGKILL to all processes. Does not wait. */
   public void kill() {
     if (cgroup.isEmpty()) {
@@ -268,9 +292,7 @@ public final class ProcessGroup {
         return;
       }
       // Linux has cgroup.kill only since 5.14.
-      for (String pid : Files.readAllLines(cgroup.get().resolve("cgroup.procs"))) {
-        ProcessHandle.of(Long.parseLong(pid)).ifPresent(ProcessHandle::destroyForcibly);
-      }
+      signal(cgroup.get().resolve("cgroup.procs"), ProcessHandle::destroyForcibly);
     } catch (NoSuchFileException e) {
       // The group was removed, so it was empty.
     } catch (IOException e) {

@@ -64,6 +64,33 @@ public final class ProgramEvents {
         .with("inMillis", inMillis);
   }
 
+  /** Another process has the election, or had it a moment ago. */
+  static NodeEvent skipped(String election, String holder) {
+    return NodeEvent.of(
+            "program-skipped",
+            "skips this run, because "
+                + holder
+                + " has held "
+                + election
+                + " since this command started")
+        .with("election", election)
+        .with("holder", holder);
+  }
+
+  /** The wait for the leadership has failed. */
+  static NodeEvent notRun(String election, String reason) {
+    return NodeEvent.of("program-not-run", "did not run the program of " + election + ". " + reason)
+        .with("election", election)
+        .with("reason", reason);
+  }
+
+  /** The program inherits a URL with a password. */
+  public static NodeEvent inheritsPassword() {
+    return NodeEvent.of(
+        "program-inherits-password",
+        "WARNING: PRIMACY_URL contains a password, and the program inherits it. Move the password to PRIMACY_PASSWORD, or set primacy.exec.pass-secrets = true if the program needs it");
+  }
+
   /** The program is killed. */
   public static NodeEvent killed(String election, long token, String reason) {
     return NodeEvent.of("program-killed", "kills the program of " + election + ": " + reason)

@@ -4,7 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.Contender;
+import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
+import io.primacy.election.JobRun.Result;
 import io.primacy.election.Leadership;
 import io.primacy.election.node.config.ExecConfig;
 import io.primacy.election.node.config.NodeConfig;
@@ -30,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,7 +74,7 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
   private static final int NEVER_RAN = 128 + 15;
 
   private final String election;
-  private final String node;
+  private volatile Supplier<String> node;
   private final ExecConfig config;
   private final Duration drainLimit;
   private final Duration lease;
@@ -79,6 +82,8 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
   private final EventSink events;
   private volatile Optional<SupervisorConnection> supervisor = Optional.empty(); // Set once.
   private final Optional<Runnable> exit; // Present if the program runs only once.
+  private final OnceOptions options;
+  private volatile Optional<RunGate> gate = Optional.empty(); // Set once.
   private volatile Runnable refresh = () -> {}; // Set once.
   private volatile int exitCode;
   private volatile boolean hasRun;
@@ -104,7 +109,7 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
    * @param group contains the program; the supervisor can kill it too
    */
   public ProgramRunner(String election, NodeConfig node, ProcessGroup group, EventSink events) {
-    this(election, node, group, events, Optional.empty());
+    this(election, node, group, events, OnceOptions.PLAIN, Optional.empty());
   }
 
   /**
@@ -113,8 +118,13 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
    * @param exit called when the program has ended; must begin to close the node, without waiting
    */
   public static ProgramRunner once(
-      String election, NodeConfig node, ProcessGroup group, EventSink events, Runnable exit) {
-    return new ProgramRunner(election, node, group, events, Optional.of(exit));
+      String election,
+      NodeConfig node,
+      ProcessGroup group,
+      EventSink events,
+      OnceOptions options,
+      Runnable exit) {
+    return new ProgramRunner(election, node, group, events, options, Optional.of(exit));
   }
 
   private ProgramRunner(
@@ -122,10 +132,12 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
       NodeConfig node,
       ProcessGroup group,
       EventSink events,
+      OnceOptions options,
       Optional<Runnable> exit) {
+    this.options = options;
     this.exit = exit;
     this.election = election;
-    this.node = node.elections().node();
+    this.node = node.elections()::node;
     this.config = node.exec();
     this.drainLimit = node.elections().timing().drainLimit();
     this.lease = node.elections().timing().lease();
@@ -140,13 +152,24 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
   }
 
   @Override
+  public void opened(Elections elections) {
+    node = elections::node;
+    if (options.limitsWait()) {
+      gate = exit.map(end -> new RunGate(elections, election, options, events, end));
+      gate.ifPresent(RunGate::start);
+    }
+  }
+
+  @Override
   public void supervisedBy(SupervisorConnection connection) {
     supervisor = Optional.of(connection);
   }
 
   @Override
   public Candidacy adjust(Candidacy configured) {
-    return NodeCommand.EXEC.mark(configured.withEligible(configured.eligible() && !resting));
+    Candidacy candidacy =
+        NodeCommand.EXEC.mark(configured.withEligible(configured.eligible() && !resting));
+    return exit.isPresent() ? NodeCommand.markOnce(candidacy) : candidacy;
   }
 
   @Override
@@ -161,7 +184,7 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
   @Override
   public int closed() {
     if (exit.isPresent()) {
-      return hasRun ? exitCode : NEVER_RAN;
+      return hasRun ? exitCode : gate.flatMap(RunGate::exitCode).orElse(NEVER_RAN);
     }
     return STOPPED_BY_SIGNAL.contains(exitCode) ? 0 : exitCode;
   }
@@ -178,7 +201,9 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
       return; // The node is closing.
     }
     try {
-      next.start();
+      if (gate.isEmpty() || gate.get().admit()) {
+        next.start();
+      }
     } catch (Exception e) {
       fail(String.valueOf(e.getMessage()));
       throw e;
@@ -204,6 +229,8 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
       }
       if (isDone()) {
         exit.ifPresent(Runnable::run);
+      } else if (gate.isPresent()) {
+        gate.get().resume();
       } else if (resting) {
         CompletableFuture.delayedExecutor(untilPauseEnds(), TimeUnit.NANOSECONDS)
             .execute(() -> rest(false));
@@ -221,7 +248,7 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
   }
 
   private void endAll() {
-    group.end(() -> events.accept(ProgramEvents.stillExists(node)));
+    group.end(() -> events.accept(ProgramEvents.stillExists(node.get())));
   }
 
   /** Fails while this node leads without a program, and during the restart delay that follows. */
@@ -282,7 +309,7 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
       group.add(shell.toHandle());
       SupervisorConnection guard =
           supervisor.orElseThrow(() -> new IOException("the supervisor has ended"));
-      if (!guard.guard(shell.pid(), lease)) {
+      if (!guard.guard(node.get(), shell.pid(), lease)) {
         throw new IOException(
             "the supervisor did not confirm that it can kill the program in time");
       }
@@ -314,7 +341,7 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
       config.withholdSecrets(builder.environment());
       builder.environment().putAll(group.environment());
       builder.environment().put("PRIMACY_ELECTION", election);
-      builder.environment().put("PRIMACY_NODE", node);
+      builder.environment().put("PRIMACY_NODE", node.get());
       builder.environment().put("PRIMACY_TOKEN", Long.toString(token));
       if (process != null) {
         builder.environment().put("PRIMACY_PID", Long.toString(process.pid()));
@@ -386,7 +413,9 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
     /** Gives up the leadership. Returns the pause before this node starts the program again. */
     private Optional<Duration> endedByItself(int code) {
       if (isDone()) {
-        exit.ifPresent(Runnable::run);
+        long hold = options.minHold().toNanos() - (System.nanoTime() - begun);
+        exit.ifPresent(
+            CompletableFuture.delayedExecutor(hold, TimeUnit.NANOSECONDS, Runnable::run)::execute);
         return Optional.empty();
       }
       if (System.nanoTime() - begun > LONGEST_PAUSE.toNanos()) {
@@ -429,8 +458,7 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
       if (orderly && ranUntilNow && !killed) {
         group.scan();
         events.accept(ProgramEvents.stopping(election, token, drainLimit.toMillis()));
-        askToStop(running);
-        if (!group.awaitEmpty(drainLimit)) {
+        if (!drain(running)) {
           kill("it did not end within the drain limit of " + drainLimit.toMillis() + " ms");
         }
       }
@@ -443,18 +471,39 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
       return ranUntilNow ? code : 0;
     }
 
-    private void askToStop(Process running) {
+    /**
+     * Returns whether all processes have exited within the drain limit. The main process gets to
+     * stop its children in its own order. A start script just dies, so whatever it leaves is
+     * signalled next.
+     */
+    private boolean drain(Process running) {
+      long end = System.nanoTime() + drainLimit.toNanos();
+      Process stopper = askToStop(running);
+      try {
+        if (running.waitFor(end - System.nanoTime(), TimeUnit.NANOSECONDS)
+            && stopper.waitFor(end - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+          group.terminate();
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+      return group.awaitEmpty(Duration.ofNanos(end - System.nanoTime()));
+    }
+
+    /** Returns the process that does the stopping: the stop command, or the program itself. */
+    private Process askToStop(Process running) {
       if (!config.stopCommand().isEmpty()) {
         try {
           Process command = launch(config.stopCommand());
           group.add(command.toHandle());
           confirm(command);
-          return;
+          return command;
         } catch (IOException e) {
           LOG.log(Level.WARNING, "The stop-command failed, so SIGTERM is sent instead", e);
         }
       }
       running.toHandle().destroy();
+      return running;
     }
 
     private static void awaitEnd(Thread thread) {

@@ -7,7 +7,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** Reads a length of time from the command line: seconds, or a number followed by s, m or h. */
-final class Seconds implements ITypeConverter<Integer> {
+public final class Seconds implements ITypeConverter<Integer> {
 
   private static final Pattern WITH_UNIT = Pattern.compile("(\\d{1,5})([smh])");
 

@@ -3,6 +3,8 @@ package io.primacy.election.node.operate;
 import io.primacy.election.Providers;
 import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.election.node.config.CommandConfig;
+import io.primacy.election.node.config.NodeConfig;
+import io.primacy.election.node.console.CommandException;
 import java.io.Console;
 import java.nio.file.Path;
 import java.sql.SQLInvalidAuthorizationSpecException;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that tell a command where the store is: a URL or a configuration file. */
-final class StoreOptions {
+public final class StoreOptions {
 
   private static final int MAX_CAUSES = 20; // Causes can form a cycle.
 
@@ -59,7 +61,7 @@ final class StoreOptions {
       description = "The namespace. Default: the file's namespace, or the only one in the store.")
   private @Nullable String namespace;
 
-  StoreOptions() {}
+  public StoreOptions() {}
 
   /** The same as {@code --config FILE} on a command line. */
   StoreOptions(Path config) {
@@ -89,10 +91,44 @@ final class StoreOptions {
     CommandConfig read =
         file.map(CommandConfig::read)
             .or(() -> address.map(given -> ofUrl(given, environment, "Password: ")))
-            .orElseThrow(
+            .orElseThrow(StoreOptions::noStore);
+    return inNamespace(read);
+  }
+
+  /**
+   * The configuration of {@code exec}. PRIMACY_CONFIG takes precedence over PRIMACY_URL, which may
+   * be meant for the program. Never prompts, because the supervisor and its node both call this.
+   */
+  public NodeConfig readNode(String election, Map<String, String> environment) {
+    Optional<Path> file =
+        Optional.ofNullable(config)
+            .or(
                 () ->
-                    OperatorSession.refused(
-                        "Name the store with --url URL or --config FILE, or set PRIMACY_URL or PRIMACY_CONFIG."));
+                    variable(environment, "PRIMACY_CONFIG")
+                        .filter(any -> url == null)
+                        .map(Path::of));
+    if (file.isEmpty()) {
+      String address =
+          Optional.ofNullable(url)
+              .or(() -> variable(environment, "PRIMACY_URL"))
+              .orElseThrow(StoreOptions::noStore);
+      return inNamespace(
+              CommandConfig.of(parse(address, environment).keys(), InstalledBackends.providers()))
+          .asNodeOf(OperatorSession.requireValid("election", election));
+    }
+    if (url != null || user != null || namespace != null || !settings.isEmpty()) {
+      throw OperatorSession.refused(
+          "'exec' cannot combine a configuration file with --url, --user, --set or --namespace. Put these settings in the file.");
+    }
+    return NodeConfig.read(file.get());
+  }
+
+  private static CommandException noStore() {
+    return OperatorSession.refused(
+        "Name the store with --url URL or --config FILE, or set PRIMACY_URL or PRIMACY_CONFIG.");
+  }
+
+  private CommandConfig inNamespace(CommandConfig read) {
     return namespace == null
         ? read
         : read.inNamespace(OperatorSession.requireValid("namespace", namespace));
@@ -121,12 +157,16 @@ final class StoreOptions {
     return old.ofUrl(address, own, "Password for the old store: ");
   }
 
-  private CommandConfig ofUrl(String address, Map<String, String> environment, String prompt) {
+  private StoreUrl parse(String address, Map<String, String> environment) {
     StoreUrl store = StoreUrl.parse(address.strip()).withUser(Optional.ofNullable(user));
     for (Map.Entry<String, String> setting : settings.entrySet()) {
       store = store.with(setting.getKey(), Optional.of(setting.getValue()));
     }
-    store = store.withEnvironment(environment);
+    return store.withEnvironment(environment);
+  }
+
+  private CommandConfig ofUrl(String address, Map<String, String> environment, String prompt) {
+    StoreUrl store = parse(address, environment);
     Providers providers = InstalledBackends.providers();
     Console terminal = terminal();
     if (terminal != null

@@ -28,8 +28,17 @@ public enum NodeCommand {
 
   /** Adds this command to a candidacy, if there is room for it. */
   public Candidacy mark(Candidacy candidacy) {
+    return with(candidacy, ATTRIBUTE, word());
+  }
+
+  /** Marks a candidate that leaves after one run, so that its election may be without a leader. */
+  public static Candidacy markOnce(Candidacy candidacy) {
+    return with(candidacy, "primacy.once", "true");
+  }
+
+  private static Candidacy with(Candidacy candidacy, String attribute, String value) {
     Map<String, String> attributes = new TreeMap<>(candidacy.attributes());
-    attributes.put(ATTRIBUTE, word());
+    attributes.put(attribute, value);
     return attributes.size() > MAX_ATTRIBUTES ? candidacy : candidacy.withAttributes(attributes);
   }
 

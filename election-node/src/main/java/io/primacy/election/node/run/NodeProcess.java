@@ -39,6 +39,9 @@ public final class NodeProcess {
      */
     default void adjustedBy(Runnable refresh) {}
 
+    /** Called before the node becomes a candidate. */
+    default void opened(Elections elections) {}
+
     /** Called before the node becomes a candidate, if it has a supervisor. */
     default void supervisedBy(SupervisorConnection supervisor) {}
 
@@ -79,13 +82,24 @@ public final class NodeProcess {
       elections.close();
       throw e;
     }
-    Thread stop = NodeThreads.onShutdown(() -> stop(service, events, work, supervisor));
+    // The work can end the process at once, but a service must not be closed while it starts.
+    Object starting = new Object();
+    Thread stop =
+        NodeThreads.onShutdown(
+            () -> {
+              synchronized (starting) {
+                stop(service, events, work, supervisor);
+              }
+            });
     try {
       ConfigReload reload = new ConfigReload(config, service, events, work::adjust);
       HangupSignal.onSignal(reload);
       work.adjustedBy(reload::refresh);
       supervisor.ifPresent(work::supervisedBy);
-      start(service, events);
+      synchronized (starting) {
+        work.opened(elections);
+        start(service, events);
+      }
       return new StartupMonitor(service.status(), config, events).awaitFailure();
     } finally {
       // Remove the shutdown hook, because it exits with success, which is right only after a

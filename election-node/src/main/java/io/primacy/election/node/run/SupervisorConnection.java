@@ -34,6 +34,9 @@ public final class SupervisorConnection {
   /** The prefix of the message with the run id. */
   public static final String RUN = "run ";
 
+  /** The prefix of the message with the name of the node, which may have taken a free one. */
+  public static final String NODE = "node ";
+
   /** The heartbeat message. */
   public static final String BEAT = "beat";
 
@@ -113,11 +116,11 @@ public final class SupervisorConnection {
    *
    * @return whether the supervisor has confirmed within the limit
    */
-  public boolean guard(long pid, Duration limit) throws InterruptedException {
+  public boolean guard(String node, long pid, Duration limit) throws InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
     runsPrograms = true;
     // Use another thread, because the write would block forever if the supervisor is frozen.
-    NodeThreads.start("lifeline-program", () -> request(pid));
+    NodeThreads.start("lifeline-program", () -> request(node, pid));
     while (true) {
       String answer = answers.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
       if (answer == null || answer.equals(GUARDED + pid)) {
@@ -126,9 +129,9 @@ public final class SupervisorConnection {
     }
   }
 
-  private void request(long pid) {
+  private void request(String node, long pid) {
     try {
-      send(lease() + "\n" + PROGRAM + pid);
+      send(NODE + node + "\n" + lease() + "\n" + PROGRAM + pid);
     } catch (IOException e) {
       // The reader thread will detect the broken connection.
     }

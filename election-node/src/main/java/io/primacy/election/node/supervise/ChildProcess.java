@@ -125,6 +125,11 @@ final class ChildProcess implements AutoCloseable {
     return server.awaitRunId();
   }
 
+  /** The name under which the node last ran a program. Call this after {@link #awaitRunId}. */
+  Optional<String> node() {
+    return server.node();
+  }
+
   /** Whether somebody asked the process to end. Call this after {@link #awaitRunId}. */
   boolean wasAskedToEnd() {
     return server.wasAskedToEnd();

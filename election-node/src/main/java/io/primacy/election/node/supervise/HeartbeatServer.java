@@ -2,6 +2,7 @@ package io.primacy.election.node.supervise;
 
 import static java.util.Objects.requireNonNull;
 
+import io.primacy.election.Names;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.NodeThreads;
@@ -39,6 +40,7 @@ final class HeartbeatServer implements AutoCloseable {
   private final Optional<ProgramGuard> guard;
   private final Thread listener = NodeThreads.daemon("lifeline", this::listen);
   private volatile Optional<String> run = Optional.empty(); // Written by the listener.
+  private volatile Optional<String> node = Optional.empty(); // Written by the listener.
   private volatile boolean askedToEnd; // Written by the listener.
 
   private HeartbeatServer(
@@ -100,6 +102,11 @@ final class HeartbeatServer implements AutoCloseable {
     return run;
   }
 
+  /** The name under which the node last ran a program. Call this after {@link #awaitRunId}. */
+  Optional<String> node() {
+    return node;
+  }
+
   /** Whether somebody asked the process to end. Call this after {@link #awaitRunId}. */
   boolean wasAskedToEnd() {
     return askedToEnd;
@@ -130,6 +137,10 @@ final class HeartbeatServer implements AutoCloseable {
   }
 
   private void handleMessage(String line, SocketChannel channel) throws IOException {
+    if (line.startsWith(SupervisorConnection.NODE)) {
+      node = Optional.of(line.substring(SupervisorConnection.NODE.length())).filter(Names::isValid);
+      return;
+    }
     if (line.length() > LONGEST_LINE) {
       return;
     }

@@ -93,12 +93,12 @@ final class SessionCloser implements AutoCloseable {
   }
 
   /** Starts to close the session of a dead process, and reports the result as an event. */
-  void reap(String run, long pid) {
+  void reap(String node, String run, long pid) {
     long dead = System.nanoTime();
     lastClose =
         elections
             .operations()
-            .reap(clientConfig.node(), run)
+            .reap(node, run)
             .handle(
                 (outcome, failure) -> {
                   report(pid, dead, outcome, failure);

@@ -109,11 +109,11 @@ public final class Supervisor {
       Optional<ProcessGroup> leaders,
       boolean restarts)
       throws InterruptedException {
-    if (node.elections().takesFreeName()) {
+    if (node.elections().takesFreeName() && leaders.isEmpty()) {
       throw new ConfigurationException(
           List.of(
               "election.node is missing. A supervisor finds the session of its node by this name,"
-                  + " so only 'run' without --supervised can take a free name."));
+                  + " so 'run --supervised' cannot take a free name."));
     }
     Supervisor supervisor = new Supervisor(node, events, new NodeProgram(arguments), leaders);
     supervisor.restarts = restarts;
@@ -245,7 +245,8 @@ public final class Supervisor {
       stopping.countDown();
     }
     guard.ifPresent(ProgramGuard::end);
-    run.ifPresent(number -> attempt(() -> sessionCloser.reap(number, child.pid())));
+    String name = child.node().orElse(node.elections().node());
+    run.ifPresent(number -> attempt(() -> sessionCloser.reap(name, number, child.pid())));
     events.accept(SupervisorEvents.died(child.pid(), code));
     return code;
   }

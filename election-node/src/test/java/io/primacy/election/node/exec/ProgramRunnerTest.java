@@ -46,6 +46,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How the program of a leader starts and ends. */
 @Timeout(300)
@@ -60,6 +61,7 @@ class ProgramRunnerTest {
   private final List<NodeEvent> events = new CopyOnWriteArrayList<>();
   private final ProcessGroup group = ProcessGroup.withoutCgroup();
   private final TestLeadership leadership = new TestLeadership();
+  private String settings = "";
   private AnsweringSupervisor supervisor;
 
   @BeforeEach
@@ -71,6 +73,42 @@ class ProgramRunnerTest {
   void stop() throws IOException {
     group.end(() -> {});
     supervisor.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "exec.stop-command = [sh, -c, \"kill $PRIMACY_PID\"]"})
+  void aServiceBehindAStartScriptGetsSigterm(String stopCommand) throws Exception {
+    Files.writeString(directory.resolve("service"), "trap 'touch saved; exit' TERM; " + WORK);
+    settings = "election.timing.drain-limit = 20s, " + stopCommand;
+    ProgramRunner runner = runner("sh service; true");
+    runner.granted(leadership);
+    awaitStart();
+
+    runner.revoked(leadership, EndReason.CLOSED);
+
+    assertThat(directory.resolve("saved")).exists();
+    assertThat(kinds()).doesNotContain("program-killed");
+  }
+
+  @Test
+  void childrenAreLeftAloneWhileTheirParentStops() throws Exception {
+    settings = "election.timing.drain-limit = 20s";
+    ProgramRunner runner =
+        runner("sleep 600 & trap 'sleep 0.3; kill -0 $! && touch alive; exit' TERM; " + WORK);
+    runner.granted(leadership);
+    awaitStart();
+
+    runner.revoked(leadership, EndReason.CLOSED);
+
+    assertThat(directory.resolve("alive")).exists();
+  }
+
+  @Test
+  void aSingleRunIsPublished() throws Exception {
+    assertThat(once("true", new CountDownLatch(1)).adjust(Candidacy.plain()).attributes())
+        .containsEntry("primacy.once", "true");
+    assertThat(runner("true").adjust(Candidacy.plain()).attributes())
+        .containsOnlyKeys("primacy.command");
   }
 
   @Test
@@ -308,7 +346,8 @@ class ProgramRunnerTest {
 
   private ProgramRunner once(String script, CountDownLatch exit) throws IOException {
     ProgramRunner runner =
-        ProgramRunner.once("ledger", config(script), group, events::add, exit::countDown);
+        ProgramRunner.once(
+            "ledger", config(script), group, events::add, OnceOptions.PLAIN, exit::countDown);
     runner.supervisedBy(supervisor.connection());
     return runner;
   }
@@ -329,9 +368,10 @@ class ProgramRunnerTest {
               election.timing { lease = 4s, drain-limit = 500ms }
               elections = [ { name = ledger } ]
               exec { command = [sh, -c, "cd %s; %s"], kill-before = 2s }
+              %s
             }
             """
-                .formatted(directory, script));
+                .formatted(directory, script, settings));
     return NodeConfig.read(file);
   }
 

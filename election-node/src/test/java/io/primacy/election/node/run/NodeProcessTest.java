@@ -141,7 +141,7 @@ class NodeProcessTest {
                 ConfigurationException.class,
                 () -> Supervisor.run(nameless, printer, List.of(), Optional.empty()))
             .getMessage();
-    assertThat(refusal).contains("only 'run' without --supervised");
+    assertThat(refusal).contains("'run --supervised' cannot take a free name");
   }
 
   @Test

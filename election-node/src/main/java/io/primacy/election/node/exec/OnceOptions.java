@@ -1,0 +1,28 @@
+package io.primacy.election.node.exec;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The options of {@code exec --once}.
+ *
+ * @param noWait whether to skip the run if another process holds the election
+ * @param timeout the longest wait for the leadership
+ * @param minHold the shortest time from the program's start until the leadership is released
+ * @param conflictCode replaces the exit codes of a skipped run and of a timeout
+ * @param startedAt when the command started, on the wall clock in milliseconds
+ */
+public record OnceOptions(
+    boolean noWait,
+    Optional<Duration> timeout,
+    Duration minHold,
+    Optional<Integer> conflictCode,
+    long startedAt) {
+
+  static final OnceOptions PLAIN =
+      new OnceOptions(false, Optional.empty(), Duration.ZERO, Optional.empty(), 0);
+
+  boolean limitsWait() {
+    return noWait || timeout.isPresent();
+  }
+}

@@ -1,0 +1,48 @@
+package io.primacy.election.node.exec;
+
+import io.primacy.election.node.console.EventSink;
+import io.primacy.election.node.console.NodeEvent;
+import io.primacy.election.node.console.NodeEvents;
+import java.util.function.Supplier;
+
+/** Passes on only the events that explain a failed run, because cron mails all output. */
+public record QuietEvents(EventSink target, OnceOptions options) implements EventSink {
+
+  @Override
+  public void accept(NodeEvent event) {
+    if (isFailure(event)) {
+      target.accept(event);
+    }
+  }
+
+  private boolean isFailure(NodeEvent event) {
+    int code = event.fields().get("exitCode") instanceof Integer number ? number : 0;
+    return switch (event.kind()) {
+      case "program-ended", "program-not-run" -> code != 0;
+      case "died" -> code != 0 && code != options.conflictCode().orElse(0);
+      case "waiting" -> !options.limitsWait(); // Nothing else would explain an endless wait.
+      case "check-failed" -> !NodeEvents.isCheckPending(event);
+      case "program-stopping",
+          "program-killed",
+          "program-killed-by-supervisor",
+          "program-still-exists",
+          "program-output-lost",
+          "stalled",
+          "still-exists",
+          "supervisor-died",
+          "device-failed" ->
+          true;
+      default -> false;
+    };
+  }
+
+  @Override
+  public void namedBy(Supplier<String> node) {
+    target.namedBy(node);
+  }
+
+  @Override
+  public void flush() {
+    target.flush();
+  }
+}

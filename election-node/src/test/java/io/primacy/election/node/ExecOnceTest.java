@@ -1,0 +1,108 @@
+package io.primacy.election.node;
+
+import static io.primacy.testing.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.primacy.election.node.Commands.Answer;
+import io.primacy.postgres.PostgresServer;
+import io.primacy.testing.NeedsLinux;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code exec --once} as cron runs it: real processes, with nothing but a URL. */
+@Tag("service")
+@Timeout(300)
+@NeedsLinux("/proc")
+class ExecOnceTest {
+
+  @AutoClose private static final PostgresServer server = PostgresServer.start();
+
+  @TempDir private Path directory;
+  private final List<Process> started = new ArrayList<>();
+  private String url = server.url() + "&password=Lantern77";
+
+  @AfterEach
+  void stop() {
+    started.forEach(ExecOnceTest::kill);
+  }
+
+  @Test
+  void aShortJobRunsOnOneOfTwoHostsInSilence() throws Exception {
+    Process first = exec("short --no-wait --quiet --min-hold 2s", "echo $PRIMACY_NODE >>ran");
+    Process second = exec("short --no-wait --quiet --min-hold 2s", "echo $PRIMACY_NODE >>ran");
+
+    assertThat(List.of(Commands.answerOf(first), Commands.answerOf(second)))
+        .containsOnly(new Answer(0, "", ""));
+    assertThat(Files.readString(directory.resolve("ran"))).matches("exec-short-[12]\n");
+  }
+
+  @Test
+  @Tag("soak")
+  void aLivingHolderEndsTheWaitAndADeadOneIsWaitedOut() throws Exception {
+    Process holder = exec("held --min-hold 1h", "touch ran");
+    await().until(() -> Files.exists(directory.resolve("ran")));
+
+    Answer skipped = Commands.answerOf(exec("held --no-wait -E 9", "exit 1"));
+    assertThat(skipped.code()).as(skipped.err()).isEqualTo(9);
+    assertThat(skipped.err())
+        .contains("skips this run", "PRIMACY_URL contains a password")
+        .doesNotContain("Lantern77");
+    Answer late = Commands.answerOf(exec("held --timeout 8 --quiet", "exit 1"));
+    assertThat(late.code()).as(late.err()).isEqualTo(75);
+    assertThat(late.err()).contains("held by exec-held-1");
+
+    kill(holder);
+    Answer next =
+        Commands.answerOf(exec("held --no-wait --quiet", "echo \"$PRIMACY_URL\"; exit 7"));
+    assertThat(next.code()).as(next.err()).isEqualTo(7);
+    assertThat(next.out().strip()).isEqualTo(url);
+    assertThat(next.err()).contains("exit code 7");
+  }
+
+  @Test
+  @Tag("soak")
+  void theSupervisorClosesTheSessionOfAFreeName() throws Exception {
+    Process supervisor = exec("crash", "touch ran; sleep 600");
+    await().until(() -> Files.exists(directory.resolve("ran")));
+    supervisor.children().forEach(ProcessHandle::destroyForcibly);
+    assertThat(Commands.answerOf(supervisor).err()).contains("session closed for process");
+  }
+
+  @Test
+  @Tag("soak")
+  void aRefusedLoginDoesNotWaitForTheTimeout() throws Exception {
+    url = url.replace("user=primacy", "user=nobody");
+    Answer answer = Commands.answerOf(exec("login --timeout 1h --quiet", "true"));
+    assertThat(answer.code()).as(answer.err()).isEqualTo(69);
+    assertThat(answer.err()).contains("Check the user and the password");
+  }
+
+  private Process exec(String options, String script) throws IOException {
+    ProcessBuilder builder =
+        Commands.process()
+            .arguments("exec", "--once")
+            .arguments(options.split(" "))
+            .arguments("--", "sh", "-c", "cd " + directory + "; " + script)
+            .toProcessBuilder();
+    builder.environment().put("PRIMACY_URL", url);
+    builder.environment().remove("JAVA_TOOL_OPTIONS"); // The JVM would announce it.
+    Process process = builder.start();
+    started.add(process);
+    return process;
+  }
+
+  private static void kill(Process supervisor) {
+    List<ProcessHandle> others = supervisor.descendants().toList();
+    supervisor.destroyForcibly();
+    others.forEach(ProcessHandle::destroyForcibly);
+  }
+}
