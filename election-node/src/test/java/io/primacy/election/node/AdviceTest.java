@@ -1,0 +1,89 @@
+package io.primacy.election.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.assertj.core.api.Assertions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Every command that a message suggests must be accepted as it is written. */
+class AdviceTest {
+
+  private static final Pattern TOKEN =
+      Pattern.compile("(?s)/\\*.*?\\*/|//[^\\n]*|'\\\\?.'|\"((?:[^\"\\\\\\n]++|\\\\.)*+)\"");
+
+  /** After "by" or "under", a command only says how a process was started. */
+  private static final Pattern ADVICE =
+      Pattern.compile("(?<!by |under |If )'primacy ([a-z][^'\\n]*)'");
+
+  @Test
+  void suggestedCommandsParse() throws IOException {
+    Set<String> suggested = new TreeSet<>();
+    for (Path source : mainSources()) {
+      ADVICE
+          .matcher(messages(Files.readString(source)))
+          .results()
+          .forEach(found -> suggested.add(found.group(1)));
+    }
+    assertThat(suggested)
+        .hasSizeGreaterThan(10)
+        .allSatisfy(
+            command -> {
+              String[] words = command.replaceAll("%(\\d\\$)?[sd]", "1").strip().split(" +");
+              Assertions.assertThatCode(() -> Main.commandLine(words).parseArgs(words))
+                  .as(command)
+                  .doesNotThrowAnyException();
+            });
+  }
+
+  private static List<Path> mainSources() throws IOException {
+    List<Path> sources = new ArrayList<>();
+    try (Stream<Path> modules = Files.list(Path.of(".."));
+        Stream<Path> integrations = Files.list(Path.of("../integrations"))) {
+      for (Path root :
+          Stream.concat(modules, integrations)
+              .map(module -> module.resolve("src/main/java"))
+              .filter(Files::isDirectory)
+              .toList()) {
+        try (Stream<Path> files = Files.walk(root)) {
+          files.filter(Files::isRegularFile).forEach(sources::add);
+        }
+      }
+    }
+    return sources;
+  }
+
+  /** Joins the string literals of each statement, with a placeholder for the code between them. */
+  private static String messages(String source) {
+    StringBuilder text = new StringBuilder();
+    Matcher token = TOKEN.matcher(source);
+    int end = 0;
+    while (token.find()) {
+      if (token.group(1) != null) {
+        String code = source.substring(end, token.start()).strip();
+        text.append(code.equals("+") ? "" : code.contains(";") ? "\n" : "%s")
+            .append(token.group(1));
+        end = token.end();
+      }
+    }
+    return text.toString();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"switchover", "failover", "fail-over", "promote"})
+  void theWordsOfOtherToolsLeadToHandover(String word) {
+    assertThat(Commands.run(word, "ledger", "--reason", "test").err())
+        .contains("Closest: handover.");
+  }
+}
