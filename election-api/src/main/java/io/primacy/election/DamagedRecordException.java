@@ -2,6 +2,7 @@ package io.primacy.election;
 
 import static java.util.Objects.requireNonNull;
 
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 
@@ -39,13 +40,13 @@ public final class DamagedRecordException extends ElectionException {
 
   /** What to do about such a record, as a sentence. */
   public static String remedy(RecordKey key) {
-    if (key.kind().equals("jobs") || key.kind().equals("plans")) {
+    if (key.kind().equals(RecordKinds.JOBS) || key.kind().equals(RecordKinds.PLANS)) {
       return "Delete it in the store; the leader then writes a new one.";
     }
     String option =
         switch (key.kind()) {
-          case "sessions" -> "--session ";
-          case "locks" -> "--locks ";
+          case RecordKinds.SESSIONS -> "--session ";
+          case RecordKinds.LOCKS -> "--locks ";
           default -> "";
         };
     return "Replace it with 'primacy repair " + option + key.name() + " --reason damaged-record'.";

@@ -1,5 +1,6 @@
 package io.primacy.election.spi;
 
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.Hint;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
@@ -363,7 +364,7 @@ public final class BlockingBackend implements ElectionBackend {
   }
 
   CompletionStage<Map<String, StoredRecord>> openSessionsAfter(String node, int limit) {
-    Scan scan = new Scan(path(new RecordKey("sessions", node)), limit);
+    Scan scan = new Scan(path(new RecordKey(RecordKinds.SESSIONS, node)), limit);
     return answerOrFail("read the open sessions", submit(scans, scan));
   }
 

@@ -1,5 +1,6 @@
 package io.primacy.election.postgres;
 
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.jdbc.Backoff;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;
@@ -68,7 +69,7 @@ final class ChangeFeed {
       ThreadFactory threads) {
     this.source = source;
     this.requests = requests;
-    this.sessions = context.namespace() + "/sessions/";
+    this.sessions = context.namespace() + "/" + RecordKinds.SESSIONS + "/";
     this.watchers = watchers;
     this.callTimeout = context.callTimeout();
     this.lease = context.lease();

@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.raft.Command.RequestId;
 import io.primacy.election.raft.Command.WriteResult;
 import io.primacy.election.raft.Wire.Frame;
@@ -256,7 +257,7 @@ final class ClientListener implements AutoCloseable {
 
     /* A client must not be able to hide other changes from the log by calling them renewals. */
     private static boolean leavesSessionOpen(String path, byte[] value) {
-      return path.contains("/sessions/")
+      return path.contains("/" + RecordKinds.SESSIONS + "/")
           && !new String(value, StandardCharsets.UTF_8).contains(" state=closed");
     }
 

@@ -3,6 +3,7 @@ package io.primacy.election.zookeeper;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.VoterStatus;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.Calls;
 import io.primacy.election.spi.ElectionBackend;
@@ -95,7 +96,7 @@ final class ZookeeperBackend implements ElectionBackend {
   @Override
   public CompletionStage<List<String>> warnings(String node) {
     CompletableFuture<List<String>> call = beginRead("read the ACLs of " + layout.space());
-    access.check(layout.record(new RecordKey("sessions", node)), call);
+    access.check(layout.record(new RecordKey(RecordKinds.SESSIONS, node)), call);
     return call;
   }
 

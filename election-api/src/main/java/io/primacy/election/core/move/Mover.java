@@ -14,6 +14,7 @@ import io.primacy.election.core.record.StoreState;
 import io.primacy.election.core.rules.MoveRules;
 import io.primacy.election.core.rules.MoveRules.Stage;
 import io.primacy.election.core.store.StoreFailures;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
@@ -175,7 +176,7 @@ public final class Mover {
 
   /** The version of a new record, which is also above those of the records that were deleted. */
   private CompletableFuture<Long> probe(Call call) {
-    RecordKey key = new RecordKey(StoreState.KIND, "probe-" + next.state().id());
+    RecordKey key = new RecordKey(RecordKinds.MOVES, "probe-" + next.state().id());
     return old.raw()
         .readLatest(call, key)
         .thenCompose(found -> old.raw().put(call, key, RawStore.version(found), new byte[0]))

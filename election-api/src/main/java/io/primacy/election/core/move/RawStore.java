@@ -3,7 +3,7 @@ package io.primacy.election.core.move;
 import io.primacy.election.Names;
 import io.primacy.election.VoterGroup;
 import io.primacy.election.core.record.Line;
-import io.primacy.election.core.record.StoreState;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
@@ -102,7 +102,7 @@ record RawStore(ElectionBackend backend, String namespace, Supplier<String> desc
   static Optional<RecordKey> key(String text) {
     String[] parts = text.split("/", -1);
     boolean isKey = parts.length == 2 && Names.isValid(parts[0]) && Names.isValid(parts[1]);
-    return isKey && !parts[0].equals(StoreState.KIND)
+    return isKey && !parts[0].equals(RecordKinds.MOVES)
         ? Optional.of(new RecordKey(parts[0], parts[1]))
         : Optional.empty();
   }

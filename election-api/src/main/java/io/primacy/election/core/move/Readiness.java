@@ -6,6 +6,7 @@ import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.record.StoreState;
 import io.primacy.election.core.rules.MoveRules.Stage;
 import io.primacy.election.core.store.StoreFailures;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.lang.System.Logger;
@@ -50,7 +51,7 @@ final class Readiness {
   void observe(RecordKey key, Optional<StoredRecord> found) {
     StoreState reserved = stores.next().state();
     if (reserved.isGuarded()
-        && key.kind().equals(SessionRecord.KIND)
+        && key.kind().equals(RecordKinds.SESSIONS)
         && found
             .flatMap(record -> SessionRecord.FORMAT.decoder().tryDecode(record.value()))
             .filter(

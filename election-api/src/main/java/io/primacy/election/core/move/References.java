@@ -1,11 +1,10 @@
 package io.primacy.election.core.move;
 
-import io.primacy.election.core.record.JobsRecord;
 import io.primacy.election.core.record.Line;
 import io.primacy.election.core.record.LockRecord;
 import io.primacy.election.core.record.RecoveryRecord;
-import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.record.UnreadableRecordException;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.shards.GroupInspection;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.util.List;
@@ -18,13 +17,10 @@ import java.util.stream.Stream;
  */
 final class References {
 
-  static final RecordKey ELECTION_LIST = new RecordKey("lists", "elections");
+  static final RecordKey ELECTION_LIST = new RecordKey(RecordKinds.LISTS, "elections");
 
   /** The records whose keys are always the same. */
   static final List<RecordKey> ROOTS = List.of(ELECTION_LIST, RecoveryRecord.KEY);
-
-  private static final String ELECTIONS = "elections";
-  private static final String PLANS = "plans";
 
   private References() {}
 
@@ -32,26 +28,29 @@ final class References {
     String name = key.name();
     Stream<String> named =
         switch (key.kind()) {
-          case "lists" -> values(content, "name").map(election -> ELECTIONS + "/" + election);
-          case ELECTIONS ->
+          case RecordKinds.LISTS ->
+              values(content, "name").map(election -> RecordKinds.ELECTIONS + "/" + election);
+          case RecordKinds.ELECTIONS ->
               Stream.concat(
-                  Stream.of(JobsRecord.KIND + "/" + name, PLANS + "/" + name), sessions(content));
-          case PLANS ->
+                  Stream.of(RecordKinds.JOBS + "/" + name, RecordKinds.PLANS + "/" + name),
+                  sessions(content));
+          case RecordKinds.PLANS ->
               GroupInspection.shardsIn(content).stream()
-                  .map(shard -> ELECTIONS + "/" + name + "." + shard);
-          case LockRecord.KIND -> Stream.concat(lockBuckets(name), sessions(content));
+                  .map(shard -> RecordKinds.ELECTIONS + "/" + name + "." + shard);
+          case RecordKinds.LOCKS -> Stream.concat(lockBuckets(name), sessions(content));
           default -> Stream.empty();
         };
     return named.flatMap(text -> RawStore.key(text).stream()).toList();
   }
 
   private static Stream<String> lockBuckets(String oneOfThem) {
-    String prefix = LockRecord.KIND + "/" + oneOfThem.substring(0, oneOfThem.lastIndexOf('.') + 1);
+    String prefix =
+        RecordKinds.LOCKS + "/" + oneOfThem.substring(0, oneOfThem.lastIndexOf('.') + 1);
     return IntStream.range(0, LockRecord.BUCKETS).mapToObj(bucket -> prefix + bucket);
   }
 
   private static Stream<String> sessions(byte[] content) {
-    return values(content, "node").map(node -> SessionRecord.KIND + "/" + node);
+    return values(content, "node").map(node -> RecordKinds.SESSIONS + "/" + node);
   }
 
   /** The values with a name, in all lines. A damaged record has none, and moves as it is. */

@@ -2,10 +2,10 @@ package io.primacy.election.core.move;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.record.StoreState;
 import io.primacy.election.core.rules.MoveRules;
 import io.primacy.election.core.rules.MoveRules.Stage;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.util.concurrent.CompletableFuture;
@@ -116,7 +116,7 @@ record StorePair(TrackedStore old, TrackedStore next, MoveContext context) {
 
   /* The list of elections appears only a minute after the first start. */
   private CompletableFuture<Boolean> hasRecords(Call call, RawStore store) {
-    RecordKey session = new RecordKey(SessionRecord.KIND, context.backend().node());
+    RecordKey session = new RecordKey(RecordKinds.SESSIONS, context.backend().node());
     return store
         .read(call, References.ELECTION_LIST)
         .thenCombine(store.read(call, session), (list, own) -> list.isPresent() || own.isPresent())

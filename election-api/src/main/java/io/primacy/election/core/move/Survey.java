@@ -3,6 +3,7 @@ package io.primacy.election.core.move;
 import io.primacy.election.core.record.MoveMark;
 import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.record.UnreadableRecordException;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.util.List;
@@ -31,7 +32,7 @@ record Survey(Map<RecordKey, StoredRecord> records, String destination) {
 
   private List<String> nodes(Predicate<SessionRecord> test) {
     return records.entrySet().stream()
-        .filter(each -> each.getKey().kind().equals(SessionRecord.KIND))
+        .filter(each -> each.getKey().kind().equals(RecordKinds.SESSIONS))
         .filter(each -> session(each.getValue()).filter(test).isPresent())
         .map(each -> each.getKey().name())
         .sorted()

@@ -8,6 +8,7 @@ import io.primacy.election.core.record.RecordFormat;
 import io.primacy.election.core.record.UnreadableRecordException;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.RecordUpdate;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -26,7 +27,7 @@ import java.util.TreeSet;
  */
 final class ElectionList {
 
-  static final RecordKey KEY = new RecordKey("lists", "elections");
+  static final RecordKey KEY = new RecordKey(RecordKinds.LISTS, "elections");
   static final RecordFormat<Set<String>> FORMAT =
       new RecordFormat<>(ElectionList::encode, ElectionList::decode, names -> false);
 

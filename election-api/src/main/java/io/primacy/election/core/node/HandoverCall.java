@@ -11,6 +11,7 @@ import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.RecordClient;
 import io.primacy.election.core.store.RecordUpdate;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.internal.WorkState;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.util.Optional;
@@ -161,7 +162,7 @@ final class HandoverCall implements RecordClient.Listener<ElectionRecord> {
     }
     Holder leader = stopping.get();
     RecordUpdate.read(
-        new RecordKey(SessionRecord.KIND, leader.node()),
+        new RecordKey(RecordKinds.SESSIONS, leader.node()),
         SessionRecord.FORMAT,
         context,
         session -> {

@@ -6,6 +6,7 @@ import io.primacy.election.core.loop.Timer;
 import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.rules.Peer;
 import io.primacy.election.core.store.CoreContext;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.lang.System.Logger.Level;
@@ -82,7 +83,7 @@ final class NodeNames {
   }
 
   private RecordKey key(int number) {
-    return new RecordKey(SessionRecord.KIND, application + "-" + number);
+    return new RecordKey(RecordKinds.SESSIONS, application + "-" + number);
   }
 
   private void read(int number) {

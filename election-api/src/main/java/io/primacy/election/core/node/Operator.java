@@ -36,6 +36,7 @@ import io.primacy.election.core.store.RecordUpdate;
 import io.primacy.election.core.store.RecordUpdate.Found;
 import io.primacy.election.internal.Administration;
 import io.primacy.election.internal.ElectionDetails;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.internal.ShardPlan;
 import io.primacy.election.shards.GroupInspection;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
@@ -61,9 +62,6 @@ import java.util.function.UnaryOperator;
  * Implements the administrative operations by reading and changing records. Any thread may use it.
  */
 final class Operator implements Administration {
-
-  static final String ELECTIONS = "elections";
-  static final String SESSIONS = SessionRecord.KIND;
 
   private static final String NO_RECOVERY =
       "This kind of store has no recovery, because it does not notice lost writes. Its page in the"
@@ -169,7 +167,7 @@ final class Operator implements Administration {
 
   @Override
   public CompletionStage<Map<String, JobRun>> jobs(String election) {
-    RecordKey key = new RecordKey(JobsRecord.KIND, election);
+    RecordKey key = new RecordKey(RecordKinds.JOBS, election);
     return read(
         key, JobsRecord.STRICT_FORMAT, found -> found.content().orElse(JobsRecord.EMPTY).runs());
   }
@@ -375,7 +373,8 @@ final class Operator implements Administration {
   public CompletionStage<Void> repair(
       RecordKey key, long version, Duration longestLease, Actor by) {
     requireNonNull(by, "by");
-    if (!Set.of(ELECTIONS, SESSIONS, LockRecord.KIND).contains(key.kind())) {
+    if (!Set.of(RecordKinds.ELECTIONS, RecordKinds.SESSIONS, RecordKinds.LOCKS)
+        .contains(key.kind())) {
       throw new IllegalArgumentException("No node reads " + key + ".");
     }
     if (longestLease.isNegative() || longestLease.compareTo(Timing.LONGEST_LEASE) > 0) {
@@ -478,11 +477,11 @@ final class Operator implements Administration {
   }
 
   private static RecordKey electionKey(String election) {
-    return new RecordKey(ELECTIONS, Names.requireValid("election", election));
+    return new RecordKey(RecordKinds.ELECTIONS, Names.requireValid("election", election));
   }
 
   private static RecordKey sessionKey(String name) {
-    return new RecordKey(SESSIONS, Names.requireValid("node", name));
+    return new RecordKey(RecordKinds.SESSIONS, Names.requireValid("node", name));
   }
 
   /**

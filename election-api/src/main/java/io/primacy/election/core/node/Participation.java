@@ -18,6 +18,7 @@ import io.primacy.election.core.rules.ElectionRules.Decision;
 import io.primacy.election.core.rules.ElectionState;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.RecordClient;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -75,7 +76,11 @@ final class Participation
     this.publisher = publisher;
     this.record =
         new RecordClient<>(
-            new RecordKey("elections", name), ElectionRecord.FORMAT, context, false, this);
+            new RecordKey(RecordKinds.ELECTIONS, name),
+            ElectionRecord.FORMAT,
+            context,
+            false,
+            this);
     this.runner = new LeadershipRunner(name, context, node.ownSession(), publisher, this);
     this.handovers = new Handovers(context.timing());
     this.pending = new PendingOperations(context.callbacks());

@@ -8,6 +8,7 @@ import io.primacy.election.core.rules.Peer;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.RecordClient;
 import io.primacy.election.core.store.RecordUpdate;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.WritePurpose;
 import java.lang.System.Logger;
@@ -141,7 +142,11 @@ final class Peers {
     Watch(String node) {
       record =
           new RecordClient<>(
-              new RecordKey("sessions", node), SessionRecord.FORMAT, context, false, this);
+              new RecordKey(RecordKinds.SESSIONS, node),
+              SessionRecord.FORMAT,
+              context,
+              false,
+              this);
       record.follow();
     }
 

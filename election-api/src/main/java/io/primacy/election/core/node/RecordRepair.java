@@ -13,6 +13,7 @@ import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.RecordUpdate;
 import io.primacy.election.core.store.StoreFailures;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
@@ -132,13 +133,13 @@ final class RecordRepair {
   }
 
   private byte[] replacement(String text, long leaseMillis) {
-    if (key.kind().equals(LockRecord.KIND)) {
+    if (key.kind().equals(RecordKinds.LOCKS)) {
       // Each holder has found the damage or lost its lease by then. Tokens follow the version.
       return LockRecord.EMPTY.encode();
     }
     long most = Line.LARGEST_COUNT / 2;
     long wallMillis = context.time().wallMillis();
-    if (key.kind().equals(SessionRecord.KIND)) {
+    if (key.kind().equals(RecordKinds.SESSIONS)) {
       long last = Math.max(version, largest(text, "incarnation", most));
       return new SessionRecord(last, last + 1, SessionRecord.NO_RUN, 0, leaseMillis, false)
           .withNote(SessionRecord.AT, Long.toString(wallMillis))
@@ -256,8 +257,8 @@ final class RecordRepair {
   private boolean isUsable(byte[] value) {
     RecordFormat<?> format =
         switch (key.kind()) {
-          case SessionRecord.KIND -> SessionRecord.FORMAT;
-          case LockRecord.KIND -> LockRecord.FORMAT;
+          case RecordKinds.SESSIONS -> SessionRecord.FORMAT;
+          case RecordKinds.LOCKS -> LockRecord.FORMAT;
           default -> ElectionRecord.FORMAT;
         };
     return format.refusingBlocked().decoder().tryDecode(value).isPresent();

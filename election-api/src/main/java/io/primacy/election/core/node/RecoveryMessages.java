@@ -1,9 +1,9 @@
 package io.primacy.election.core.node;
 
 import io.primacy.election.core.record.RecoveryProgress;
-import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.rules.RecoveryRules;
 import io.primacy.election.core.rules.RecoveryRules.Decision;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.internal.RecoveryTexts;
 import java.time.Duration;
 import java.util.Collection;
@@ -112,7 +112,7 @@ final class RecoveryMessages {
     String names =
         sessionPaths.stream()
             .limit(MOST_NAMES)
-            .map(path -> path.split("/" + SessionRecord.KIND + "/", 2))
+            .map(path -> path.split("/" + RecordKinds.SESSIONS + "/", 2))
             .map(parts -> parts[1] + " (namespace " + parts[0] + ")")
             .collect(Collectors.joining(", "));
     int more = sessionPaths.size() - MOST_NAMES;

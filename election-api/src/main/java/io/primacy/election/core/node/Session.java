@@ -21,6 +21,7 @@ import io.primacy.election.core.rules.SessionRules.Wish;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.RecordClient;
 import io.primacy.election.core.store.StoreClient;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.WritePurpose;
 import java.lang.System.Logger;
@@ -122,7 +123,7 @@ final class Session implements RecordClient.Listener<SessionRecord> {
 
   private RecordClient<SessionRecord> recordOf(String name) {
     return new RecordClient<>(
-        new RecordKey("sessions", name),
+        new RecordKey(RecordKinds.SESSIONS, name),
         SessionRecord.FORMAT.refusingBlocked(),
         context,
         true,

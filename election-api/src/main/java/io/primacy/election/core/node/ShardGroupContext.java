@@ -7,6 +7,7 @@ import io.primacy.election.core.loop.Timer;
 import io.primacy.election.core.record.RecordFormat;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.RecordClient;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.shards.GroupContext;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.Registration;
@@ -52,7 +53,7 @@ final class ShardGroupContext implements GroupContext {
   }
 
   static RecordKey planKey(String group) {
-    return new RecordKey("plans", group);
+    return new RecordKey(RecordKinds.PLANS, group);
   }
 
   @Override

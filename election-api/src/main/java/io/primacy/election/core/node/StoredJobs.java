@@ -14,6 +14,7 @@ import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.RecordClient;
 import io.primacy.election.core.store.RecordUpdate;
 import io.primacy.election.core.store.RecordUpdate.Found;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.time.Duration;
 import java.time.Instant;
@@ -70,7 +71,7 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
   }
 
   StoredJobs(String election, NodeScope node, CoreContext context) {
-    this.key = new RecordKey(JobsRecord.KIND, election);
+    this.key = new RecordKey(RecordKinds.JOBS, election);
     this.node = node;
     this.context = context;
     this.record = new RecordClient<>(key, JobsRecord.FORMAT, context, false, this);

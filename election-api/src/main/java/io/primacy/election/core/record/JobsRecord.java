@@ -36,8 +36,6 @@ import java.util.TreeMap;
 public record JobsRecord(
     Map<String, Line> lines, Map<String, JobRun> runs, List<Line> others, Optional<String> damage) {
 
-  public static final String KIND = "jobs";
-
   /**
    * Never rejects a record. Damage is reported in {@link #damage}, because it affects only the jobs
    * and not the election.

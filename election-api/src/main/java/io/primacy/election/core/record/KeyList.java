@@ -2,6 +2,7 @@ package io.primacy.election.core.record;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.util.Collection;
@@ -25,7 +26,7 @@ public record KeyList(long version, boolean closed, Set<String> keys) {
 
   /** The keys of all lists. */
   public static final List<RecordKey> ALL =
-      IntStream.range(0, 16).mapToObj(n -> new RecordKey(StoreState.KIND, "keys-" + n)).toList();
+      IntStream.range(0, 16).mapToObj(n -> new RecordKey(RecordKinds.MOVES, "keys-" + n)).toList();
 
   public static final KeyList EMPTY = new KeyList(0, false, Set.of());
 

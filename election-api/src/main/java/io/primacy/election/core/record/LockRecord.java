@@ -1,6 +1,7 @@
 package io.primacy.election.core.record;
 
 import io.primacy.election.core.record.ElectionRecord.Holder;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -22,10 +23,8 @@ import java.util.zip.CRC32C;
  */
 public record LockRecord(List<Claim> claims, Map<String, Long> lost, List<Line> others) {
 
-  public static final String KIND = "locks";
-
   /** Part of the stored format, like {@link #bucketOf}: it can never change. */
-  public static final int BUCKETS = 64;
+  public static final int BUCKETS = RecordKinds.LOCK_BUCKETS;
 
   public static final LockRecord EMPTY = new LockRecord(List.of(), Map.of(), List.of());
 
@@ -88,7 +87,7 @@ public record LockRecord(List<Claim> claims, Map<String, Long> lost, List<Line> 
   }
 
   public static RecordKey key(String set, int bucket) {
-    return new RecordKey(KIND, set + "." + bucket);
+    return new RecordKey(RecordKinds.LOCKS, set + "." + bucket);
   }
 
   public static int bucketOf(String key) {

@@ -1,6 +1,7 @@
 package io.primacy.election.core.record;
 
 import io.primacy.election.LastRecovery;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 
 /**
@@ -9,7 +10,7 @@ import io.primacy.election.spi.ElectionBackend.RecordKey;
  */
 public final class RecoveryRecord {
 
-  public static final RecordKey KEY = new RecordKey("recovery", "last");
+  public static final RecordKey KEY = new RecordKey(RecordKinds.RECOVERY, "last");
 
   public static final RecordFormat<LastRecovery> FORMAT =
       new RecordFormat<>(RecoveryRecord::encode, RecoveryRecord::decode, recovery -> false);

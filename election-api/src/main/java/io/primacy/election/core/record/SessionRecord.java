@@ -38,8 +38,6 @@ public record SessionRecord(
     Map<String, String> notes,
     List<Line> others) {
 
-  public static final String KIND = "sessions";
-
   public static final RecordFormat<SessionRecord> FORMAT =
       new RecordFormat<>(SessionRecord::encode, SessionRecord::decode, SessionRecord::isBlocked);
 

@@ -1,5 +1,6 @@
 package io.primacy.election.core.record;
 
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 
@@ -31,10 +32,7 @@ public record StoreState(
     String otherStore,
     boolean isGuarded) {
 
-  /** The kind of all records that organize a move. They stay in their store. */
-  public static final String KIND = "moves";
-
-  public static final RecordKey KEY = new RecordKey(KIND, "store");
+  public static final RecordKey KEY = new RecordKey(RecordKinds.MOVES, "store");
 
   /** The state of a store without the record. */
   public static final StoreState NONE = new StoreState(0, "", Phase.HOME, "", 0, 0, "", "", "");

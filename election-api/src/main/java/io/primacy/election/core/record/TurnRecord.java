@@ -1,5 +1,6 @@
 package io.primacy.election.core.record;
 
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 
 /**
@@ -17,7 +18,7 @@ public record TurnRecord(long bucket, long micros) {
   private static final String WORD = "turn";
 
   public static RecordKey key(String set) {
-    return new RecordKey(LockRecord.KIND, set + SUFFIX);
+    return new RecordKey(RecordKinds.LOCKS, set + SUFFIX);
   }
 
   private byte[] encode() {

@@ -2,11 +2,11 @@ package io.primacy.election.core.rules;
 
 import io.primacy.election.core.record.ElectionRecord;
 import io.primacy.election.core.record.JobUncertainty;
-import io.primacy.election.core.record.JobsRecord;
 import io.primacy.election.core.record.RecoveryProgress;
 import io.primacy.election.core.record.RecoveryRecord;
 import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.record.StoreState;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.time.Instant;
 import java.util.Comparator;
@@ -52,8 +52,8 @@ record IntactJobs(RecoverySafety safety, RecoveryProgress progress, SuspectRecor
 
   /* Elections with jobs come first, because thousands of shards may not fit into the record. */
   private List<String> withLeaderAsWitness(String namespace) {
-    String elections = namespace + "/elections/";
-    String jobs = namespace + "/" + JobsRecord.KIND + "/";
+    String elections = namespace + "/" + RecordKinds.ELECTIONS + "/";
+    String jobs = namespace + "/" + RecordKinds.JOBS + "/";
     return records.elections().entrySet().stream()
         .filter(each -> each.getKey().startsWith(elections))
         .filter(
@@ -67,7 +67,7 @@ record IntactJobs(RecoverySafety safety, RecoveryProgress progress, SuspectRecor
 
   /* A later session may belong to a restarted process, which remembers nothing. */
   private Optional<SessionRecord> sessionOf(ElectionRecord.Holder leader, String namespace) {
-    String path = namespace + "/" + SessionRecord.KIND + "/" + leader.node();
+    String path = namespace + "/" + RecordKinds.SESSIONS + "/" + leader.node();
     return Optional.ofNullable(records.sessions().get(path))
         .filter(session -> session.incarnation() == leader.incarnation());
   }

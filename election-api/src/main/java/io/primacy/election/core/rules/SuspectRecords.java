@@ -8,6 +8,7 @@ import io.primacy.election.core.record.RecordFormat;
 import io.primacy.election.core.record.RecoveryRecord;
 import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.record.StoreState;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.util.Map;
 import java.util.Optional;
@@ -35,8 +36,8 @@ public record SuspectRecords(
   public static SuspectRecords of(Map<String, StoredRecord> records) {
     return new SuspectRecords(
         new TreeMap<>(records),
-        decoded(records, SessionRecord.KIND, SessionRecord.FORMAT),
-        decoded(records, "elections", ElectionRecord.FORMAT),
+        decoded(records, RecordKinds.SESSIONS, SessionRecord.FORMAT),
+        decoded(records, RecordKinds.ELECTIONS, ElectionRecord.FORMAT),
         decoded(records, RecoveryRecord.KEY.kind(), RecoveryRecord.FORMAT),
         states(records));
   }
@@ -59,7 +60,7 @@ public record SuspectRecords(
   /** Whether {@link #of} looks at the content of this record. */
   static boolean isDecoded(String path) {
     return Stream.of(
-            SessionRecord.KIND, "elections", RecoveryRecord.KEY.kind(), StoreState.KEY.kind())
+            RecordKinds.SESSIONS, "elections", RecoveryRecord.KEY.kind(), StoreState.KEY.kind())
         .anyMatch(kind -> isOfKind(path, kind));
   }
 
@@ -109,7 +110,7 @@ public record SuspectRecords(
     for (String path : stored.keySet()) {
       SessionRecord session = sessions.get(path);
       boolean isMark = MoveMark.in(Optional.ofNullable(stored.get(path))).isPresent();
-      if (isOfKind(path, SessionRecord.KIND)
+      if (isOfKind(path, RecordKinds.SESSIONS)
           && !isMark
           && (session == null || !test.test(session))) {
         paths.add(path);

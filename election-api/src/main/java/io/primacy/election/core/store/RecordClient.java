@@ -2,11 +2,10 @@ package io.primacy.election.core.store;
 
 import io.primacy.election.DamagedRecordException;
 import io.primacy.election.core.loop.Timer;
-import io.primacy.election.core.record.LockRecord;
 import io.primacy.election.core.record.RecordFormat;
-import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.record.UnreadableRecordException;
 import io.primacy.election.core.rules.SessionRules.Attempt;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
@@ -274,9 +273,9 @@ public final class RecordClient<T> extends RecordReader {
       pause();
       String effect =
           switch (key.kind()) {
-            case SessionRecord.KIND ->
+            case RecordKinds.SESSIONS ->
                 ". " + key.name() + " cannot renew its session, and no node takes over from it. ";
-            case LockRecord.KIND -> ". Its keys cannot be locked. ";
+            case RecordKinds.LOCKS -> ". Its keys cannot be locked. ";
             default -> ". No node can lead with it. ";
           };
       context

@@ -1,6 +1,6 @@
 package io.primacy.election.core.store;
 
-import io.primacy.election.core.record.SessionRecord;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
@@ -71,7 +71,7 @@ public final class StoreFailures {
 
   private void note(Failure failure) {
     latest = failure;
-    if (failure.key.kind().equals(SessionRecord.KIND)) {
+    if (failure.key.kind().equals(RecordKinds.SESSIONS)) {
       latestOfSession = failure;
     }
   }
@@ -97,7 +97,7 @@ public final class StoreFailures {
    * @param urgent identifies renewals: no other write of a session record is urgent
    */
   void written(RecordKey key, boolean urgent, WriteOutcome outcome) {
-    boolean isRenewal = urgent && key.kind().equals(SessionRecord.KIND);
+    boolean isRenewal = urgent && key.kind().equals(RecordKinds.SESSIONS);
     if (!(outcome instanceof WriteOutcome.Unknown unknown)) {
       refusedWrite = null;
       failedRenewal = isRenewal ? null : failedRenewal;

@@ -4,6 +4,7 @@ import io.primacy.election.DamagedRecordException;
 import io.primacy.election.Interruptions;
 import io.primacy.election.NodeView;
 import io.primacy.election.Timing;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.run.LeaseStatistics;
 import io.primacy.election.node.run.StoreProbe;
@@ -155,8 +156,13 @@ record Diagnosis(OperatorSession operator) {
   private Finding permission() {
     String what = "right to write";
     List<RecordKey> records = new ArrayList<>();
-    operator.names().forEach(election -> records.add(new RecordKey("elections", election)));
-    operator.target().node().ifPresent(node -> records.add(new RecordKey("sessions", node)));
+    operator
+        .names()
+        .forEach(election -> records.add(new RecordKey(RecordKinds.ELECTIONS, election)));
+    operator
+        .target()
+        .node()
+        .ifPresent(node -> records.add(new RecordKey(RecordKinds.SESSIONS, node)));
     Optional<WriteOutcome> outcome;
     try {
       outcome = StoreProbe.tryToWrite(operator.config(), records);

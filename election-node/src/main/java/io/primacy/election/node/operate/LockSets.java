@@ -1,6 +1,7 @@
 package io.primacy.election.node.operate;
 
 import io.primacy.election.LockSetView;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.node.console.CommandException;
 import java.util.List;
 import java.util.Optional;
@@ -10,14 +11,16 @@ import java.util.regex.Pattern;
 /** Finds and reads sets of locks for the commands. */
 final class LockSets {
 
-  private static final Pattern RECORD = Pattern.compile("(.+)\\.(?:[1-5]?[0-9]|6[0-3])");
+  private static final Pattern RECORD = Pattern.compile("(.+)\\.([1-9]?[0-9])");
 
   private LockSets() {}
 
   /** The set that a record with claims belongs to: {@code coins} for {@code coins.17}. */
   static Optional<String> ofRecord(String record) {
     Matcher matcher = RECORD.matcher(record);
-    return matcher.matches() ? Optional.of(matcher.group(1)) : Optional.empty();
+    return matcher.matches() && Integer.parseInt(matcher.group(2)) < RecordKinds.LOCK_BUCKETS
+        ? Optional.of(matcher.group(1))
+        : Optional.empty();
   }
 
   /**

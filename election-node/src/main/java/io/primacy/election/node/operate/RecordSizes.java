@@ -3,6 +3,7 @@ package io.primacy.election.node.operate;
 import io.primacy.election.ElectionException;
 import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionsConfig;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
@@ -35,7 +36,7 @@ final class RecordSizes {
     try (ElectionBackend store =
         config.provider().open(config.backendContext(Environment.system()))) {
       for (ElectionView view : views) {
-        RecordKey key = new RecordKey("elections", view.election());
+        RecordKey key = new RecordKey(RecordKinds.ELECTIONS, view.election());
         operator
             .await("read " + key, store.read(key).exceptionally(RecordSizes::failed))
             .flatMap(

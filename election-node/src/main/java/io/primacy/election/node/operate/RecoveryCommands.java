@@ -5,6 +5,7 @@ import io.primacy.election.DamagedRecordException;
 import io.primacy.election.ElectionView;
 import io.primacy.election.NodeView;
 import io.primacy.election.Timing;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Json;
@@ -231,7 +232,7 @@ public final class RecoveryCommands {
       }
       for (Throwable each : damage) {
         if (each instanceof DamagedRecordException damaged
-            && damaged.key().equals(new RecordKey("locks", record))) {
+            && damaged.key().equals(new RecordKey(RecordKinds.LOCKS, record))) {
           return damaged;
         }
       }

@@ -1,6 +1,7 @@
 package io.primacy.election.node.operate;
 
 import io.primacy.election.Names;
+import io.primacy.election.internal.RecordKinds;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -11,12 +12,6 @@ import java.util.TreeSet;
 
 /** The namespaces of a store, with their elections, nodes and sets of locks. */
 final class StoreContents {
-
-  private static final String ELECTIONS = "elections";
-  private static final String SESSIONS = "sessions";
-  private static final String MOVES = "moves";
-  private static final String SHARD_PLANS = "plans";
-  private static final String LOCKS = "locks";
 
   /** The names of the records by namespace and kind. */
   private final Map<String, Map<String, Set<String>>> records = new TreeMap<>();
@@ -38,7 +33,7 @@ final class StoreContents {
 
   /** The namespaces with an election, in alphabetical order. */
   List<String> namespaces() {
-    return withRecords(ELECTIONS);
+    return withRecords(RecordKinds.ELECTIONS);
   }
 
   /**
@@ -46,13 +41,13 @@ final class StoreContents {
    * create one.
    */
   List<String> namespacesWithNodes() {
-    return withRecords(SESSIONS);
+    return withRecords(RecordKinds.SESSIONS);
   }
 
   /** The elections of a namespace, without those of single shards, in alphabetical order. */
   List<String> elections(String namespace) {
-    Set<String> groups = names(namespace, SHARD_PLANS);
-    return names(namespace, ELECTIONS).stream()
+    Set<String> groups = names(namespace, RecordKinds.PLANS);
+    return names(namespace, RecordKinds.ELECTIONS).stream()
         .filter(
             name ->
                 groups.contains(name)
@@ -62,26 +57,27 @@ final class StoreContents {
 
   /** The nodes that have ever had a session in a namespace. */
   List<String> nodes(String namespace) {
-    return List.copyOf(names(namespace, SESSIONS));
+    return List.copyOf(names(namespace, RecordKinds.SESSIONS));
   }
 
   boolean tookPartInMove(String namespace) {
-    return !names(namespace, MOVES).isEmpty();
+    return !names(namespace, RecordKinds.MOVES).isEmpty();
   }
 
   /** Whether the store has taken part in a move, and has no elections besides those of the move. */
   boolean containsOnlyMove() {
-    return !withRecords(MOVES).isEmpty() && namespaces().stream().allMatch(this::tookPartInMove);
+    return !withRecords(RecordKinds.MOVES).isEmpty()
+        && namespaces().stream().allMatch(this::tookPartInMove);
   }
 
   /** The namespaces in which a lock was ever requested, in alphabetical order. */
   List<String> namespacesWithLocks() {
-    return withRecords(LOCKS);
+    return withRecords(RecordKinds.LOCKS);
   }
 
   /** The sets of locks of a namespace, in alphabetical order. */
   List<String> lockSets(String namespace) {
-    return names(namespace, LOCKS).stream()
+    return names(namespace, RecordKinds.LOCKS).stream()
         .flatMap(record -> LockSets.ofRecord(record).stream())
         .distinct()
         .sorted()

@@ -3,6 +3,7 @@ package io.primacy.election.node.run;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.VoterStatus;
 import io.primacy.election.VoterStatus.State;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
@@ -39,7 +40,8 @@ public final class StoreProbe {
       Optional<String> problem = whyUnavailable(backend, config);
       for (int i = 0; i < elections.size() && problem.isEmpty(); i++) {
         problem =
-            whyUnavailable(backend, new RecordKey("elections", elections.get(i)), limit(config));
+            whyUnavailable(
+                backend, new RecordKey(RecordKinds.ELECTIONS, elections.get(i)), limit(config));
       }
       return problem;
     }
@@ -57,7 +59,7 @@ public final class StoreProbe {
       return ofOld;
     }
     try (ElectionBackend backend = open(config)) {
-      RecordKey session = new RecordKey("sessions", config.node());
+      RecordKey session = new RecordKey(RecordKinds.SESSIONS, config.node());
       WriteOutcome outcome =
           await(backend.write(session, Long.MAX_VALUE, new byte[0]), limit(config));
       return outcome instanceof WriteOutcome.Unknown unknown
@@ -145,7 +147,8 @@ public final class StoreProbe {
 
   static Optional<String> whyUnavailable(ElectionBackend backend, ElectionsConfig config)
       throws InterruptedException {
-    return whyUnavailable(backend, new RecordKey("sessions", config.node()), limit(config));
+    return whyUnavailable(
+        backend, new RecordKey(RecordKinds.SESSIONS, config.node()), limit(config));
   }
 
   private static Optional<String> whyUnavailable(

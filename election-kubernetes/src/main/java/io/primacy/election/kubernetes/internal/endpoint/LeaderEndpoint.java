@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.kubernetes.internal.client.Answer;
 import io.primacy.election.kubernetes.internal.client.ApiServer;
 import io.primacy.election.kubernetes.internal.config.KubernetesSettings;
@@ -77,7 +78,7 @@ public final class LeaderEndpoint {
     this.loop = loop;
     this.context = context;
     this.name = settings.slice();
-    this.election = new RecordKey(RecordText.ELECTIONS, settings.election());
+    this.election = new RecordKey(RecordKinds.ELECTIONS, settings.election());
     this.rules =
         new EndpointRules(context.namespace() + "/" + settings.election(), settings.addresses());
   }
@@ -93,7 +94,7 @@ public final class LeaderEndpoint {
     if (key.equals(election)) {
       term = new RecordText(value).term();
       awaitsElection = false;
-    } else if (key.kind().equals(RecordText.SESSIONS)) {
+    } else if (key.kind().equals(RecordKinds.SESSIONS)) {
       Optional<Session> open = new RecordText(value).openSession(key.name());
       if (isOwnWrite && open.isPresent()) {
         own = open;

@@ -2,6 +2,7 @@ package io.primacy.election.kubernetes.internal.leases;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.kubernetes.internal.leases.RecordText.Term;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -43,9 +44,9 @@ final class LeaseSpec {
     ObjectNode spec = JsonNodeFactory.instance.objectNode();
     spec.putNull(HOLDER).putNull(ACQUIRED).putNull(RENEWED).putNull(DURATION);
     String[] parts = path.split("/", -1);
-    if (parts.length == 3 && parts[1].equals(RecordText.ELECTIONS)) {
+    if (parts.length == 3 && parts[1].equals(RecordKinds.ELECTIONS)) {
       election(spec, new RecordText(value));
-    } else if (parts.length == 3 && parts[1].equals(RecordText.SESSIONS)) {
+    } else if (parts.length == 3 && parts[1].equals(RecordKinds.SESSIONS)) {
       session(spec, parts[2], new RecordText(value));
     }
     return spec;

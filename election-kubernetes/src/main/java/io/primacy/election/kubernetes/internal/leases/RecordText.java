@@ -15,9 +15,6 @@ import java.util.OptionalLong;
  */
 public final class RecordText {
 
-  public static final String ELECTIONS = "elections";
-  public static final String SESSIONS = "sessions";
-
   private static final String FORMAT = "primacy/1\n";
 
   /** One session of a node. Only one process ever has it. */

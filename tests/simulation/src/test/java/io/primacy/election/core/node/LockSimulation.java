@@ -8,6 +8,7 @@ import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.record.UnreadableRecordException;
 import io.primacy.election.core.rules.LockSafety;
 import io.primacy.election.core.rules.Safety;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionProvider;
@@ -189,7 +190,7 @@ final class LockSimulation {
       case 6 -> restart(victim, victim.machine::kill, length);
       case 7 -> restart(victim, victim.node::closeAsync, length);
       case 8 -> victim.machine.stepWallClock(upTo(7200 * LEASE) - 3600 * LEASE);
-      case 9 -> store.delete(new RecordKey(SessionRecord.KIND, victim.name));
+      case 9 -> store.delete(new RecordKey(RecordKinds.SESSIONS, victim.name));
       case 10 -> scheduler.schedule(length, new Instance(victim.name).node::closeAsync);
       default -> store.delete(bucketOf(anyOf(workload.keys)));
     }
@@ -224,7 +225,7 @@ final class LockSimulation {
   /** Other nodes can then take its keys before it knows that its session is closed. */
   private void mayLoseTheAnswerToClosing(RecordKey key, byte[] before, byte[] after) {
     try {
-      if (key.kind().equals(SessionRecord.KIND)
+      if (key.kind().equals(RecordKinds.SESSIONS)
           && !SessionRecord.FORMAT.decoder().decode(after).open()) {
         stopped.stream()
             .filter(process -> process.name.equals(key.name()))
@@ -237,7 +238,7 @@ final class LockSimulation {
 
   private void checkGeneration(HeldLock lock) {
     store
-        .current(new RecordKey(SessionRecord.KIND, lock.holder().node()))
+        .current(new RecordKey(RecordKinds.SESSIONS, lock.holder().node()))
         .ifPresent(
             session ->
                 checker.require(

@@ -9,9 +9,9 @@ import io.primacy.election.OwnedShard;
 import io.primacy.election.ShardWorker;
 import io.primacy.election.core.move.MoveAwareBackend;
 import io.primacy.election.core.record.MoveMark;
-import io.primacy.election.core.record.StoreState;
 import io.primacy.election.core.rules.MoveSafety;
 import io.primacy.election.core.rules.Safety;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
@@ -138,7 +138,7 @@ final class MoveCluster {
 
     private void sent(RecordKey key, byte[] value) {
       boolean isStep =
-          (key.kind().equals(StoreState.KIND) && value.length > 0)
+          (key.kind().equals(RecordKinds.MOVES) && value.length > 0)
               || MoveMark.in(Optional.of(new StoredRecord(1, value))).isPresent();
       if (writesLeft-- == 0 || (isStep && scheduler.chance(crashesAtSteps))) {
         kill();

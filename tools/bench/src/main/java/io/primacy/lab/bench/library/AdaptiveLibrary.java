@@ -5,6 +5,7 @@ import io.primacy.election.Interruptions;
 import io.primacy.election.core.record.InterruptionHistory;
 import io.primacy.election.core.record.InterruptionHistory.Week;
 import io.primacy.election.core.record.SessionRecord;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
@@ -72,7 +73,7 @@ public record AdaptiveLibrary(Backend backend, String name, Duration longest)
         config.provider().open(config.backendContext(Environment.system()))) {
       byte[] stored =
           store
-              .read(new RecordKey(SessionRecord.KIND, node))
+              .read(new RecordKey(RecordKinds.SESSIONS, node))
               .toCompletableFuture()
               .get(LIMIT_SECONDS, TimeUnit.SECONDS)
               .orElseThrow(() -> new IllegalStateException(node + " has no session record"))
@@ -88,7 +89,7 @@ public record AdaptiveLibrary(Backend backend, String name, Duration longest)
     WriteOutcome outcome =
         store
             .write(
-                new RecordKey(SessionRecord.KIND, node),
+                new RecordKey(RecordKinds.SESSIONS, node),
                 0,
                 SessionRecord.FORMAT.encoder().apply(record(session)))
             .toCompletableFuture()
