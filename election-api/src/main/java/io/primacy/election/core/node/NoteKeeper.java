@@ -4,8 +4,8 @@ import io.primacy.election.Actor;
 import io.primacy.election.core.loop.BackOff;
 import io.primacy.election.core.loop.Timer;
 import io.primacy.election.core.record.ElectionRecord;
-import io.primacy.election.core.rules.ElectionRules;
 import io.primacy.election.core.rules.NoteRules;
+import io.primacy.election.core.rules.Self;
 import io.primacy.election.internal.ElectionDetails.CoolDown;
 import io.primacy.election.internal.WorkState;
 import io.primacy.election.spi.TimeSource;
@@ -86,7 +86,7 @@ final class NoteKeeper {
     return by;
   }
 
-  NoteRules rules(ElectionRules.Self me, long now) {
+  NoteRules rules(Self me, long now) {
     return new NoteRules(
         me.node(),
         me.incarnation(),

@@ -8,16 +8,17 @@ import io.primacy.election.NodeView;
 import io.primacy.election.SessionView;
 import io.primacy.election.core.loop.Timer;
 import io.primacy.election.core.record.SessionRecord;
-import io.primacy.election.core.rules.ElectionRules.Self;
 import io.primacy.election.core.rules.Lease;
 import io.primacy.election.core.rules.Lease.Moment;
 import io.primacy.election.core.rules.OtherProcess;
 import io.primacy.election.core.rules.Peer;
+import io.primacy.election.core.rules.Self;
 import io.primacy.election.core.rules.SessionRules;
 import io.primacy.election.core.rules.SessionRules.Decision;
 import io.primacy.election.core.rules.SessionRules.Finding;
 import io.primacy.election.core.rules.SessionRules.OpenSession;
 import io.primacy.election.core.rules.SessionRules.Wish;
+import io.primacy.election.core.store.Attempt;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.RecordClient;
 import io.primacy.election.core.store.StoreClient;
@@ -385,7 +386,7 @@ final class Session implements RecordClient.Listener<SessionRecord> {
     return context.store().canBeRecovered() ? next.knowingRecovery() : next;
   }
 
-  private SessionRules.Attempt attempt(Moment sentAt, long leaseMillis) {
+  private Attempt attempt(Moment sentAt, long leaseMillis) {
     long sinceFirstAttempt = writes.addRenewalAttempt(sentAt);
     long atStake =
         Math.min(TimeUnit.MILLISECONDS.toNanos(leaseMillis), lease().last().lengthNanos());

@@ -3,9 +3,9 @@ package io.primacy.election.core.node;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.core.record.SessionRecord;
-import io.primacy.election.core.rules.ElectionRules.Self;
 import io.primacy.election.core.rules.Lease;
 import io.primacy.election.core.rules.Lease.Moment;
+import io.primacy.election.core.rules.Self;
 import io.primacy.election.core.rules.SessionRules.OpenSession;
 import io.primacy.election.core.store.CoreContext;
 import java.util.Optional;

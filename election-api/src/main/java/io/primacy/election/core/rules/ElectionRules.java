@@ -18,7 +18,6 @@ import io.primacy.election.core.record.ElectionRecord.Candidate;
 import io.primacy.election.core.record.ElectionRecord.Cause;
 import io.primacy.election.core.record.ElectionRecord.Holder;
 import io.primacy.election.core.record.Line;
-import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.rules.ElectionState.BetterCandidate;
 import io.primacy.election.core.rules.ElectionState.Transfer;
 import io.primacy.election.core.rules.ElectionState.Vacancy;
@@ -93,37 +92,6 @@ public record ElectionRules(
   private static final int PART_OF_HEAD_START = 64;
 
   private static final long HOUR_MILLIS = Duration.ofHours(1).toMillis();
-
-  /**
-   * This node while its session is open and its lease is valid.
-   *
-   * @param firstIncarnation the first incarnation in its session record, see {@link SessionRecord}
-   * @param openedAt when the session was confirmed, on the monotonic clock
-   * @param lastSignBefore when the session before it was last renewed, on the wall clock; for
-   *     display only
-   * @param unbrokenSince the first incarnation of an unbroken series: since then, only this process
-   *     has used the node's name, and no operator has fenced it
-   */
-  public record Self(
-      String node,
-      long incarnation,
-      long firstIncarnation,
-      long openedAt,
-      long leaseMillis,
-      OptionalLong lastSignBefore,
-      long unbrokenSince) {
-
-    Self(String node, long incarnation, long firstIncarnation, long openedAt, long leaseMillis) {
-      this(
-          node,
-          incarnation,
-          firstIncarnation,
-          openedAt,
-          leaseMillis,
-          OptionalLong.empty(),
-          incarnation);
-    }
-  }
 
   /** What to do next. */
   public sealed interface Decision {

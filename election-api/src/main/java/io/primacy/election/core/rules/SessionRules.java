@@ -3,6 +3,7 @@ package io.primacy.election.core.rules;
 import io.primacy.election.Timing;
 import io.primacy.election.core.loop.Timer;
 import io.primacy.election.core.record.SessionRecord;
+import io.primacy.election.core.store.Attempt;
 import java.util.Optional;
 import java.util.Set;
 
@@ -94,14 +95,6 @@ public record SessionRules(
     /** The session is closed, as far as this process can ensure it. */
     record End() implements Decision {}
   }
-
-  /**
-   * The timeout and the retry delay of one attempt to renew the session.
-   *
-   * @param waitNanos until the next attempt, if the store does not answer
-   * @param pauseNanos from a failure until the next attempt
-   */
-  public record Attempt(long waitNanos, long pauseNanos) {}
 
   /** What the session record proves. */
   public sealed interface Finding {

@@ -16,7 +16,6 @@ import io.primacy.election.core.record.ElectionRecord.Cause;
 import io.primacy.election.core.record.ElectionRecord.Holder;
 import io.primacy.election.core.record.HandoverRequest;
 import io.primacy.election.core.record.SessionRecord;
-import io.primacy.election.core.rules.ElectionRules.Self;
 import io.primacy.election.core.rules.ElectionState.LeadershipState;
 import io.primacy.election.core.rules.ElectionState.LeadershipState.Phase;
 import io.primacy.election.core.rules.HandoverRules.Handover;

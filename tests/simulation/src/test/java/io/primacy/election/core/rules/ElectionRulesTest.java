@@ -13,7 +13,6 @@ import io.primacy.election.core.record.ElectionRecord.Candidate;
 import io.primacy.election.core.record.ElectionRecord.Holder;
 import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.rules.ElectionRules.Decision;
-import io.primacy.election.core.rules.ElectionRules.Self;
 import io.primacy.election.core.rules.ElectionState.LeadershipState.Phase;
 import java.time.Duration;
 import java.util.BitSet;
