@@ -1,4 +1,4 @@
-/** Shared with the Spring Boot starter only. This package is not API and can change at any time. */
+/** Shared with Primacy's other modules. This package is not API and can change at any time. */
 @NullMarked
 package io.primacy.election.internal;
 

@@ -1,8 +1,10 @@
 package io.primacy.repository;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -17,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +36,7 @@ class InternalPackagesTest {
 
   @SuppressWarnings("ImmutableEnumChecker") // Nothing changes the imported classes.
   enum Artifact {
+    CORE("election-api", "io.primacy.election.core"),
     STARTER("integrations/spring-boot-starter", "io.primacy.spring.internal"),
     KIT("tck", "io.primacy.election.tck.internal"),
     KUBERNETES("election-kubernetes", "io.primacy.election.kubernetes.internal");
@@ -96,23 +100,24 @@ class InternalPackagesTest {
 
   /* The kit's *Rules classes are tests of the specification's rules, not decisions. */
   @ParameterizedTest
-  @EnumSource(names = {"STARTER", "KUBERNETES"})
+  @EnumSource(names = {"CORE", "STARTER", "KUBERNETES"})
   void rulesUseNoClockThreadLogOrIo(Artifact module) {
     noClasses()
         .that()
-        .haveNameMatching(".*Rules(\\$.*)?")
+        .haveNameMatching(".*(Rules|Safety)(\\$.*)?")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(
-            "java.io",
-            "java.nio.file",
-            "java.net..",
-            "java.sql",
-            "java.util.concurrent..",
-            "..internal.client")
+            "java.io", "java.nio.file", "java.net..", "java.sql", "..internal.client")
         .orShould()
         .dependOnClassesThat()
-        .haveNameMatching(".*\\.(System|Thread|Clock|TimeSource|Random|EventLoop)(\\$.*)?")
+        .haveNameMatching(".*\\.(System|Thread|Clock|TimeSource|Random|EventLoop|NodeLoop)(\\$.*)?")
+        .orShould()
+        .dependOnClassesThat()
+        .haveNameMatching(".*\\.(CoreContext|ElectionBackend|RecordClient|StoreClient)")
+        .orShould()
+        .dependOnClassesThat(
+            resideInAPackage("java.util.concurrent..").and(not(type(TimeUnit.class))))
         .orShould()
         .callMethodWhere(
             target(nameMatching("now")).and(target(owner(resideInAPackage("java.time")))))

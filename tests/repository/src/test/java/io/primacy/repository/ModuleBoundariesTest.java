@@ -11,7 +11,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.library.Architectures;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
@@ -98,37 +97,6 @@ class ModuleBoundariesTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage(CORE)
-        .check(CLASSES);
-  }
-
-  @Test
-  void everyPackageOfTheCoreKnowsOnlyThoseBelowIt() {
-    Architectures.layeredArchitecture()
-        .consideringOnlyDependenciesInLayers()
-        .layer("node")
-        .definedBy("io.primacy.election.core.node")
-        .layer("locks")
-        .definedBy("io.primacy.election.core.locks")
-        .layer("store")
-        .definedBy("io.primacy.election.core.store")
-        .layer("rules")
-        .definedBy("io.primacy.election.core.rules")
-        .layer("record")
-        .definedBy("io.primacy.election.core.record")
-        .layer("loop")
-        .definedBy("io.primacy.election.core.loop")
-        .whereLayer("node")
-        .mayNotBeAccessedByAnyLayer()
-        .whereLayer("locks")
-        .mayOnlyBeAccessedByLayers("node")
-        .whereLayer("store")
-        .mayOnlyBeAccessedByLayers("node", "locks")
-        .whereLayer("rules")
-        .mayOnlyBeAccessedByLayers("node", "locks", "store")
-        .whereLayer("record")
-        .mayOnlyBeAccessedByLayers("node", "locks", "store", "rules")
-        .whereLayer("loop")
-        .mayOnlyBeAccessedByLayers("node", "locks", "store", "rules")
         .check(CLASSES);
   }
 

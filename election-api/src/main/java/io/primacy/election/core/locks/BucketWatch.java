@@ -2,8 +2,6 @@ package io.primacy.election.core.locks;
 
 import io.primacy.election.core.loop.Timer;
 import io.primacy.election.core.record.ElectionRecord.Holder;
-import io.primacy.election.core.record.LockRecord;
-import io.primacy.election.core.rules.LockPace;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.RecordClient;
 import java.util.Set;

@@ -5,7 +5,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import io.primacy.election.core.loop.Timer;
 import io.primacy.election.core.record.ElectionRecord.Holder;
 import io.primacy.election.core.record.SessionRecord;
-import io.primacy.election.core.rules.Peer;
+import io.primacy.election.core.safety.Peer;
 import io.primacy.election.core.store.CoreContext;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

@@ -5,7 +5,7 @@ import io.primacy.election.FencingToken;
 import io.primacy.election.HeldLock;
 import io.primacy.election.LockHolder;
 import io.primacy.election.core.loop.Timer;
-import io.primacy.election.core.rules.Lease;
+import io.primacy.election.core.safety.Lease;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.spi.Excerpt;
 import java.util.Collections;

@@ -4,12 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.Locks;
 import io.primacy.election.Names;
+import io.primacy.election.core.locks.LockRules.ClaimRequest;
 import io.primacy.election.core.record.ElectionRecord.Holder;
 import io.primacy.election.core.record.Line;
-import io.primacy.election.core.record.LockRecord;
-import io.primacy.election.core.record.TurnRecord;
-import io.primacy.election.core.rules.LockRules;
-import io.primacy.election.core.rules.LockRules.ClaimRequest;
 import io.primacy.election.spi.Excerpt;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,7 +2,6 @@ package io.primacy.election.core.locks;
 
 import io.primacy.election.DamagedRecordException;
 import io.primacy.election.ElectionException;
-import io.primacy.election.core.rules.LockRules;
 import io.primacy.election.core.store.RecordUpdate;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.util.Optional;

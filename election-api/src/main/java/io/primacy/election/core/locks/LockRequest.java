@@ -4,9 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.ElectionException;
 import io.primacy.election.core.locks.LockHost.OwnSession;
+import io.primacy.election.core.locks.LockRules.ClaimRequest;
 import io.primacy.election.core.loop.Timer;
-import io.primacy.election.core.rules.LockPace;
-import io.primacy.election.core.rules.LockRules.ClaimRequest;
 import io.primacy.election.core.store.CoreContext;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.primacy.election.core.locks;
 
-import io.primacy.election.core.rules.LockSafety;
+import io.primacy.election.core.safety.LockSafety;
 import io.primacy.election.core.store.CoreContext;
 
 /** What all sets of locks of one node share. */

@@ -3,9 +3,6 @@ package io.primacy.election.core.locks;
 import static java.util.concurrent.TimeUnit.MICROSECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
-import io.primacy.election.core.record.LockRecord;
-import io.primacy.election.core.record.TurnRecord;
-import io.primacy.election.core.rules.LockPace;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.RecordClient;
 import java.util.HashMap;

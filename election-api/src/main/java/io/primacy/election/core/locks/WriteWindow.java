@@ -2,8 +2,7 @@ package io.primacy.election.core.locks;
 
 import io.primacy.election.core.locks.LockHost.OwnSession;
 import io.primacy.election.core.loop.Timer;
-import io.primacy.election.core.rules.Lease;
-import io.primacy.election.core.rules.LockPace;
+import io.primacy.election.core.safety.Lease;
 import io.primacy.election.core.store.CoreContext;
 import java.util.LinkedHashSet;
 import java.util.Optional;

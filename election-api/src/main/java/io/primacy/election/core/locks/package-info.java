@@ -1,6 +1,11 @@
 /**
- * Locks on any keys. The decisions are in {@code core.rules}: {@code LockRules}, {@code LockSafety}
- * and {@code LockPace}. This package executes them on the event loop of the node.
+ * Cluster-wide locks on any keys.
+ *
+ * <p>Start at {@code LockRequest}, which grants a lock once its claims are first in their queues.
+ * {@code LockBucket} writes the claims to a {@code LockRecord}, as {@code LockRules} decide.
+ *
+ * <p>Internal. May use {@code loop}, {@code record}, {@code safety}, {@code store}, {@code session}
+ * and {@code election}.
  */
 @NullMarked
 package io.primacy.election.core.locks;

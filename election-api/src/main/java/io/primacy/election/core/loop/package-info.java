@@ -1,7 +1,9 @@
 /**
  * Threads and timers of a node: its event loop, and the threads that run the application's code.
  *
- * <p>Not exported; no other module may use it.
+ * <p>Start at {@code NodeLoop}.
+ *
+ * <p>Internal. Uses no other package of the core.
  */
 @NullMarked
 package io.primacy.election.core.loop;

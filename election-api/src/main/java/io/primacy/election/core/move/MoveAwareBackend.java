@@ -3,7 +3,7 @@ package io.primacy.election.core.move;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.VoterGroup;
 import io.primacy.election.core.record.StoreState;
-import io.primacy.election.core.rules.MoveSafety;
+import io.primacy.election.core.safety.MoveSafety;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;

@@ -1,6 +1,6 @@
 package io.primacy.election.core.move;
 
-import io.primacy.election.core.rules.MoveSafety;
+import io.primacy.election.core.safety.MoveSafety;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.EventLoop;
 import java.util.concurrent.CompletableFuture;

@@ -1,10 +1,10 @@
 package io.primacy.election.core.move;
 
 import io.primacy.election.Actor;
+import io.primacy.election.core.move.MoveRules.Stage;
 import io.primacy.election.core.record.MoveMark;
 import io.primacy.election.core.record.StoreState;
 import io.primacy.election.core.record.StoreState.Phase;
-import io.primacy.election.core.rules.MoveRules.Stage;
 import io.primacy.election.core.store.RecordUpdate;
 import io.primacy.election.core.store.StoreFailures;
 import io.primacy.election.spi.ElectionBackend.RecordKey;

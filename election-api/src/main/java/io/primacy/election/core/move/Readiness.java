@@ -2,9 +2,9 @@ package io.primacy.election.core.move;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.primacy.election.core.move.MoveRules.Stage;
 import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.record.StoreState;
-import io.primacy.election.core.rules.MoveRules.Stage;
 import io.primacy.election.core.store.StoreFailures;
 import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;

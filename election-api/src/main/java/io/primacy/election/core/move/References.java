@@ -1,11 +1,11 @@
 package io.primacy.election.core.move;
 
+import io.primacy.election.core.locks.LockRecord;
 import io.primacy.election.core.record.Line;
-import io.primacy.election.core.record.LockRecord;
 import io.primacy.election.core.record.RecoveryRecord;
 import io.primacy.election.core.record.UnreadableRecordException;
+import io.primacy.election.core.shards.GroupInspection;
 import io.primacy.election.internal.RecordKinds;
-import io.primacy.election.shards.GroupInspection;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.primacy.election.core.record.MoveMark;
 import io.primacy.election.core.record.RecoveryRecord;
 import io.primacy.election.core.record.StoreState;
-import io.primacy.election.core.rules.MoveRules;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.util.Arrays;

@@ -7,7 +7,6 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.primacy.election.core.record.MoveMark;
 import io.primacy.election.core.record.StoreState;
 import io.primacy.election.core.record.UnreadableRecordException;
-import io.primacy.election.core.rules.MoveRules;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.Hint;
 import io.primacy.election.spi.ElectionBackend.RecordKey;

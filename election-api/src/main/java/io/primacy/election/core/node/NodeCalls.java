@@ -1,6 +1,7 @@
 package io.primacy.election.core.node;
 
 import io.primacy.election.ElectionException;
+import io.primacy.election.core.loop.NodeLifecycle;
 import io.primacy.election.core.store.CoreContext;
 import java.util.List;
 import java.util.Optional;

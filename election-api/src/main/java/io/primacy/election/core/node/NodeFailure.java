@@ -1,6 +1,11 @@
 package io.primacy.election.core.node;
 
 import io.primacy.election.ElectionException;
+import io.primacy.election.core.election.LocalElection;
+import io.primacy.election.core.election.LocalElections;
+import io.primacy.election.core.election.NodeScope;
+import io.primacy.election.core.loop.NodeLifecycle;
+import io.primacy.election.core.session.Session;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.CompletableFuture;

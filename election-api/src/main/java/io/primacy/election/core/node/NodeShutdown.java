@@ -1,9 +1,19 @@
 package io.primacy.election.core.node;
 
 import io.primacy.election.Timing;
+import io.primacy.election.core.election.ElectionList;
+import io.primacy.election.core.election.LocalElection;
+import io.primacy.election.core.election.LocalElections;
+import io.primacy.election.core.election.NodeScope;
+import io.primacy.election.core.election.Participation;
+import io.primacy.election.core.locks.NodeLockHost;
 import io.primacy.election.core.loop.CallbackExecutor;
+import io.primacy.election.core.loop.NodeLifecycle;
 import io.primacy.election.core.loop.Serial;
 import io.primacy.election.core.loop.Timer;
+import io.primacy.election.core.recovery.Recovery;
+import io.primacy.election.core.session.Decider;
+import io.primacy.election.core.session.Session;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.Registration;

@@ -1,5 +1,7 @@
 package io.primacy.election.core.node;
 
+import io.primacy.election.core.election.NodeScope;
+import io.primacy.election.core.loop.NodeLifecycle;
 import io.primacy.election.core.store.CoreContext;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

@@ -1,8 +1,10 @@
 /**
- * A node: executes the decisions of the package {@code rules}, and talks to the application and to
- * operators.
+ * Assembles the other packages into one node, and shuts it down.
  *
- * <p>Not exported; no other module may use it.
+ * <p>Start at {@code Node}.
+ *
+ * <p>Internal. May use {@code loop}, {@code safety}, {@code store}, {@code session}, {@code
+ * election}, {@code locks}, {@code shards}, {@code move}, {@code recovery} and {@code admin}.
  */
 @NullMarked
 package io.primacy.election.core.node;

@@ -22,7 +22,7 @@ import java.util.Optional;
 public record Line(String word, Map<String, String> values) {
 
   /** The first line of every record. All versions that can work together write the same format. */
-  static final String FORMAT = "primacy/1";
+  public static final String FORMAT = "primacy/1";
 
   /** Written instead of a name if there is none. */
   static final String NO_NAME = "-";
@@ -68,12 +68,12 @@ public record Line(String word, Map<String, String> values) {
       return text.append('=');
     }
 
-    Writer put(String key, long number) {
+    public Writer put(String key, long number) {
       begin(key).append(number);
       return this;
     }
 
-    Writer putMillis(String key, long millis) {
+    public Writer putMillis(String key, long millis) {
       begin(key).append(millis).append(MILLIS);
       return this;
     }
@@ -82,7 +82,7 @@ public record Line(String word, Map<String, String> values) {
       return put(key, name.orElse(NO_NAME));
     }
 
-    Writer putAll(Map<String, String> values) {
+    public Writer putAll(Map<String, String> values) {
       values.forEach(this::put);
       return this;
     }

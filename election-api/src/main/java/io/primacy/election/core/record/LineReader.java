@@ -20,7 +20,7 @@ public final class LineReader {
   }
 
   /** The values that have not been read, which must come from a newer release. */
-  Map<String, String> rest() {
+  public Map<String, String> rest() {
     return rest;
   }
 
@@ -38,7 +38,7 @@ public final class LineReader {
     return found;
   }
 
-  boolean has(String key) {
+  public boolean has(String key) {
     return line.values().containsKey(key);
   }
 
@@ -63,19 +63,19 @@ public final class LineReader {
     return Optional.of(name.intern()); // Interned, because all records share a few names.
   }
 
-  String requiredName(String key) throws UnreadableRecordException {
+  public String requiredName(String key) throws UnreadableRecordException {
     return name(key)
         .orElseThrow(
             () ->
                 new UnreadableRecordException("line '" + line.word() + "' has no name for " + key));
   }
 
-  long number(String key) throws UnreadableRecordException {
+  public long number(String key) throws UnreadableRecordException {
     return number(key, get(key), Long.MIN_VALUE, Long.MAX_VALUE, "which is not a number");
   }
 
   /** A counter, which must leave room for further increments. */
-  long count(String key) throws UnreadableRecordException {
+  public long count(String key) throws UnreadableRecordException {
     String range = "which is not a number from 0 to " + Line.LARGEST_COUNT;
     return number(key, get(key), 0, Line.LARGEST_COUNT, range);
   }
@@ -91,7 +91,7 @@ public final class LineReader {
   }
 
   /** A lease. Other nodes wait for it, so it is at most the longest that can be configured. */
-  long lease(String key, long least) throws UnreadableRecordException {
+  public long lease(String key, long least) throws UnreadableRecordException {
     return millis(key, least, Timing.LONGEST_LEASE.toMillis());
   }
 
@@ -104,7 +104,7 @@ public final class LineReader {
     return value.equals(yes);
   }
 
-  UnreadableRecordException wrong(String key, String why) {
+  public UnreadableRecordException wrong(String key, String why) {
     return new UnreadableRecordException(
         "line '"
             + line.word()

@@ -1,7 +1,9 @@
 /**
- * What the store contains: the records of elections, sessions and jobs, and their text format.
+ * The text format of all records, and the records that several subjects read.
  *
- * <p>Not exported; no other module may use it.
+ * <p>Start at {@code ElectionRecord} and {@code SessionRecord}. {@code Line} is the syntax.
+ *
+ * <p>Internal. Uses no other package of the core.
  */
 @NullMarked
 package io.primacy.election.core.record;

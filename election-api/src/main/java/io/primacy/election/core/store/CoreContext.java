@@ -2,7 +2,7 @@ package io.primacy.election.core.store;
 
 import io.primacy.election.Timing;
 import io.primacy.election.core.loop.Timer;
-import io.primacy.election.core.rules.Safety;
+import io.primacy.election.core.safety.Safety;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.TimeSource;
 import java.util.concurrent.Executor;

@@ -1,15 +1,12 @@
 /**
- * How the core reaches the store. A call passes through three layers:
+ * How the core reaches the store.
  *
- * <ol>
- *   <li>{@code RecordClient} reads, follows and writes one record, and ignores outdated answers.
- *   <li>{@code StoreClient} rejects impossible answers, and notes failures in {@code
- *       StoreFailures}.
- *   <li>{@code StoreCalls} limits the number and duration of calls to the backend, and delivers
- *       each answer on the event loop.
- * </ol>
+ * <p>Start at {@code RecordClient}, which reads, follows and writes one record, and ignores
+ * outdated answers. Below it, {@code StoreClient} rejects impossible answers and notes failures in
+ * {@code StoreFailures}. {@code StoreCalls} limits the number and duration of calls to the backend,
+ * and delivers each answer on the event loop.
  *
- * <p>Not exported; no other module may use it.
+ * <p>Internal. May use {@code loop}, {@code record} and {@code safety}.
  */
 @NullMarked
 package io.primacy.election.core.store;

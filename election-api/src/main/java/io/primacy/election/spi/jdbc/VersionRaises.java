@@ -1,7 +1,7 @@
 package io.primacy.election.spi.jdbc;
 
-import io.primacy.election.core.rules.RaiseRules;
-import io.primacy.election.core.rules.RecoverySafety;
+import io.primacy.election.core.recovery.RaiseRules;
+import io.primacy.election.core.safety.RecoverySafety;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.StoreRecovery.Policy;
 import io.primacy.election.spi.StoreRecovery.VersionClock;

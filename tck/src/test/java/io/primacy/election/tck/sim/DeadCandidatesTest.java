@@ -35,7 +35,7 @@ class DeadCandidatesTest {
   private final VirtualTime time = VirtualTime.seeded(7);
   private final SimulatedStore store = SimulatedStore.in(time);
   private final Map<String, Elections> running = new LinkedHashMap<>();
-  private final Logger peers = Logger.getLogger("io.primacy.election.core.node.Peers");
+  private final Logger peers = Logger.getLogger("io.primacy.election.core.session.Peers");
 
   @BeforeEach
   void doNotLogEachClosedSession() {

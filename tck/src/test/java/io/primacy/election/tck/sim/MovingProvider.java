@@ -4,7 +4,7 @@ import io.primacy.election.ElectionsConfig;
 import io.primacy.election.core.move.MoveAwareBackend;
 import io.primacy.election.core.record.KeyList;
 import io.primacy.election.core.record.StoreState;
-import io.primacy.election.core.rules.MoveSafety;
+import io.primacy.election.core.safety.MoveSafety;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.Capability;
 import io.primacy.election.spi.ElectionBackend;

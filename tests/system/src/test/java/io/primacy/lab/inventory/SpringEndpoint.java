@@ -60,7 +60,7 @@ final class SpringEndpoint {
       Function<String, List<?>> jobs = election -> List.of(job(loader));
       Method method =
           loader
-              .loadClass("io.primacy.spring.PrimacyEndpoint")
+              .loadClass("io.primacy.spring.internal.actuator.PrimacyEndpoint")
               .getDeclaredMethod("document", NodeStatus.class, Function.class);
       method.setAccessible(true);
       return method.invoke(null, node, jobs);
@@ -73,7 +73,7 @@ final class SpringEndpoint {
     try {
       Constructor<?> status =
           loader
-              .loadClass("io.primacy.spring.JobStatus")
+              .loadClass("io.primacy.spring.internal.jobs.JobStatus")
               .getDeclaredConstructor(String.class, Optional.class, long.class, long.class);
       status.setAccessible(true);
       return status.newInstance("report", Optional.of(run), 2L, 2L);

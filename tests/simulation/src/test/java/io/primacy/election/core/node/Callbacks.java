@@ -5,15 +5,15 @@ import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
 
 /** A contender that consists of two functions. */
-record Callbacks(Granted whenGranted, Revoked whenRevoked) implements Contender {
+public record Callbacks(Granted whenGranted, Revoked whenRevoked) implements Contender {
 
   /** What {@code granted} does. */
-  interface Granted {
+  public interface Granted {
     void call(Leadership leadership) throws Exception;
   }
 
   /** What {@code revoked} does. */
-  interface Revoked {
+  public interface Revoked {
     void call(Leadership leadership, EndReason reason) throws Exception;
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.ShardGroup;
+import io.primacy.election.core.election.ElectionList;
 import io.primacy.testing.LogCapture;
 import java.time.Duration;
 import java.util.List;

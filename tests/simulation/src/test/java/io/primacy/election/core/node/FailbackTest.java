@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Failback: a leader hands over without a request to a better candidate, when this candidate has
  * been eligible and alive for the hold-off. {@link
- * io.primacy.election.core.rules.ElectionRules#failBack} decides this.
+ * io.primacy.election.core.election.ElectionRules#failBack} decides this.
  */
 class FailbackTest extends ManualNodeFixture {
 

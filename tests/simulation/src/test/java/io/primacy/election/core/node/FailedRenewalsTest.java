@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.primacy.election.Candidacy;
+import io.primacy.election.core.session.Session;
 import io.primacy.election.core.store.StoreFailures;
 import io.primacy.election.spi.BackendException;
 import io.primacy.testing.LogCapture;

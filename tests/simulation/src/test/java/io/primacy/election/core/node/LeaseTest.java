@@ -7,8 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.primacy.election.Contender;
-import io.primacy.election.core.rules.Lease;
-import io.primacy.election.core.rules.Lease.Moment;
+import io.primacy.election.core.election.HeldLeadership;
+import io.primacy.election.core.safety.Lease;
+import io.primacy.election.core.safety.Lease.Moment;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.TimeSource;
 import io.primacy.election.tck.sim.ManualLoop;

@@ -10,9 +10,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.LastRecovery;
 import io.primacy.election.core.node.LockSimulation.World;
-import io.primacy.election.core.rules.Lease;
-import io.primacy.election.core.rules.LockSafety;
-import io.primacy.election.core.rules.Peer;
+import io.primacy.election.core.safety.Lease;
+import io.primacy.election.core.safety.LockSafety;
+import io.primacy.election.core.safety.Peer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.primacy.election.core.node;
 
 import io.primacy.election.HeldLock;
 import io.primacy.election.Locks;
-import io.primacy.election.core.record.LockRecord;
+import io.primacy.election.core.locks.LockRecord;
 import io.primacy.election.tck.sim.FaultyMachine;
 import io.primacy.election.tck.sim.SeededScheduler;
 import java.time.Duration;

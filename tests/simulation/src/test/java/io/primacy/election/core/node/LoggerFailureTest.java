@@ -5,6 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.Contender;
+import io.primacy.election.core.election.LeadershipRunner;
+import io.primacy.election.core.election.Participation;
+import io.primacy.election.core.session.Peers;
+import io.primacy.election.core.session.Session;
 import io.primacy.election.core.store.StoreFailures;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.RecordKey;

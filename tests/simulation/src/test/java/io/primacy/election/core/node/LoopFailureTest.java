@@ -12,6 +12,7 @@ import io.primacy.election.ElectionException;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.Leadership;
 import io.primacy.election.SessionView;
+import io.primacy.election.core.election.LeadershipRunner;
 import io.primacy.election.core.loop.NodeLoop;
 import io.primacy.election.core.loop.Timer;
 import io.primacy.election.spi.EventLoop;

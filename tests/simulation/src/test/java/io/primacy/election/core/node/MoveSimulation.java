@@ -11,7 +11,7 @@ import io.primacy.election.Operations;
 import io.primacy.election.core.node.MoveCluster.Instance;
 import io.primacy.election.core.node.MoveCluster.Stores;
 import io.primacy.election.core.record.StoreState.Phase;
-import io.primacy.election.core.rules.MoveSafety;
+import io.primacy.election.core.safety.MoveSafety;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.tck.sim.FaultyStore.Link;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.primacy.election.core.record.KeyList;
 import io.primacy.election.core.record.MoveMark;
 import io.primacy.election.core.record.StoreState;
-import io.primacy.election.core.rules.MoveSafety;
+import io.primacy.election.core.safety.MoveSafety;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.util.ArrayList;

@@ -17,6 +17,7 @@ import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
 import io.primacy.election.Timing;
 import io.primacy.election.core.record.ElectionRecord;
+import io.primacy.election.core.session.Session;
 import io.primacy.election.core.store.StoreFailures;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.RecordKey;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.primacy.election.Candidacy;
 import io.primacy.election.FencingToken;
 import io.primacy.election.LeaderElection;
+import io.primacy.election.core.election.Participation;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.testing.LogCapture;
 import java.util.Optional;

@@ -14,6 +14,7 @@ import io.primacy.election.ElectionView;
 import io.primacy.election.HandoverOutcome;
 import io.primacy.election.NodeView;
 import io.primacy.election.Timing;
+import io.primacy.election.core.election.PausedElections;
 import io.primacy.election.core.record.ElectionRecord;
 import io.primacy.testing.LogCapture;
 import java.time.Duration;

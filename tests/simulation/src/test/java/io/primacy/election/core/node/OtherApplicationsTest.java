@@ -7,6 +7,7 @@ import io.primacy.election.Candidacy;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.SessionView;
 import io.primacy.election.Timing;
+import io.primacy.election.core.election.OtherApplications;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.tck.sim.TestProvider;
 import io.primacy.testing.LogCapture;

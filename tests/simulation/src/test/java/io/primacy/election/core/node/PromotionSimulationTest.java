@@ -17,7 +17,7 @@ import io.primacy.election.core.node.ReplicatedDatabase.Data;
 import io.primacy.election.core.node.ReplicatedDatabase.Server;
 import io.primacy.election.core.record.RecoveryProgress;
 import io.primacy.election.core.record.SessionRecord;
-import io.primacy.election.core.rules.RecoverySafety;
+import io.primacy.election.core.safety.RecoverySafety;
 import io.primacy.election.spi.StoreRecovery.Policy;
 import io.primacy.election.spi.StoreRecovery.VersionClock;
 import java.time.Duration;

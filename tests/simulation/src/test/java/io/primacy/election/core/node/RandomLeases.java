@@ -1,8 +1,8 @@
 package io.primacy.election.core.node;
 
 import io.primacy.election.Timing;
-import io.primacy.election.core.rules.LeaseRules;
-import io.primacy.election.core.rules.LeaseRules.Choice;
+import io.primacy.election.core.session.LeaseRules;
+import io.primacy.election.core.session.LeaseRules.Choice;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 

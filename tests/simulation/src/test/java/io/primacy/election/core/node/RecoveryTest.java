@@ -16,7 +16,7 @@ import io.primacy.election.Operations;
 import io.primacy.election.core.node.RecoveryCluster.Instance;
 import io.primacy.election.core.node.ReplicatedDatabase.Data;
 import io.primacy.election.core.node.ReplicatedDatabase.Server;
-import io.primacy.election.core.rules.RecoverySafety;
+import io.primacy.election.core.safety.RecoverySafety;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.StoreRecovery.Policy;
 import java.util.Arrays;

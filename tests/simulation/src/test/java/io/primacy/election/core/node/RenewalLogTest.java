@@ -5,8 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Renewals;
-import io.primacy.election.core.rules.Lease;
-import io.primacy.election.core.rules.Lease.Moment;
+import io.primacy.election.core.safety.Lease;
+import io.primacy.election.core.safety.Lease.Moment;
+import io.primacy.election.core.session.SessionStatus;
 import io.primacy.election.tck.sim.ManualLoop;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.primacy.election.core.node;
 
 import io.primacy.election.core.record.RaiseRecord;
-import io.primacy.election.core.rules.RaiseRules;
-import io.primacy.election.core.rules.RecoverySafety;
+import io.primacy.election.core.recovery.RaiseRules;
+import io.primacy.election.core.safety.RecoverySafety;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;

@@ -14,7 +14,7 @@ import io.primacy.election.Timing;
 import io.primacy.election.core.record.ElectionRecord;
 import io.primacy.election.core.record.ElectionRecord.Candidate;
 import io.primacy.election.core.record.SessionRecord;
-import io.primacy.election.core.rules.Peer;
+import io.primacy.election.core.safety.Peer;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.tck.sim.ManualLoop;
 import io.primacy.election.tck.sim.ManualStore;

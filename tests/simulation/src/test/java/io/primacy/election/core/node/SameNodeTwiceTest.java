@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.SessionView.State;
+import io.primacy.election.core.session.Session;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.testing.LogCapture;
 import java.util.Collections;

@@ -7,7 +7,7 @@ import io.primacy.election.ShardGroup;
 import io.primacy.election.ShardWorker;
 import io.primacy.election.Shards;
 import io.primacy.election.Timing;
-import io.primacy.election.shards.ShardRules;
+import io.primacy.election.core.shards.ShardRules;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.tck.sim.FaultyMachine;

@@ -9,7 +9,7 @@ import io.primacy.election.Operations;
 import io.primacy.election.core.node.RecoveryCluster.Unsafe;
 import io.primacy.election.core.node.ReplicatedDatabase.Data;
 import io.primacy.election.core.node.ReplicatedDatabase.Server;
-import io.primacy.election.core.rules.Safety;
+import io.primacy.election.core.safety.Safety;
 import io.primacy.election.spi.StoreRecovery;
 import io.primacy.election.tck.sim.FaultyMachine;
 import io.primacy.election.tck.sim.SeededScheduler;

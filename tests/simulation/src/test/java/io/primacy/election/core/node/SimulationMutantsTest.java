@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.core.node.Mutations.Defect;
 import io.primacy.election.core.node.Simulation.Scenario;
-import io.primacy.election.core.rules.Safety;
+import io.primacy.election.core.safety.Safety;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;

@@ -12,6 +12,7 @@ import io.primacy.election.JobHistory;
 import io.primacy.election.JobRun;
 import io.primacy.election.JobRun.Result;
 import io.primacy.election.Leadership;
+import io.primacy.election.core.election.HeldLeadership;
 import io.primacy.election.core.record.JobsRecord;
 import io.primacy.election.core.record.Line;
 import io.primacy.election.spi.ElectionBackend.RecordKey;

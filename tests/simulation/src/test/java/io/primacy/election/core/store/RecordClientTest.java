@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.primacy.election.Timing;
 import io.primacy.election.core.record.RecordFormat;
 import io.primacy.election.core.record.UnreadableRecordException;
-import io.primacy.election.core.rules.Safety;
+import io.primacy.election.core.safety.Safety;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.Hint;
 import io.primacy.election.spi.ElectionBackend.RecordKey;

@@ -1,0 +1,83 @@
+package io.primacy.election.core.admin;
+
+import io.primacy.election.ElectionException;
+import io.primacy.election.ReapOutcome;
+import io.primacy.election.core.record.SessionRecord;
+import io.primacy.election.core.safety.Safety;
+import io.primacy.election.core.store.RecordUpdate;
+import io.primacy.election.core.store.RecordUpdate.Found;
+import java.util.Optional;
+
+/**
+ * Closes the session of a process that is dead.
+ *
+ * <p>Writes that the dead process had already sent may still take effect. That is harmless, because
+ * each is conditional on a version that the process had seen:
+ *
+ * <ul>
+ *   <li>A renewal that lands before the close makes the close fail. The record is then read and
+ *       closed at its new version. All other writes of the process expect earlier versions. So the
+ *       record changes once at most, and a second change proves that a process is alive.
+ *   <li>A renewal that lands after the close fails.
+ *   <li>A claim may take effect after the close. Its holder has an incarnation that is closed, so
+ *       it is gone from the beginning, and the next claim has a higher token.
+ *   <li>If no open session was found, the process may still open one. The node's next process then
+ *       has to wait for one lease.
+ * </ul>
+ *
+ * <p>A close that takes effect late does not harm a later process of the node: it expects the
+ * version at which the dead process was seen.
+ */
+final class DeadSessionClosing implements RecordUpdate.Change<SessionRecord> {
+
+  private final String name;
+  private final String run;
+  private final Safety safety;
+  private boolean foundOpen;
+  private long lastVersion; // The version at the last conflict; 0 before the first.
+  private int changes;
+
+  DeadSessionClosing(String name, String run, Safety safety) {
+    this.name = name;
+    this.run = run;
+    this.safety = safety;
+  }
+
+  @Override
+  public Optional<SessionRecord> of(Optional<SessionRecord> present) {
+    Optional<SessionRecord> dead = present.filter(this::isOpenSessionOfDeadProcess);
+    foundOpen |= dead.isPresent();
+    return dead.map(session -> session.closedFor(session.incarnation()));
+  }
+
+  @Override
+  public void onConflict(Found<SessionRecord> found) {
+    if (found.content().filter(this::isOpenSessionOfDeadProcess).isEmpty()) {
+      return;
+    }
+    boolean changed = lastVersion != 0 && found.version() != lastVersion;
+    lastVersion = found.version();
+    changes += changed ? 1 : 0;
+    if (safety.isAliveAfter(changes)) {
+      throw new ElectionException(
+          "The session of "
+              + name
+              + " was not closed: it was renewed "
+              + changes
+              + " times during this call, so its process is running. Call this only after the"
+              + " operating system has reported that the process has ended.");
+    }
+  }
+
+  private boolean isOpenSessionOfDeadProcess(SessionRecord session) {
+    return session.open() && safety.isOfDeadProcess(session, run);
+  }
+
+  ReapOutcome outcome(Found<SessionRecord> found) {
+    if (found.content().filter(SessionRecord::open).isPresent()) {
+      return ReapOutcome.ANOTHER_RUN;
+    }
+    boolean sameRun = found.content().filter(session -> session.run().equals(run)).isPresent();
+    return foundOpen && sameRun ? ReapOutcome.CLOSED : ReapOutcome.NOT_OPEN;
+  }
+}

@@ -1,0 +1,504 @@
+package io.primacy.election.core.admin;
+
+import static java.util.Objects.requireNonNull;
+
+import io.primacy.election.Actor;
+import io.primacy.election.Directives.Directive;
+import io.primacy.election.ElectionException;
+import io.primacy.election.ElectionView;
+import io.primacy.election.ElectionView.Cleared;
+import io.primacy.election.HandoverOutcome;
+import io.primacy.election.JobRun;
+import io.primacy.election.LastRecovery;
+import io.primacy.election.LockSetView;
+import io.primacy.election.Names;
+import io.primacy.election.NodeView;
+import io.primacy.election.ReapOutcome;
+import io.primacy.election.ShardGroupView;
+import io.primacy.election.StoreMove;
+import io.primacy.election.Timing;
+import io.primacy.election.VoterGroup;
+import io.primacy.election.core.election.ElectionList;
+import io.primacy.election.core.election.NodeScope;
+import io.primacy.election.core.election.Publisher;
+import io.primacy.election.core.locks.LockInspection;
+import io.primacy.election.core.locks.LockRecord;
+import io.primacy.election.core.move.MoveAwareBackend;
+import io.primacy.election.core.move.Mover;
+import io.primacy.election.core.record.ElectionRecord;
+import io.primacy.election.core.record.ElectionText;
+import io.primacy.election.core.record.HandoverRequest;
+import io.primacy.election.core.record.JobsRecord;
+import io.primacy.election.core.record.Line;
+import io.primacy.election.core.record.Notes;
+import io.primacy.election.core.record.RecordFormat;
+import io.primacy.election.core.record.RecoveryRecord;
+import io.primacy.election.core.record.SessionRecord;
+import io.primacy.election.core.recovery.Recovery;
+import io.primacy.election.core.session.Peers;
+import io.primacy.election.core.shards.GroupInspection;
+import io.primacy.election.core.shards.ShardGroupContext;
+import io.primacy.election.core.store.CoreContext;
+import io.primacy.election.core.store.RecordUpdate;
+import io.primacy.election.core.store.RecordUpdate.Found;
+import io.primacy.election.internal.Administration;
+import io.primacy.election.internal.ElectionDetails;
+import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.ShardPlan;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * Implements the administrative operations by reading and changing records. Any thread may use it.
+ */
+public final class Operator implements Administration {
+
+  private static final String NO_RECOVERY =
+      "This kind of store has no recovery, because it does not notice lost writes. Its page in the"
+          + " manual says what to do after a restore.";
+
+  private static final String NO_MOVE =
+      "There is nothing to move: configure the new store, and the old one as election.move-from.";
+
+  private final NodeScope node;
+  private final CoreContext context;
+  private final LongSupplier nonces;
+  private final Optional<Recovery> recovery;
+  private final MoveAwareBackend backend;
+  private final Optional<Mover> mover;
+
+  public Operator(
+      NodeScope node,
+      CoreContext context,
+      LongSupplier nonces,
+      Optional<Recovery> recovery,
+      MoveAwareBackend backend) {
+    this.backend = backend;
+    this.mover = backend.mover();
+    this.recovery = recovery;
+    this.node = node;
+    this.context = context;
+    this.nonces = nonces;
+  }
+
+  // ---- Elections
+
+  @Override
+  public CompletionStage<List<String>> elections() {
+    return read(
+        ElectionList.KEY,
+        ElectionList.FORMAT,
+        found -> List.copyOf(found.content().orElse(Set.of())));
+  }
+
+  @Override
+  public CompletionStage<ElectionView> election(String name) {
+    return read(electionKey(name), ElectionRecord.FORMAT, found -> electionView(name, found));
+  }
+
+  @Override
+  public CompletionStage<ElectionView> set(String election, Directive directive) {
+    requireNonNull(directive, "directive");
+    return change(election, present -> present.withDirective(directive));
+  }
+
+  @Override
+  public CompletionStage<ElectionView> clear(
+      String election, Directive.Kind kind, Optional<String> named, Actor by) {
+    Cleared note = new Cleared(kind, named, by, context.time().wallMillis());
+    return change(election, present -> present.withoutDirective(note));
+  }
+
+  @Override
+  public CompletionStage<ElectionDetails> details(String name) {
+    return read(
+        electionKey(name),
+        ElectionRecord.FORMAT,
+        found -> details(electionView(name, found), found.content().orElse(ElectionRecord.EMPTY)));
+  }
+
+  private static ElectionDetails details(ElectionView view, ElectionRecord record) {
+    Notes notes = record.notes();
+    Map<String, ElectionDetails.CoolDown> coolDowns = new TreeMap<>();
+    for (ElectionView.Candidate each : view.candidates()) {
+      notes
+          .coolDown(each.node(), each.incarnation())
+          .ifPresent(found -> coolDowns.put(each.node(), found));
+    }
+    return new ElectionDetails(
+        view,
+        record.work(),
+        coolDowns,
+        record.retiredBy(),
+        notes.isOnDemand(record.epoch()),
+        record.isUsed());
+  }
+
+  @Override
+  public CompletionStage<ElectionView> retire(ElectionView seen, Actor by) {
+    return change(
+        seen.election(),
+        present -> {
+          ElectionView now = Publisher.view(seen.election(), 0, Optional.of(present), 0);
+          if (!now.token().equals(seen.token())
+              || !seen.candidates().containsAll(now.candidates())) {
+            throw new ElectionException(
+                seen.election() + " was not retired, because a candidate has just joined it.");
+          }
+          return present.retired(by);
+        });
+  }
+
+  @Override
+  public CompletionStage<ElectionView> endCoolDown(String election, String named, Actor by) {
+    return change(
+        election, present -> present.withNotes(present.notes().withCoolDownEnded(named, by)));
+  }
+
+  @Override
+  public CompletionStage<Map<String, JobRun>> jobs(String election) {
+    RecordKey key = new RecordKey(RecordKinds.JOBS, election);
+    return read(
+        key, JobsRecord.STRICT_FORMAT, found -> found.content().orElse(JobsRecord.EMPTY).runs());
+  }
+
+  private CompletionStage<ElectionView> change(String name, UnaryOperator<ElectionRecord> change) {
+    RecordKey key = electionKey(name);
+    return call(
+        (done, failed) ->
+            RecordUpdate.start(
+                key,
+                ElectionRecord.FORMAT,
+                context,
+                present -> ElectionRecord.changed(key, present, change),
+                found -> done.accept(electionView(name, found)),
+                failed));
+  }
+
+  private ElectionView electionView(String name, Found<ElectionRecord> found) {
+    return Publisher.view(name, found.version(), found.content(), context.now());
+  }
+
+  @Override
+  public CompletionStage<HandoverOutcome> handOver(String election, String target, Actor by) {
+    Names.requireValid("node", requireNonNull(target, "target"));
+    return request(
+        election,
+        HandoverRequest.Kind.HANDOVER,
+        Optional.of(target),
+        Duration.ZERO,
+        by,
+        Optional.empty());
+  }
+
+  @Override
+  public CompletionStage<HandoverOutcome> stepDown(
+      String election, boolean stays, Duration coolDown, Actor by) {
+    return stepDown(election, Optional.empty(), stays, coolDown, by);
+  }
+
+  @Override
+  public CompletionStage<HandoverOutcome> stepDown(
+      String election, String leader, boolean stays, Duration coolDown, Actor by) {
+    String known = Names.requireValid("node", requireNonNull(leader, "leader"));
+    return stepDown(election, Optional.of(known), stays, coolDown, by);
+  }
+
+  private CompletionStage<HandoverOutcome> stepDown(
+      String election, Optional<String> leader, boolean stays, Duration coolDown, Actor by) {
+    return request(
+        election,
+        stays ? HandoverRequest.Kind.STEP_DOWN : HandoverRequest.Kind.WITHDRAW,
+        Optional.empty(),
+        HandoverRequest.requireCoolDown(coolDown),
+        by,
+        leader);
+  }
+
+  private CompletionStage<HandoverOutcome> request(
+      String election,
+      HandoverRequest.Kind kind,
+      Optional<String> target,
+      Duration coolDown,
+      Actor by,
+      Optional<String> leader) {
+    RecordKey key = electionKey(election);
+    HandoverRequest request =
+        new HandoverRequest(
+            Long.toHexString(nonces.getAsLong()),
+            kind,
+            target,
+            coolDown.toMillis(),
+            Optional.of(by),
+            context.time().wallMillis());
+    return call((done, failed) -> HandoverCall.start(key, request, leader, context, done, failed));
+  }
+
+  @Override
+  public CompletionStage<Map<Actor, String>> certificates(String election) {
+    RecordKey key = electionKey(election);
+    return call(
+        (done, failed) ->
+            context
+                .store()
+                .ask(
+                    "for the authors of " + key,
+                    backend -> backend.authors(key),
+                    lines -> done.accept(ElectionText.certificates(lines)),
+                    failed));
+  }
+
+  // ---- Shards
+
+  @Override
+  public CompletionStage<ShardGroupView> shards(String group) {
+    return plan(group)
+        .thenCompose(plan -> GroupInspection.inspect(this, plan, context.time()::wallMillis));
+  }
+
+  @Override
+  public CompletionStage<ShardPlan> plan(String group) {
+    RecordKey key = ShardGroupContext.planKey(group);
+    return read(
+            key,
+            ShardGroupContext.PLAN,
+            found -> found.content().map(bytes -> new StoredRecord(found.version(), bytes)))
+        .thenApply(stored -> GroupInspection.plan(key, stored));
+  }
+
+  // ---- Locks
+
+  @Override
+  public CompletionStage<LockSetView> locks(String name) {
+    return LockInspection.inspect(
+        name, bucket -> read(bucket, LockRecord.FORMAT, Found::content), this::node);
+  }
+
+  // ---- Sessions
+
+  @Override
+  public CompletionStage<NodeView> node(String name) {
+    return read(sessionKey(name), SessionRecord.FORMAT, found -> Peers.view(name, found));
+  }
+
+  @Override
+  public CompletionStage<NodeView> fence(String name, long incarnation, Actor by) {
+    requireNonNull(by, "by");
+    if (incarnation < 0 || incarnation > Line.LARGEST_COUNT) {
+      throw new IllegalArgumentException(
+          "Incarnation " + incarnation + ": write that of the recorded leader, or 0.");
+    }
+    AtomicLong dead = new AtomicLong(incarnation);
+    return changeSession(
+        name,
+        present -> {
+          boolean open = present.filter(SessionRecord::open).isPresent();
+          if (open) {
+            requireDead(name, present.get().incarnation(), dead);
+          }
+          if (!open && (incarnation == 0 || context.safety().isGone(present, incarnation))) {
+            // The session is already closed, but the fence note stops its process from resuming
+            // leadership during a pause.
+            return present
+                .filter(closed -> closed.fencedBy().isEmpty())
+                .map(closed -> closed.withFence(by));
+          }
+          return Optional.of(
+              present
+                  .orElseGet(() -> SessionRecord.fresh(context.leaseMillis()))
+                  .closedByOperator(incarnation)
+                  .withFence(by));
+        });
+  }
+
+  /** The operator's proof does not cover a process that has started since. */
+  private static void requireDead(String name, long open, AtomicLong dead) {
+    dead.compareAndSet(0, open);
+    if (open > dead.get()) {
+      throw new ElectionException(
+          "The session of "
+              + name
+              + " was not closed: its process has opened a new one (incarnation "
+              + open
+              + ", not "
+              + dead.get()
+              + "), so it is running.");
+    }
+  }
+
+  private CompletionStage<NodeView> changeSession(
+      String name, RecordUpdate.Change<SessionRecord> change) {
+    RecordKey key = sessionKey(name);
+    return call(
+        (done, failed) ->
+            RecordUpdate.start(
+                key,
+                SessionRecord.FORMAT,
+                context,
+                change,
+                found -> done.accept(Peers.view(name, found)),
+                failed));
+  }
+
+  @Override
+  public CompletionStage<ReapOutcome> reap(String name, String run) {
+    RecordKey key = sessionKey(name);
+    requireNonNull(run, "run");
+    return call(
+        (done, failed) -> {
+          DeadSessionClosing closing = new DeadSessionClosing(name, run, context.safety());
+          RecordUpdate.start(
+              key,
+              SessionRecord.FORMAT,
+              context,
+              closing,
+              found -> done.accept(closing.outcome(found)),
+              failed);
+        });
+  }
+
+  // ---- The store
+
+  @Override
+  public CompletionStage<Void> repair(
+      RecordKey key, long version, Duration longestLease, Actor by) {
+    requireNonNull(by, "by");
+    if (!Set.of(RecordKinds.ELECTIONS, RecordKinds.SESSIONS, RecordKinds.LOCKS)
+        .contains(key.kind())) {
+      throw new IllegalArgumentException("No node reads " + key + ".");
+    }
+    if (longestLease.isNegative() || longestLease.compareTo(Timing.LONGEST_LEASE) > 0) {
+      throw new IllegalArgumentException(
+          "Lease " + longestLease + ": write at most " + Timing.LONGEST_LEASE + ".");
+    }
+    return this.<Void>call(
+        (done, failed) ->
+            new RecordRepair(
+                    key, version, longestLease, by, context, () -> done.accept(null), failed)
+                .start());
+  }
+
+  @Override
+  public CompletionStage<List<String>> storeWarnings() {
+    return call((done, failed) -> context.store().warnings(node.node(), done, failed));
+  }
+
+  @Override
+  public CompletionStage<List<VoterGroup>> voters() {
+    return call(
+        (done, failed) ->
+            context.store().ask("for its voters", store -> backend.voterGroups(), done, failed));
+  }
+
+  @Override
+  public CompletionStage<Void> accept(Actor by, boolean force) {
+    requireNonNull(by, "by");
+    return this.<Void>call(
+        (done, failed) ->
+            recovery.ifPresentOrElse(
+                store -> store.accept(by, force, () -> done.accept(null), failed),
+                () -> failed.accept(new ElectionException(NO_RECOVERY))));
+  }
+
+  /*
+   * The backend only notices lost writes during an ordinary call, so this makes one and explains
+   * its failure.
+   */
+  @Override
+  public CompletionStage<Optional<String>> pendingRecovery() {
+    return call(
+        (done, failed) ->
+            RecordUpdate.read(
+                RecoveryRecord.KEY,
+                RecoveryRecord.FORMAT,
+                context,
+                found -> done.accept(Optional.empty()),
+                why ->
+                    recovery
+                        .filter(Recovery::applies)
+                        .ifPresentOrElse(store -> store.describe(done), () -> failed.accept(why))));
+  }
+
+  @Override
+  public CompletionStage<Optional<LastRecovery>> lastRecovery() {
+    return read(RecoveryRecord.KEY, RecoveryRecord.FORMAT, Found::content);
+  }
+
+  @Override
+  public CompletionStage<Optional<StoreMove>> pendingMove() {
+    return mover.isEmpty()
+        ? Administration.super.pendingMove()
+        : follow(() -> mover.get().inspect().thenApply(Optional::of));
+  }
+
+  @Override
+  public CompletionStage<Void> move(Actor by, boolean force, IntConsumer progress) {
+    requireNonNull(by, "by");
+    requireNonNull(progress, "progress");
+    IntConsumer report = moved -> node.callbacks().execute(() -> progress.accept(moved));
+    return mover.isEmpty()
+        ? CompletableFuture.failedStage(new ElectionException(NO_MOVE))
+        : follow(() -> mover.get().run(by, force, report));
+  }
+
+  /** Starts work that fails only with an {@link ElectionException}. */
+  private <T> CompletionStage<T> follow(Supplier<CompletionStage<T>> work) {
+    return call(
+        (done, failed) ->
+            work.get()
+                .whenComplete(
+                    (result, failure) -> {
+                      if (failure == null) {
+                        done.accept(result);
+                      } else {
+                        failed.accept((ElectionException) requireNonNull(failure.getCause()));
+                      }
+                    }));
+  }
+
+  // ---- Helpers
+
+  private <T, R> CompletionStage<R> read(
+      RecordKey key, RecordFormat<T> format, Function<Found<T>, R> result) {
+    return call(
+        (done, failed) ->
+            RecordUpdate.read(
+                key, format, context, found -> done.accept(result.apply(found)), failed));
+  }
+
+  private static RecordKey electionKey(String election) {
+    return new RecordKey(RecordKinds.ELECTIONS, Names.requireValid("election", election));
+  }
+
+  private static RecordKey sessionKey(String name) {
+    return new RecordKey(RecordKinds.SESSIONS, Names.requireValid("node", name));
+  }
+
+  /**
+   * Runs a task on the event loop. The task calls the first consumer with its result, or the second
+   * if it fails.
+   */
+  private <T> CompletionStage<T> call(BiConsumer<Consumer<T>, Consumer<ElectionException>> task) {
+    return node.call(
+        result ->
+            task.accept(
+                value -> node.callbacks().execute(() -> result.complete(value)),
+                why -> node.callbacks().execute(() -> result.completeExceptionally(why))));
+  }
+}

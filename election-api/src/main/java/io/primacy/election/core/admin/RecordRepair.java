@@ -1,0 +1,266 @@
+package io.primacy.election.core.admin;
+
+import io.primacy.election.Actor;
+import io.primacy.election.ElectionException;
+import io.primacy.election.Timing;
+import io.primacy.election.core.locks.LockRecord;
+import io.primacy.election.core.record.ElectionRecord;
+import io.primacy.election.core.record.ElectionRecord.Cause;
+import io.primacy.election.core.record.ElectionRecord.Transition;
+import io.primacy.election.core.record.Line;
+import io.primacy.election.core.record.RecordFormat;
+import io.primacy.election.core.record.SessionRecord;
+import io.primacy.election.core.store.CoreContext;
+import io.primacy.election.core.store.RecordUpdate;
+import io.primacy.election.core.store.StoreFailures;
+import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Replaces a record that cannot be read, or that is so full that no node can lead with it. Confined
+ * to the event loop.
+ *
+ * <p>If no node has a longer lease than the operator states, a repair cannot cause split brain, and
+ * tokens and incarnations keep increasing:
+ *
+ * <ul>
+ *   <li>The leader may be unknown. So the record must keep its version for the longest lease, with
+ *       clock drift and margin, before one write replaces it on the condition of that version. A
+ *       leader that cannot read the record has stopped by then.
+ *   <li>A leader that can read the record, for example one that runs a newer release, may still
+ *       lead. So the new record is marked as created again, as after a deletion: candidates wait
+ *       for another lease, and the leader finds itself replaced.
+ *   <li>No epoch and no incarnation exceeds the version of the write that set it, so both continue
+ *       above the version of the old record. Exceptions are a token from a resource, and a closed
+ *       incarnation that never existed. They are still in the text of the record, if it has any, so
+ *       the largest numbers there count too, and so does the longest lease.
+ * </ul>
+ */
+final class RecordRepair {
+
+  private final RecordKey key;
+  private final long version;
+  private final Duration longestLease;
+  private final Actor by;
+  private final CoreContext context;
+  private final Runnable done;
+  private final Consumer<ElectionException> failed;
+  private long limit;
+  private boolean mayBeReplaced; // Set after a write with an unknown outcome.
+
+  /**
+   * Creates a repair, but does not start it.
+   *
+   * @param version of the damaged record
+   */
+  RecordRepair(
+      RecordKey key,
+      long version,
+      Duration longestLease,
+      Actor by,
+      CoreContext context,
+      Runnable done,
+      Consumer<ElectionException> failed) {
+    this.key = key;
+    this.version = version;
+    this.longestLease = longestLease;
+    this.by = by;
+    this.context = context;
+    this.done = done;
+    this.failed = failed;
+  }
+
+  void start() {
+    startLimit();
+    read();
+  }
+
+  private void read() {
+    context
+        .store()
+        .read(
+            key,
+            false,
+            found -> {
+              if (found == null) {
+                context
+                    .store()
+                    .failures()
+                    .refusalToRead(key)
+                    .ifPresentOrElse(this::failAsRefused, () -> tryAgain(this::read));
+              } else {
+                replaceAfterLease(found);
+              }
+            });
+  }
+
+  private void replaceAfterLease(Optional<StoredRecord> found) {
+    if (found.isEmpty()) {
+      failed.accept(new ElectionException("There is no record " + key + ". Nothing was changed."));
+      return;
+    }
+    if (found.get().version() != version) {
+      failAsChanged();
+      return;
+    }
+    byte[] damaged = found.get().value();
+    if (isUsable(damaged)) {
+      failed.accept(
+          new ElectionException("The record " + key + " can be read. Nothing was changed."));
+      return;
+    }
+    String text = new String(damaged, StandardCharsets.ISO_8859_1);
+    long recorded = largest(text, "lease|reborn", Timing.LONGEST_LEASE.toMillis());
+    long lease = Math.max(longestLease.toMillis(), recorded);
+    byte[] replacement = replacement(text, lease);
+    context
+        .timer(
+            () -> {
+              startLimit();
+              write(replacement);
+            })
+        .set(context.expiresAt(context.now(), lease));
+  }
+
+  private byte[] replacement(String text, long leaseMillis) {
+    if (key.kind().equals(RecordKinds.LOCKS)) {
+      // Each holder has found the damage or lost its lease by then. Tokens follow the version.
+      return LockRecord.EMPTY.encode();
+    }
+    long most = Line.LARGEST_COUNT / 2;
+    long wallMillis = context.time().wallMillis();
+    if (key.kind().equals(RecordKinds.SESSIONS)) {
+      long last = Math.max(version, largest(text, "incarnation", most));
+      return new SessionRecord(last, last + 1, SessionRecord.NO_RUN, 0, leaseMillis, false)
+          .withNote(SessionRecord.AT, Long.toString(wallMillis))
+          .withNote("repaired-by", by.name())
+          .withNote("reason", by.reason())
+          .encode();
+    }
+    long last = Math.max(version, largest(text, "epoch|token", most));
+    Cause cause = new Cause(Cause.REPAIR, Optional.of(by), wallMillis);
+    return ElectionRecord.EMPTY
+        .with(
+            draft -> {
+              draft.epoch = last;
+              draft.recreationWaitMillis = leaseMillis;
+              draft.transitions =
+                  List.of(new Transition(last, Optional.empty(), Optional.empty(), cause));
+            })
+        .encode();
+  }
+
+  /** The largest number that the text contains for one of these names, up to a limit; 0 if none. */
+  private static long largest(String text, String names, long most) {
+    Matcher numbers = Pattern.compile("\\b(?:" + names + ")=(\\d{1,18})(?!\\d)").matcher(text);
+    long largest = 0;
+    while (numbers.find()) {
+      long number = Long.parseLong(numbers.group(1));
+      largest = number <= most ? Math.max(largest, number) : largest;
+    }
+    return largest;
+  }
+
+  private void write(byte[] replacement) {
+    context
+        .store()
+        .write(
+            key,
+            version,
+            replacement,
+            false,
+            outcome -> {
+              if (outcome instanceof WriteOutcome.Committed) {
+                done.run();
+              } else if (outcome instanceof WriteOutcome.Conflict conflict) {
+                // An earlier attempt with an unknown outcome may have succeeded.
+                boolean replaced =
+                    conflict
+                        .current()
+                        .filter(found -> Arrays.equals(found.value(), replacement))
+                        .isPresent();
+                if (replaced) {
+                  done.run();
+                } else {
+                  failAsChanged();
+                }
+              } else if (outcome instanceof WriteOutcome.Unknown unknown) {
+                boolean refused = StoreFailures.isRefusal(unknown.cause());
+                if (refused && !mayBeReplaced) {
+                  failAsRefused(StoreFailures.why(unknown.cause()));
+                  return;
+                }
+                mayBeReplaced |= !refused;
+                // It expects the same version, so it takes effect at most once.
+                tryAgain(() -> write(replacement));
+              }
+            });
+  }
+
+  private void failAsRefused(String why) {
+    failed.accept(
+        new ElectionException(
+            "The store refuses to replace "
+                + key
+                + ": "
+                + RecordUpdate.withoutFullStop(why)
+                + ". Nothing was changed."));
+  }
+
+  private void failAsChanged() {
+    failed.accept(
+        new ElectionException(
+            "The record "
+                + key
+                + " has changed: something else still writes it. It was not replaced. Find out what writes it, then try again."));
+  }
+
+  private void startLimit() {
+    limit =
+        context.now()
+            + context.timing().callTimeout().multipliedBy(RecordUpdate.MAX_CALLS).toNanos();
+  }
+
+  private void tryAgain(Runnable attempt) {
+    if (context.now() - limit < 0) {
+      context.timer(attempt).set(context.now() + context.retryNanos());
+      return;
+    }
+    failed.accept(
+        new ElectionException(
+            "The store did not answer within "
+                + RecordUpdate.MAX_CALLS
+                + " calls when asked to replace "
+                + key
+                + "."
+                + context
+                    .store()
+                    .failures()
+                    .latest(context.timing().lease())
+                    .map(why -> " " + RecordUpdate.withoutFullStop(why) + ".")
+                    .orElse("")
+                + (mayBeReplaced
+                    ? " The record may or may not have been replaced: try again."
+                    : " Nothing was changed.")));
+  }
+
+  private boolean isUsable(byte[] value) {
+    RecordFormat<?> format =
+        switch (key.kind()) {
+          case RecordKinds.SESSIONS -> SessionRecord.FORMAT;
+          case RecordKinds.LOCKS -> LockRecord.FORMAT;
+          default -> ElectionRecord.FORMAT;
+        };
+    return format.refusingBlocked().decoder().tryDecode(value).isPresent();
+  }
+}

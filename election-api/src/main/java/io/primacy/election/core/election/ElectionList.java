@@ -1,0 +1,125 @@
+package io.primacy.election.core.election;
+
+import io.primacy.election.Names;
+import io.primacy.election.core.loop.Timer;
+import io.primacy.election.core.record.Line;
+import io.primacy.election.core.record.LineReader;
+import io.primacy.election.core.record.RecordFormat;
+import io.primacy.election.core.record.UnreadableRecordException;
+import io.primacy.election.core.store.CoreContext;
+import io.primacy.election.core.store.RecordUpdate;
+import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The record that names all elections of the namespace, because not every store can list its
+ * records. It is only for display: no decision depends on it. Confined to the event loop.
+ *
+ * <p>Each node adds the elections in which it is a candidate, and repeats this every hour. So an
+ * operator can delete the record to remove old names.
+ */
+public final class ElectionList {
+
+  public static final RecordKey KEY = new RecordKey(RecordKinds.LISTS, "elections");
+  public static final RecordFormat<Set<String>> FORMAT =
+      new RecordFormat<>(ElectionList::encode, ElectionList::decode, names -> false);
+
+  /** This many names fit into a record, even if all have the maximum length. */
+  public static final int LIMIT = 450;
+
+  private static final Logger LOG = System.getLogger(ElectionList.class.getName());
+  private static final Duration DELAY = Duration.ofMinutes(1);
+  private static final Duration UPDATE_EVERY = Duration.ofHours(1);
+  private static final String WORD = "election";
+
+  private final CoreContext context;
+  private final Timer timer;
+  private final NavigableSet<String> own = new TreeSet<>();
+  private boolean problemLogged;
+
+  public ElectionList(CoreContext context) {
+    this.context = context;
+    this.timer = context.timer(this::update);
+  }
+
+  /**
+   * Adds an election to the record after a minute, because a starting node has more urgent
+   * requests.
+   */
+  public void add(String election) {
+    if (own.add(election)) {
+      timer.atLatest(context.now() + DELAY.toNanos());
+    }
+    if (own.size() > LIMIT + 1) { // One extra name is enough to detect that the record is full.
+      own.pollLast();
+    }
+  }
+
+  public void close() {
+    timer.set(Timer.NEVER);
+  }
+
+  private void update() {
+    timer.set(context.now() + UPDATE_EVERY.toNanos());
+    RecordUpdate.start(
+        KEY,
+        FORMAT,
+        context,
+        this::withOwn,
+        found -> {
+          if (!found.content().orElse(Set.of()).containsAll(own)) {
+            logOnce(KEY + " is full with " + LIMIT + " names. Delete it to remove old ones.");
+          }
+        },
+        why -> {
+          logOnce(why.getMessage() + " Retrying every minute.");
+          timer.atLatest(context.now() + DELAY.toNanos());
+        });
+  }
+
+  private Optional<Set<String>> withOwn(Optional<Set<String>> present) {
+    Set<String> before = present.orElse(Set.of());
+    Set<String> names = new TreeSet<>(before);
+    own.stream()
+        .filter(name -> !before.contains(name))
+        .limit(Math.max(0, LIMIT - before.size()))
+        .forEach(names::add);
+    return names.size() > before.size() ? Optional.of(names) : Optional.empty();
+  }
+
+  private void logOnce(String problem) {
+    if (!problemLogged) {
+      problemLogged = true;
+      LOG.log(Level.WARNING, "The status page may not show all elections: " + problem);
+    }
+  }
+
+  private static byte[] encode(Set<String> names) {
+    Line.Writer text = new Line.Writer();
+    names.forEach(name -> text.line(WORD).put("name", name));
+    return text.toBytes();
+  }
+
+  /** An unreadable record counts as empty, so that the next node replaces it. */
+  private static Set<String> decode(byte[] bytes) {
+    Set<String> names = new TreeSet<>();
+    try {
+      for (Line line : Line.decode(bytes)) {
+        String name = line.word().equals(WORD) ? new LineReader(line).get("name") : "";
+        if (Names.isValid(name)) {
+          names.add(name);
+        }
+      }
+      return names;
+    } catch (UnreadableRecordException e) {
+      return Set.of();
+    }
+  }
+}

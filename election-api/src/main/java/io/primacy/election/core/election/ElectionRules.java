@@ -1,0 +1,848 @@
+package io.primacy.election.core.election;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import io.primacy.election.Actor;
+import io.primacy.election.Candidacy;
+import io.primacy.election.Candidacy.Failback;
+import io.primacy.election.Directives;
+import io.primacy.election.Directives.Directive;
+import io.primacy.election.Directives.Directive.Kind;
+import io.primacy.election.EndReason;
+import io.primacy.election.Timing;
+import io.primacy.election.core.election.ElectionState.BetterCandidate;
+import io.primacy.election.core.election.ElectionState.Transfer;
+import io.primacy.election.core.election.ElectionState.Vacancy;
+import io.primacy.election.core.loop.Timer;
+import io.primacy.election.core.record.ElectionRecord;
+import io.primacy.election.core.record.ElectionRecord.Answer;
+import io.primacy.election.core.record.ElectionRecord.Candidate;
+import io.primacy.election.core.record.ElectionRecord.Cause;
+import io.primacy.election.core.record.ElectionRecord.Holder;
+import io.primacy.election.core.record.Line;
+import io.primacy.election.core.safety.Peer;
+import io.primacy.election.core.safety.Safety;
+import io.primacy.election.core.session.Self;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * The election algorithm: decides what this node does next in one election. A pure function: it
+ * changes nothing, and its result depends only on its input.
+ *
+ * <p>Three writes change the leader:
+ *
+ * <ul>
+ *   <li>A <em>claim</em> takes an election that has no leader, or whose leader is proven gone.
+ *   <li>A <em>transfer</em> names the next leader. The leader writes it after its work has stopped,
+ *       or when the drain limit is over.
+ *   <li>A <em>release</em> names no leader. The leader writes it instead if it does not know that
+ *       the best other candidate is alive, or if an operator has paused the election.
+ * </ul>
+ *
+ * <p>Each write is conditional on the version of the record that the decision is based on, so it
+ * fails if anything has changed. A node that finds itself named as the leader of a new epoch begins
+ * to lead. If it cannot lead that epoch, it transfers the election to another candidate, claims a
+ * new epoch for itself, or releases the election.
+ *
+ * @param safety the checks that the safety proof relies on
+ * @param peers what this process has observed about each other node
+ * @param self this node, while its session is open
+ * @param closing whether the application is closing its elections
+ * @param now on the monotonic clock
+ * @param wallMillis for the history, the end of pauses, and the hourly limit of failbacks
+ */
+public record ElectionRules(
+    Timing timing,
+    Safety safety,
+    Function<String, Peer> peers,
+    Optional<Self> self,
+    boolean closing,
+    long now,
+    long wallMillis) {
+
+  /**
+   * How many other members of a shard group a member watches. If all watched all, the number of
+   * reads would grow with the square of the group's size. Only the leader watches all candidates.
+   */
+  private static final int WATCHED_BY_MEMBERS = 16;
+
+  /**
+   * The most sessions to close at once: enough to keep up with many crashes on a slow store, but
+   * too few to delay a renewal.
+   */
+  private static final int CLOSED_AT_ONCE = 32;
+
+  /**
+   * This many candidates each get a full head start. If none of them claims the election, many
+   * nodes must have crashed.
+   */
+  private static final int FULL_HEAD_STARTS = 16;
+
+  /**
+   * Beyond those, a candidate gets only this fraction of a head start over others of the same rank.
+   */
+  private static final int PART_OF_HEAD_START = 64;
+
+  private static final long HOUR_MILLIS = Duration.ofHours(1).toMillis();
+
+  /** What to do next. */
+  public sealed interface Decision {
+
+    Wait WAIT = new Wait(Map.of(), Timer.NEVER);
+
+    /**
+     * Wait until something changes or a deadline passes.
+     *
+     * @param peers for each node the time at which to decide again if its session record has not
+     *     changed
+     * @param vacantBy the pause that keeps the election without a leader, if there is one
+     */
+    record Wait(Map<String, Long> peers, long until, Optional<Directive> vacantBy)
+        implements Decision {
+      public Wait {
+        peers = Map.copyOf(peers);
+      }
+
+      Wait(Map<String, Long> peers, long until) {
+        this(peers, until, Optional.empty());
+      }
+
+      Wait(long until) {
+        this(Map.of(), until);
+      }
+    }
+
+    /** Update the state, and decide again. */
+    record Continue(ElectionState state) implements Decision {}
+
+    /** Read the record. */
+    record Read() implements Decision {}
+
+    /**
+     * Write the record if it still has the expected version.
+     *
+     * @param usedEpoch the epoch that this process must not lead after sending this write, whatever
+     *     its outcome; 0 if none
+     * @param ifFull what to wait for if the record has no room for this change
+     */
+    record Write(long expectedVersion, ElectionRecord content, long usedEpoch, Wait ifFull)
+        implements Decision {}
+
+    /**
+     * Close the expired session of another node.
+     *
+     * @param others further sessions to close at the same time
+     */
+    record CloseSession(String node, Peer.Status.Expired expired, List<CloseSession> others)
+        implements Decision {
+
+      CloseSession(String node, Peer.Status.Expired expired) {
+        this(node, expired, List.of());
+      }
+    }
+
+    /** Begin to lead. */
+    record Lead(long epoch) implements Decision {}
+
+    /** Ask user code to stop. The leadership ends once it has stopped. */
+    record Stop(EndReason reason) implements Decision {}
+
+    /** The leadership has ended. */
+    record End(EndReason reason) implements Decision {}
+  }
+
+  public Decision next(ElectionState state) {
+    if (state.isLeader()) {
+      Optional<EndReason> lost = whyLost(state);
+      if (lost.isPresent()) {
+        return new Decision.End(lost.get());
+      }
+      if (state.isStopping()) {
+        return Decision.WAIT;
+      }
+      Optional<EndReason> planned = whyStop(state, state.record().orElseThrow());
+      if (planned.isPresent()) {
+        return new Decision.Stop(planned.get());
+      }
+    }
+    if (!state.seen()) {
+      return new Decision.Read();
+    }
+    if (self.isEmpty()) {
+      return Decision.WAIT;
+    }
+    Self me = self.get();
+    if (state.record().isEmpty()) {
+      return create(state, me);
+    }
+    ElectionRecord record = state.record().get();
+    if (state.isLeader()) {
+      return whileLeading(state, record, me);
+    }
+    boolean named = record.namesAsLeader(me.node(), me.incarnation());
+    if (state.isBehindLast(record) && (named || isCandidate(state))) {
+      // The leader of the lost epoch may not have noticed yet, just as after a deletion.
+      return write(state, record.caughtUpWith(state.lastRecord().orElseThrow(), me.leaseMillis()));
+    }
+    if (named) {
+      // This also applies after this node has led. Its epoch is then used up, so it passes the
+      // election on.
+      return mayBeginToLead(state, record)
+          ? new Decision.Lead(record.epoch())
+          : transfer(state, record, me);
+    }
+    return isCandidate(state) ? compete(state, record, me) : leave(state, record, me);
+  }
+
+  // ---- When a leadership ends
+
+  private Optional<EndReason> whyLost(ElectionState state) {
+    long incarnation = state.leadership().incarnation();
+    if (self.isEmpty() || self.get().incarnation() != incarnation) {
+      return Optional.of(EndReason.LEASE_EXPIRED);
+    }
+    if (state.record().isEmpty()) {
+      return Optional.of(EndReason.RECORD_LOST);
+    }
+    ElectionRecord record = state.record().get();
+    boolean leads =
+        record.namesAsLeader(self.get().node(), incarnation)
+            && record.epoch() == state.leadership().epoch()
+            && safety.isAboveFloor(record.epoch(), state.floor());
+    return leads ? Optional.empty() : Optional.of(EndReason.SUPERSEDED);
+  }
+
+  private Optional<EndReason> whyStop(ElectionState state, ElectionRecord record) {
+    if (closing) {
+      return Optional.of(EndReason.CLOSED);
+    }
+    if (state.candidacy().isEmpty()) {
+      return Optional.of(EndReason.WITHDRAWN);
+    }
+    if (state.plannedEnd().isPresent()) {
+      return state.plannedEnd();
+    }
+    if (!state.candidacy().get().eligible()) {
+      return Optional.of(EndReason.NOT_ELIGIBLE);
+    }
+    return isDrained(record) ? Optional.of(EndReason.DRAINED) : Optional.empty();
+  }
+
+  // ---- Joining and leaving
+
+  /** If this node knew a record that was deleted, the new one continues with that content. */
+  private Decision create(ElectionState state, Self me) {
+    ElectionRecord initial =
+        state
+            .lastRecord()
+            .map(last -> last.recreated(me.leaseMillis()))
+            .orElse(ElectionRecord.EMPTY);
+    if (isCandidate(state)) {
+      return write(state, initial.withCandidate(ownCandidate(state, me)));
+    }
+    return state.pendingWrite().isPresent() ? write(state, initial) : Decision.WAIT;
+  }
+
+  private Decision leave(ElectionState state, ElectionRecord record, Self me) {
+    if (recorded(record, me).isPresent()) {
+      return write(state, record.withoutCandidate(me.node()));
+    }
+    // Rewriting the record makes sure that a write with an unknown outcome can no longer add this
+    // node.
+    return state.pendingWrite().isPresent() ? write(state, record) : Decision.WAIT;
+  }
+
+  private Decision compete(ElectionState state, ElectionRecord record, Self me) {
+    Decision claim = wantsToLead(state, record) ? claim(state, record, me) : Decision.WAIT;
+    if (isRecorded(state) || !(claim instanceof Decision.Wait wait)) {
+      return claim;
+    }
+    // A node that does not fit into the record still waits for its turn: the others may be dead.
+    ElectionRecord joined = record.withCandidate(ownCandidate(state, me));
+    return new Decision.Write(state.version(), joined, 0, wait);
+  }
+
+  // ---- Claim: when it is its turn, a candidate takes an election that has no live leader
+
+  private Decision claim(ElectionState state, ElectionRecord record, Self me) {
+    Set<String> concerned = new HashSet<>(Set.of(me.node()));
+    record.lastLeader().ifPresent(concerned::add);
+    OptionalLong pauseEnds = pauseEnds(state, record, concerned);
+    boolean resumes = pauseEnds.isPresent() && wasLeading(state, record, me);
+    if (pauseEnds.isPresent() && !resumes) {
+      return state.vacancy().isPresent() // Head starts count from the end of the pause.
+          ? new Decision.Continue(state.with(draft -> draft.vacancy = Optional.empty()))
+          : stayVacant(record, me, concerned, pauseEnds.getAsLong());
+    }
+    if (record.holder().isPresent()) {
+      Holder holder = record.holder().get();
+      Peer.Status status = status(holder, me);
+      if (status instanceof Peer.Status.PossiblyLeading leading) {
+        return leading.renewalPostpones()
+            ? new Decision.Wait(Map.of(holder.node(), leading.until()), Timer.NEVER)
+            : new Decision.Wait(leading.until());
+      }
+      if (status instanceof Peer.Status.Expired expired) {
+        return new Decision.CloseSession(holder.node(), expired);
+      }
+      if (status instanceof Peer.Status.Unseen) {
+        return Decision.WAIT; // The first read of its session record triggers the next decision.
+      }
+    }
+    Optional<Vacancy> vacancy = state.vacancy().filter(known -> known.concerns(record));
+    if (vacancy.isEmpty()) {
+      Vacancy found = new Vacancy(record.epoch(), record.holder(), now);
+      return new Decision.Continue(state.with(draft -> draft.vacancy = Optional.of(found)));
+    }
+    ElectionRecord candidates = withoutDead(record.withCandidate(ownCandidate(state, me)), me);
+    // During a pause, no better candidate is going to use its head start.
+    long headStart = resumes ? 0 : headStartOfOthers(candidates, me);
+    long turn = vacancy.get().since() + headStart + recreationWait(record);
+    if (now - turn < 0) {
+      return new Decision.Wait(turn);
+    }
+    long lastSign = lastSignOfLeader(state, record, vacancy.get());
+    // The gap is unknown after a recovery, because the last leader's final writes may have been
+    // lost.
+    Cause cause =
+        record
+                .lastTransition()
+                .filter(last -> last.cause().word().equals(Cause.RECOVERY))
+                .isPresent()
+            ? new Cause(Cause.CLAIM, Optional.empty(), wallMillis)
+            : cause(Cause.CLAIM, Optional.empty(), sinceLastLeader(record, me, lastSign));
+    Candidate own = candidates.candidate(me.node()).orElseThrow();
+    ElectionRecord claimed = candidates.claimedBy(own, nextEpoch(state, record), cause);
+    return write(state, claimed.withRoomForLeader(record));
+  }
+
+  /**
+   * Whether this process was the last leader and has not given up the election. If it leads again,
+   * the leader does not change, so a pause does not prevent that.
+   */
+  private boolean wasLeading(ElectionState state, ElectionRecord record, Self me) {
+    if (record.holder().isPresent()) {
+      Holder holder = record.holder().get();
+      return holder.node().equals(me.node())
+          && safety.isOfThisProcess(holder.incarnation(), me.unbrokenSince());
+    }
+    // After a deletion, a restore or a recovery, only the history shows the last leader.
+    return safety.isOfThisProcess(state.leadership().incarnation(), me.unbrokenSince())
+        && record.transitions().stream()
+            .filter(each -> !each.cause().word().equals(Cause.RECOVERY))
+            .reduce((earlier, later) -> later)
+            .filter(last -> last.node().equals(Optional.of(me.node())))
+            .filter(last -> last.token() <= state.leadership().epoch())
+            .isPresent();
+  }
+
+  /** Keeps watching the leader during a pause, because operators need to know when it is gone. */
+  private Decision stayVacant(ElectionRecord record, Self me, Set<String> concerned, long until) {
+    if (record.holder().isPresent()) {
+      Holder holder = record.holder().get();
+      Peer.Status status = status(holder, me);
+      if (status instanceof Peer.Status.PossiblyLeading leading) {
+        return new Decision.Wait(Map.of(holder.node(), leading.until()), until);
+      }
+      if (status instanceof Peer.Status.Unseen) {
+        return new Decision.Wait(until);
+      }
+    }
+    Optional<Directive> last =
+        concerned.stream()
+            .flatMap(node -> record.directives().pausesOf(node).stream())
+            .max(Comparator.comparing(pause -> pause.until().orElseThrow()));
+    return new Decision.Wait(Map.of(), until, last);
+  }
+
+  private ElectionRecord withoutDead(ElectionRecord record, Self me) {
+    return record.withoutCandidates(each -> !each.node().equals(me.node()) && isGone(each));
+  }
+
+  private boolean isGone(Candidate candidate) {
+    return safety.isGone(peer(candidate.node()).session(), candidate.incarnation());
+  }
+
+  /**
+   * Each candidate lets better ones go first. Far down the line, candidates of the same rank follow
+   * each other quickly, so that hundreds of dead ones delay the next leader only by seconds.
+   */
+  private long headStartOfOthers(ElectionRecord record, Self me) {
+    List<Candidate> line =
+        record.inPrecedence().stream()
+            .filter(each -> record.mayLead(each) || each.node().equals(me.node()))
+            .toList();
+    long stagger = timing.stagger().toNanos();
+    long total = 0;
+    for (int place = 0; !line.get(place).node().equals(me.node()); place++) {
+      boolean full =
+          place < FULL_HEAD_STARTS || record.outranks(line.get(place), line.get(place + 1));
+      total += full ? stagger : stagger / PART_OF_HEAD_START;
+    }
+    return total;
+  }
+
+  /** If the record was recreated, everyone waits until any earlier leader must have noticed. */
+  private long recreationWait(ElectionRecord record) {
+    return record.recreationWaitMillis() > 0
+        ? timing.patience(Duration.ofMillis(record.recreationWaitMillis())).toNanos()
+        : 0;
+  }
+
+  /**
+   * When the election lost its leader, for the history: at the last renewal that was seen of a lost
+   * leader, or else when this node first saw no leader. A lost leader may have led for a while
+   * after that renewal.
+   */
+  private long lastSignOfLeader(ElectionState state, ElectionRecord record, Vacancy vacancy) {
+    return record
+        .holder()
+        .map(holder -> peer(holder.node()))
+        .filter(Peer::seen)
+        .map(Peer::lastSign)
+        .filter(sign -> sign - vacancy.since() < 0)
+        .orElse(state.leaderlessSince().orElse(vacancy.since()));
+  }
+
+  /**
+   * How long there was no leader, in nanoseconds. If the leader was lost before this node opened
+   * its session, for example because all nodes were stopped, this node's monotonic clock cannot
+   * measure the gap, so the wall clock is used.
+   */
+  private long sinceLastLeader(ElectionRecord record, Self me, long lastSign) {
+    OptionalLong lost =
+        record
+            .holder()
+            .map(
+                holder ->
+                    holder.node().equals(me.node())
+                        ? me.lastSignBefore()
+                        : peer(holder.node())
+                            .session()
+                            .map(session -> session.lastSignOf(holder.incarnation()))
+                            .orElse(OptionalLong.empty()))
+            .orElseGet(record::leaderlessSince);
+    long byWallClock =
+        lost.isPresent() ? MILLISECONDS.toNanos(Math.max(0, wallMillis - lost.getAsLong())) : 0;
+    return byWallClock > now - me.openedAt() ? byWallClock : now - lastSign;
+  }
+
+  // ---- Lead: the duties of a leader besides its own work
+
+  private boolean mayBeginToLead(ElectionState state, ElectionRecord record) {
+    return safety.isUnused(record.epoch(), state.usedEpoch())
+        && safety.isAboveFloor(record.epoch(), state.floor())
+        && state.transfer().isEmpty()
+        && wantsToLead(state, record);
+  }
+
+  private Decision whileLeading(ElectionState state, ElectionRecord record, Self me) {
+    ElectionRecord current = current(state, record, me);
+    if (!current.equals(record)) {
+      return write(state, current);
+    }
+    Map<String, Long> sessionsExpireAt = new HashMap<>();
+    long until = isConfirmed(record) ? Timer.NEVER : confirmAt(state, record);
+    List<Decision.CloseSession> closings = new ArrayList<>();
+    for (Candidate other : otherCandidates(record, me)) {
+      Peer.Status status = status(other, me);
+      if (status instanceof Peer.Status.Expired expired) {
+        closings.add(new Decision.CloseSession(other.node(), expired));
+      } else if (status instanceof Peer.Status.PossiblyLeading leading) {
+        sessionsExpireAt.put(other.node(), leading.until());
+      } else if (status instanceof Peer.Status.Gone) {
+        until = Timer.earlier(until, removableAt(other));
+      }
+    }
+    if (!closings.isEmpty()) {
+      return new Decision.CloseSession(
+          closings.get(0).node(),
+          closings.get(0).expired(),
+          List.copyOf(closings.subList(1, Math.min(CLOSED_AT_ONCE, closings.size()))));
+    }
+    Optional<Candidate> own = record.candidate(me.node());
+    Decision failback = own.isPresent() ? failBack(state, record, own.get()) : Decision.WAIT;
+    return failback instanceof Decision.Wait wait
+        ? new Decision.Wait(sessionsExpireAt, Timer.earlier(until, wait.until()))
+        : failback;
+  }
+
+  /**
+   * A leader does not remove a dead candidate at once. The node may have led other elections, and
+   * the writes of their new leaders are more urgent.
+   */
+  private long removableAt(Candidate gone) {
+    return peer(gone.node()).versionSince() + timing.renewEvery().toNanos() / 4;
+  }
+
+  /**
+   * A leader confirms a requested handover at once. If its predecessor just left, nobody waits for
+   * the confirmation. This node may be taking over many elections, and those writes are more
+   * urgent.
+   */
+  private long confirmAt(ElectionState state, ElectionRecord record) {
+    boolean requested =
+        record
+            .lastTransition()
+            .filter(last -> last.cause().word().equals(Cause.TRANSFER))
+            .isEmpty();
+    return requested ? now : state.leadership().since() + timing.renewEvery().toNanos();
+  }
+
+  private static boolean isConfirmed(ElectionRecord record) {
+    return record.holder().filter(Holder::confirmed).isPresent();
+  }
+
+  /**
+   * The record as the leader wants it to be: with its own candidacy, its confirmation, an answer to
+   * the pending request, and without candidates that are proven gone. Then no node waits for a dead
+   * candidate.
+   */
+  private ElectionRecord current(ElectionState state, ElectionRecord record, Self me) {
+    ElectionRecord current =
+        isRecorded(state) ? record : record.withCandidate(ownCandidate(state, me));
+    Optional<Answer> answer =
+        state
+            .answer()
+            .filter(given -> record.request().filter(r -> r.id().equals(given.id())).isPresent());
+    if (answer.isPresent()) {
+      current = current.answered(answer.get().known().orElseThrow());
+    }
+    List<Candidate> gone =
+        otherCandidates(record, me).stream()
+            .filter(other -> status(other, me) instanceof Peer.Status.Gone)
+            .toList();
+    if (gone.stream().anyMatch(other -> now - removableAt(other) >= 0)) {
+      // All in one write, because every candidate reads the record after each change.
+      current = current.withoutCandidates(Set.copyOf(gone)::contains);
+    }
+    boolean confirms = now - confirmAt(state, record) >= 0 || !current.equals(record);
+    return confirms && !isConfirmed(record) ? current.confirmed() : current;
+  }
+
+  // ---- Failback: a leader hands over to a better candidate without being asked
+
+  /**
+   * The better candidate must have been eligible and alive for the hold-off time, on the monotonic
+   * clock of the leader. A new incarnation starts a new hold-off. The hourly limit uses wall
+   * clocks, so a wrong clock can allow more failbacks, but never two within one hold-off.
+   */
+  private Decision failBack(ElectionState state, ElectionRecord record, Candidate own) {
+    Failback policy = state.candidacy().orElseThrow().failback();
+    Optional<Candidate> found =
+        policy.isWanted() ? betterCandidate(state, record, own) : Optional.empty();
+    if (found.isEmpty()) {
+      return state.better().isEmpty()
+          ? Decision.WAIT
+          : new Decision.Continue(state.with(draft -> draft.better = Optional.empty()));
+    }
+    Candidate better = found.get();
+    if (state.better().filter(known -> known.is(better)).isEmpty()) {
+      BetterCandidate noted = new BetterCandidate(better.node(), better.incarnation(), now);
+      return new Decision.Continue(state.with(draft -> draft.better = Optional.of(noted)));
+    }
+    long allowedAt = safety.failbackAllowedAt(state.better().orElseThrow().since(), policy);
+    long limitedFor = MILLISECONDS.toNanos(millisUntilNextFailback(record, policy));
+    if (now - allowedAt < 0 || limitedFor > 0) {
+      long limitedUntil = now + limitedFor;
+      return new Decision.Wait(allowedAt - limitedUntil > 0 ? allowedAt : limitedUntil);
+    }
+    if (peer(better.node()).lastSign() - allowedAt < 0) {
+      // It may have died since its last renewal, so wait for the next one.
+      return new Decision.Wait(now + timing.renewEvery().toNanos() / 4);
+    }
+    Transfer transfer =
+        new Transfer(Cause.FAILBACK, Optional.of(better.node()), whoRanked(record, better, own));
+    return new Decision.Continue(state.endingWith(EndReason.HANDED_OVER, Optional.of(transfer)));
+  }
+
+  private Optional<Candidate> betterCandidate(
+      ElectionState state, ElectionRecord record, Candidate own) {
+    return record.inPrecedence().stream()
+        .filter(record::mayLead)
+        .findFirst()
+        .filter(best -> record.outranks(best, own))
+        .filter(best -> peer(best.node()).isAlive(best.incarnation(), now))
+        .filter(best -> pauseEnds(state, record, Set.of(own.node(), best.node())).isEmpty());
+  }
+
+  /** 0 if the policy allows another failback within this hour. */
+  private long millisUntilNextFailback(ElectionRecord record, Failback policy) {
+    List<Long> ages =
+        record.failbacks().stream()
+            .map(at -> wallMillis - at)
+            .filter(age -> Math.abs(age) < HOUR_MILLIS)
+            .sorted()
+            .toList();
+    int most = policy.movesPerHour();
+    return ages.size() < most ? 0 : HOUR_MILLIS - ages.get(most - 1);
+  }
+
+  /** The operator whose directive gives a candidate its higher rank, if there is one. */
+  private static Optional<Actor> whoRanked(ElectionRecord record, Candidate better, Candidate own) {
+    Directives directives = record.directives();
+    return directives
+        .of(Kind.PREFER, better.node())
+        .or(() -> directives.of(Kind.PRIORITY, better.node()))
+        .or(() -> directives.of(Kind.PRIORITY, own.node()))
+        .map(Directive::by);
+  }
+
+  // ---- Transfer: a node that holds the election but does not lead it passes it on
+
+  private Decision transfer(ElectionState state, ElectionRecord record, Self me) {
+    ElectionRecord base =
+        withoutDead(
+            isCandidate(state)
+                ? record.withCandidate(ownCandidate(state, me))
+                : record.withoutCandidate(me.node()),
+            me);
+    Transfer transfer = state.transfer().orElseGet(() -> unrequestedTransfer(record, me));
+    ElectionRecord next =
+        successor(state, base, me)
+            .map(successor -> transferredTo(successor, state, base, transfer, me))
+            .orElseGet(() -> base.released(new Cause(Cause.RELEASE, transfer.by(), wallMillis)));
+    return new Decision.Write(state.version(), next, record.epoch(), Decision.WAIT);
+  }
+
+  private Transfer unrequestedTransfer(ElectionRecord record, Self me) {
+    return isDrained(record)
+        ? new Transfer(
+            Cause.DRAIN,
+            Optional.empty(),
+            record.directives().of(Kind.DRAIN, me.node()).map(Directive::by))
+        : new Transfer(Cause.TRANSFER, Optional.empty(), Optional.empty());
+  }
+
+  private ElectionRecord transferredTo(
+      Candidate successor, ElectionState state, ElectionRecord base, Transfer transfer, Self me) {
+    long epoch = nextEpoch(state, base);
+    Cause cause = cause(transfer.cause(), transfer.by(), now - state.leaderlessSince().orElse(now));
+    return successor.node().equals(me.node())
+        ? base.claimedBy(successor, epoch, cause)
+        : base.transferredTo(
+            successor, epoch, cause, transfer.answer(base.request(), successor.node()));
+  }
+
+  /**
+   * The requested successor if it is known to be alive; else this node if it wants to lead; else
+   * the best other candidate if it is known to be alive. Otherwise there is none, and the
+   * candidates claim the election.
+   */
+  private Optional<Candidate> successor(ElectionState state, ElectionRecord base, Self me) {
+    Optional<Candidate> requested =
+        state
+            .transfer()
+            .flatMap(Transfer::target)
+            .flatMap(base::candidate)
+            .filter(candidate -> canTakeOver(base, candidate, me));
+    if (requested.isPresent()) {
+      return requested;
+    }
+    if (wantsToLead(state, base)) {
+      return base.candidate(me.node());
+    }
+    return base.inPrecedence().stream()
+        .filter(candidate -> base.mayLead(candidate) && !candidate.node().equals(me.node()))
+        .findFirst()
+        .filter(best -> canTakeOver(base, best, me))
+        // During a pause, leadership passes on only if that was requested before.
+        .filter(
+            best ->
+                state.transfer().isPresent()
+                    || pauseEnds(state, base, Set.of(me.node(), best.node())).isEmpty());
+  }
+
+  private boolean canTakeOver(ElectionRecord base, Candidate candidate, Self me) {
+    return base.mayLead(candidate)
+        && !candidate.node().equals(me.node())
+        && peer(candidate.node()).isAlive(candidate.incarnation(), now);
+  }
+
+  // ---- Queries that other classes also use
+
+  /**
+   * Whether this process neither leads nor is a candidate, and no pending write can change that.
+   */
+  public boolean isOut(ElectionState state) {
+    if (state.isLeader()) {
+      return false;
+    }
+    if (self.isEmpty()) {
+      return true; // A pending write names an incarnation that has ended.
+    }
+    if (state.pendingWrite().isPresent()) {
+      return false;
+    }
+    Self me = self.get();
+    return state
+        .record()
+        .filter(
+            record ->
+                record.namesAsLeader(me.node(), me.incarnation())
+                    || recorded(record, me).isPresent())
+        .isEmpty();
+  }
+
+  /** Whether the record contains this node's candidacy as it is wanted now. */
+  public boolean isRecorded(ElectionState state) {
+    if (state.candidacy().isEmpty() || self.isEmpty() || state.record().isEmpty()) {
+      return false;
+    }
+    Candidate wanted = ownCandidate(state, self.get());
+    return recorded(state.record().get(), self.get())
+        .filter(found -> found.withArrival(wanted.arrival()).equals(wanted))
+        .isPresent();
+  }
+
+  /** Whether the record no longer names this process as the leader of an epoch it has given up. */
+  public boolean hasMovedOn(ElectionState state) {
+    return self.isEmpty()
+        || state
+            .record()
+            .filter(record -> record.namesAsLeader(self.get().node(), self.get().incarnation()))
+            .filter(record -> record.epoch() <= state.usedEpoch())
+            .isEmpty();
+  }
+
+  /**
+   * The nodes whose sessions matter now: the leader, or for a leader the other candidates.
+   *
+   * @param members whether a candidate that does not lead also watches the other candidates
+   */
+  public Set<String> watchedNodes(ElectionState state, boolean members) {
+    Set<String> nodes = new HashSet<>();
+    if (state.record().isEmpty() || self.isEmpty()) {
+      return nodes;
+    }
+    ElectionRecord record = state.record().get();
+    Self me = self.get();
+    boolean leads = record.namesAsLeader(me.node(), me.incarnation());
+    if (leads) {
+      otherCandidates(record, me).forEach(other -> nodes.add(other.node()));
+    } else if (members && isCandidate(state)) {
+      otherCandidates(record, me).stream()
+          .limit(WATCHED_BY_MEMBERS)
+          .forEach(other -> nodes.add(other.node()));
+    }
+    if (!leads && isCandidate(state)) {
+      record
+          .holder()
+          .map(Holder::node)
+          .filter(node -> !node.equals(me.node()))
+          .ifPresent(nodes::add);
+    }
+    return nodes;
+  }
+
+  /**
+   * Until when an operator's pause prevents changes of leader that concern one of these nodes;
+   * empty if there is no pause. A pause ends at its time on the wall clock, or when this process
+   * has seen it for its whole length. So a wrong wall clock can end it early, or extend it on a
+   * node that has started during the pause.
+   */
+  OptionalLong pauseEnds(ElectionState state, ElectionRecord record, Set<String> nodes) {
+    return nodes.stream()
+        .flatMap(node -> record.directives().pausesOf(node).stream())
+        .mapToLong(
+            pause -> {
+              long until = pause.until().orElseThrow();
+              long length = MILLISECONDS.toNanos(until - pause.setAt());
+              long firstSeen = state.pauses().getOrDefault(pause, now);
+              return Math.min(MILLISECONDS.toNanos(until - wallMillis), firstSeen + length - now);
+            })
+        .filter(safety::isInForce)
+        .map(remaining -> now + remaining)
+        .max();
+  }
+
+  // ---- Helpers
+
+  private boolean isCandidate(ElectionState state) {
+    return state.candidacy().isPresent() && !closing;
+  }
+
+  private boolean wantsToLead(ElectionState state, ElectionRecord record) {
+    return isCandidate(state) && state.candidacy().get().eligible() && !isDrained(record);
+  }
+
+  private boolean isDrained(ElectionRecord record) {
+    return self.filter(me -> safety.isDrained(record.directives(), me.node())).isPresent();
+  }
+
+  private static Candidate ownCandidate(ElectionState state, Self me) {
+    Candidacy candidacy = state.candidacy().orElseThrow();
+    return new Candidate(
+        me.node(),
+        me.incarnation(),
+        me.leaseMillis(),
+        candidacy.priority(),
+        candidacy.eligible(),
+        0,
+        candidacy.attributes());
+  }
+
+  /** The recorded candidacy of this node, of this incarnation or an earlier one. */
+  private static Optional<Candidate> recorded(ElectionRecord record, Self me) {
+    return record
+        .candidate(me.node())
+        .filter(candidate -> candidate.incarnation() <= me.incarnation());
+  }
+
+  private static List<Candidate> otherCandidates(ElectionRecord record, Self me) {
+    return record.candidates().stream().filter(each -> !each.node().equals(me.node())).toList();
+  }
+
+  private Peer peer(String node) {
+    return peers.apply(node);
+  }
+
+  private Peer.Status status(Candidate candidate, Self me) {
+    return status(
+        new Holder(candidate.node(), candidate.incarnation(), candidate.leaseMillis()), me);
+  }
+
+  /** Whether a node may still act as the holder of an election or a lock. */
+  public Peer.Status status(Holder holder, Self me) {
+    if (!holder.node().equals(me.node())) {
+      return peer(holder.node()).status(holder, safety, timing, now);
+    }
+    if (holder.incarnation() > me.incarnation()) {
+      // Another process has taken over this node's session; the next renewal detects it.
+      return new Peer.Status.PossiblyLeading(Timer.NEVER, false);
+    }
+    // An earlier session of this node. The present one proves that it has ended, unless the session
+    // record was deleted in between: then the earlier process may lead until its lease has expired.
+    long until =
+        me.firstIncarnation() <= holder.incarnation()
+            ? now
+            : safety.expiresAt(me.openedAt(), holder.leaseMillis(), timing);
+    return now - until >= 0
+        ? new Peer.Status.Gone()
+        : new Peer.Status.PossiblyLeading(until, false);
+  }
+
+  private long nextEpoch(ElectionState state, ElectionRecord record) {
+    return safety.nextEpoch(record, state.version(), state.floor());
+  }
+
+  private Cause cause(String word, Optional<Actor> by, long withoutLeader) {
+    long gap = Math.max(0, NANOSECONDS.toMillis(withoutLeader));
+    return new Cause(word, by, OptionalLong.of(Math.min(Line.LONGEST_MILLIS, gap)), wallMillis);
+  }
+
+  private static Decision write(ElectionState state, ElectionRecord content) {
+    return new Decision.Write(state.version(), content, 0, Decision.WAIT);
+  }
+}

@@ -1,0 +1,330 @@
+package io.primacy.election.core.election;
+
+import io.primacy.election.Actor;
+import io.primacy.election.Candidacy;
+import io.primacy.election.Directives.Directive;
+import io.primacy.election.EndReason;
+import io.primacy.election.HandoverOutcome;
+import io.primacy.election.core.record.ElectionRecord;
+import io.primacy.election.core.record.ElectionRecord.Answer;
+import io.primacy.election.core.record.ElectionRecord.Candidate;
+import io.primacy.election.core.record.ElectionRecord.Cause;
+import io.primacy.election.core.record.ElectionRecord.Holder;
+import io.primacy.election.core.record.HandoverRequest;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+
+/**
+ * What this process knows and wants in one election: the input of {@link ElectionRules}. Immutable.
+ *
+ * <p>An orderly end sets {@code plannedEnd} and {@code transfer}. Then the work stops, the
+ * leadership ends, and a write passes the election on, which clears {@code transfer}.
+ *
+ * @param candidacy the terms on which this node is a candidate; empty if it is not one
+ * @param seen whether the record was read since this node began to follow it
+ * @param version of the record, 0 while it is absent
+ * @param record the content, if there is any
+ * @param lastRecord the last content with the highest epoch, in case somebody deletes the record or
+ *     writes back an old copy
+ * @param leadership what this process leads, or has led last
+ * @param usedEpoch the highest epoch that this process led or gave up; it never leads it again
+ * @param floor the highest fencing token that a resource is known to have seen
+ * @param plannedEnd the reason for a planned, orderly end of the leadership
+ * @param transfer how to pass leadership on, until that has happened
+ * @param answer what to answer to a request in the record, until that has happened
+ * @param pendingWrite the version that a write with an unknown outcome expected, while that write
+ *     may still take effect
+ * @param vacancy since when the election has had no leader, as seen here
+ * @param better since when this leader has seen a better candidate
+ * @param pauses since when each pause has been seen
+ * @param leaderlessSince when this process ended its leadership, or first saw that the record names
+ *     no leader; empty while another node leads
+ */
+record ElectionState(
+    Optional<Candidacy> candidacy,
+    boolean seen,
+    long version,
+    Optional<ElectionRecord> record,
+    Optional<ElectionRecord> lastRecord,
+    LeadershipState leadership,
+    long usedEpoch,
+    long floor,
+    Optional<EndReason> plannedEnd,
+    Optional<Transfer> transfer,
+    Optional<Answer> answer,
+    OptionalLong pendingWrite,
+    Optional<Vacancy> vacancy,
+    Optional<BetterCandidate> better,
+    Map<Directive, Long> pauses,
+    OptionalLong leaderlessSince) {
+
+  static final ElectionState INITIAL =
+      new ElectionState(
+          Optional.empty(),
+          false,
+          0,
+          Optional.empty(),
+          Optional.empty(),
+          LeadershipState.NONE,
+          0,
+          0,
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          OptionalLong.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Map.of(),
+          OptionalLong.empty());
+
+  /**
+   * What this process leads, or has led last.
+   *
+   * @param epoch of that leadership, 0 before the first
+   * @param incarnation of this node in that leadership, 0 before the first
+   * @param since when it began to lead it, on the monotonic clock
+   */
+  record LeadershipState(Phase phase, long epoch, long incarnation, long since) {
+
+    static final LeadershipState NONE = new LeadershipState(Phase.NONE, 0, 0, 0);
+
+    LeadershipState in(Phase next) {
+      return new LeadershipState(next, epoch, incarnation, since);
+    }
+
+    enum Phase {
+      NONE,
+      LEADING,
+      /** The session is renewed once more, then user code is asked to stop. */
+      STOPPING
+    }
+  }
+
+  /** An election without a leader: after this epoch, and after this holder if it is gone. */
+  record Vacancy(long epoch, Optional<Holder> gone, long since) {
+
+    boolean concerns(ElectionRecord election) {
+      return election.epoch() == epoch && election.holder().equals(gone);
+    }
+  }
+
+  /** A candidate that outranks this leader. */
+  record BetterCandidate(String node, long incarnation, long since) {
+
+    boolean is(Candidate candidate) {
+      return candidate.node().equals(node) && candidate.incarnation() == incarnation;
+    }
+  }
+
+  /**
+   * How to pass leadership on after the work of this process has stopped.
+   *
+   * @param cause for the history, see {@link ElectionRecord.Cause}
+   * @param target the requested next leader; if it is empty or cannot take over, this node follows
+   *     if it wants to lead, otherwise the best other candidate
+   * @param by the operator who requested it, if there is one
+   * @param request the id of the request in the record that this answers, if there is one
+   * @param late whether the work did not stop within the drain limit
+   */
+  record Transfer(
+      String cause,
+      Optional<String> target,
+      Optional<Actor> by,
+      Optional<String> request,
+      boolean late) {
+
+    Transfer(String cause, Optional<String> target, Optional<Actor> by) {
+      this(cause, target, by, Optional.empty(), false);
+    }
+
+    /** The answer to the pending request in a record when leadership passes to a node. */
+    HandoverOutcome answer(Optional<HandoverRequest> open, String next) {
+      boolean requested = request.isPresent() && request.equals(open.map(HandoverRequest::id));
+      boolean other = cause.equals(Cause.HANDOVER) && !target.equals(Optional.of(next));
+      if (!requested || other) {
+        return HandoverOutcome.OVERTAKEN;
+      }
+      return late ? HandoverOutcome.DRAIN_TOO_LONG : HandoverOutcome.HANDED_OVER;
+    }
+  }
+
+  boolean isLeader() {
+    return leadership.phase() != LeadershipState.Phase.NONE;
+  }
+
+  boolean isStopping() {
+    return leadership.phase() == LeadershipState.Phase.STOPPING;
+  }
+
+  /** The state after a read, a successful write, or a conflict that returned this content. */
+  ElectionState withRecord(long newVersion, Optional<ElectionRecord> content, long now) {
+    boolean settled = pendingWrite.isPresent() && newVersion > pendingWrite.getAsLong();
+    Map<Directive, Long> seenPauses = new HashMap<>();
+    for (Directive directive : content.orElse(ElectionRecord.EMPTY).directives().all()) {
+      if (directive.kind() == Directive.Kind.PAUSE) {
+        seenPauses.put(directive, pauses.getOrDefault(directive, now));
+      }
+    }
+    return with(
+        draft -> {
+          draft.seen = true;
+          draft.version = newVersion;
+          draft.record = content;
+          draft.lastRecord =
+              content.isEmpty() || isBehindLast(content.get()) ? lastRecord : content;
+          draft.pendingWrite = settled ? OptionalLong.empty() : pendingWrite;
+          draft.pauses = seenPauses.isEmpty() ? Map.of() : Map.copyOf(seenPauses);
+          draft.leaderlessSince = leaderlessSince(content, now);
+        });
+  }
+
+  /** Whether this content has an earlier epoch than this process has seen. */
+  boolean isBehindLast(ElectionRecord content) {
+    return lastRecord.filter(content::isBehind).isPresent();
+  }
+
+  /** A time from an earlier epoch belongs to an earlier leader, so it is reset. */
+  private OptionalLong leaderlessSince(Optional<ElectionRecord> content, long now) {
+    boolean sameEpoch =
+        content.map(ElectionRecord::epoch).equals(record.map(ElectionRecord::epoch));
+    if (sameEpoch && leaderlessSince.isPresent()) {
+      return leaderlessSince;
+    }
+    boolean hasLeader = content.flatMap(ElectionRecord::holder).isPresent();
+    return hasLeader ? OptionalLong.empty() : OptionalLong.of(now);
+  }
+
+  ElectionState withCandidacy(Optional<Candidacy> wanted) {
+    return wanted.equals(candidacy) ? this : with(draft -> draft.candidacy = wanted);
+  }
+
+  /** This process begins to lead. */
+  ElectionState leading(long epoch, long incarnation, long now) {
+    return with(
+        draft -> {
+          draft.leadership =
+              new LeadershipState(LeadershipState.Phase.LEADING, epoch, incarnation, now);
+          draft.usedEpoch = epoch;
+          draft.vacancy = Optional.empty();
+          draft.better = Optional.empty();
+          draft.answer = Optional.empty();
+        });
+  }
+
+  /** The leadership begins to end, see {@link LeadershipState.Phase#STOPPING}. */
+  ElectionState stopping(EndReason reason) {
+    return with(
+        draft -> {
+          draft.plannedEnd = Optional.of(reason);
+          draft.leadership = leadership.in(LeadershipState.Phase.STOPPING);
+        });
+  }
+
+  /**
+   * This process no longer leads. {@link #transfer} stays until the record shows the next leader.
+   */
+  ElectionState ended(long now) {
+    return with(
+        draft -> {
+          draft.leadership = leadership.in(LeadershipState.Phase.NONE);
+          draft.plannedEnd = Optional.empty();
+          draft.leaderlessSince = OptionalLong.of(now);
+        });
+  }
+
+  /** Plans an orderly end of the leadership, and how to pass it on. */
+  ElectionState endingWith(EndReason reason, Optional<Transfer> requested) {
+    return with(
+        draft -> {
+          draft.plannedEnd = Optional.of(reason);
+          draft.transfer = requested.isPresent() ? requested : transfer;
+        });
+  }
+
+  /** User code did not stop within the drain limit. */
+  ElectionState late() {
+    return with(
+        draft ->
+            draft.transfer =
+                transfer.map(t -> new Transfer(t.cause(), t.target(), t.by(), t.request(), true)));
+  }
+
+  /** This process never leads that epoch, or a lower one, from now on. */
+  ElectionState withUsedEpoch(long epoch) {
+    return epoch <= usedEpoch ? this : with(draft -> draft.usedEpoch = epoch);
+  }
+
+  ElectionState withFloor(long token) {
+    return with(draft -> draft.floor = Math.max(floor, token));
+  }
+
+  /** A changed copy of this state. */
+  ElectionState with(Consumer<Draft> change) {
+    Draft draft = new Draft(this);
+    change.accept(draft);
+    return draft.toState();
+  }
+
+  /** A state while it is being changed. */
+  static final class Draft {
+
+    Optional<Candidacy> candidacy;
+    boolean seen;
+    long version;
+    Optional<ElectionRecord> record;
+    Optional<ElectionRecord> lastRecord;
+    LeadershipState leadership;
+    long usedEpoch;
+    long floor;
+    Optional<EndReason> plannedEnd;
+    Optional<Transfer> transfer;
+    Optional<Answer> answer;
+    OptionalLong pendingWrite;
+    Optional<Vacancy> vacancy;
+    Optional<BetterCandidate> better;
+    Map<Directive, Long> pauses;
+    OptionalLong leaderlessSince;
+
+    private Draft(ElectionState from) {
+      candidacy = from.candidacy;
+      seen = from.seen;
+      version = from.version;
+      record = from.record;
+      lastRecord = from.lastRecord;
+      leadership = from.leadership;
+      usedEpoch = from.usedEpoch;
+      floor = from.floor;
+      plannedEnd = from.plannedEnd;
+      transfer = from.transfer;
+      answer = from.answer;
+      pendingWrite = from.pendingWrite;
+      vacancy = from.vacancy;
+      better = from.better;
+      pauses = from.pauses;
+      leaderlessSince = from.leaderlessSince;
+    }
+
+    private ElectionState toState() {
+      return new ElectionState(
+          candidacy,
+          seen,
+          version,
+          record,
+          lastRecord,
+          leadership,
+          usedEpoch,
+          floor,
+          plannedEnd,
+          transfer,
+          answer,
+          pendingWrite,
+          vacancy,
+          better,
+          pauses,
+          leaderlessSince);
+    }
+  }
+}

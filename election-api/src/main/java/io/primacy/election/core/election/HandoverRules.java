@@ -1,0 +1,295 @@
+package io.primacy.election.core.election;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.primacy.election.HandoverOutcome;
+import io.primacy.election.Timing;
+import io.primacy.election.core.election.ElectionState.Transfer;
+import io.primacy.election.core.record.ElectionRecord;
+import io.primacy.election.core.record.ElectionRecord.Candidate;
+import io.primacy.election.core.record.ElectionRecord.Cause;
+import io.primacy.election.core.record.ElectionRecord.Holder;
+import io.primacy.election.core.record.HandoverRequest;
+import io.primacy.election.core.safety.Peer;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides how a requested change of leader proceeds on the present leader. A pure function: it
+ * changes nothing, and its result depends only on its input.
+ *
+ * <p>A request waits until the next leader is seen to renew its session. Then the work of this
+ * leader stops. The handover is complete when the record shows that the next leader has confirmed.
+ *
+ * @param rules of the election, which include what this node knows about the others
+ */
+record HandoverRules(ElectionRules rules) {
+
+  /** The stage that a request has reached. */
+  sealed interface Handover {
+
+    HandoverRequest request();
+
+    /** The record was read after the request. */
+    default Handover withFreshRecord() {
+      return this;
+    }
+
+    /** The work of this leader did not stop within the drain limit. */
+    default Handover withLateWork() {
+      return this;
+    }
+
+    /**
+     * The handover has not begun.
+     *
+     * @param until when this node stops waiting for an obstacle to disappear
+     * @param recordIsFresh whether the record was read since the request
+     * @param obstacle what has prevented it so far, if anything
+     */
+    record Waiting(
+        HandoverRequest request,
+        long requestedAt,
+        long until,
+        boolean recordIsFresh,
+        Optional<HandoverOutcome> obstacle)
+        implements Handover {
+
+      @Override
+      public Waiting withFreshRecord() {
+        return new Waiting(request, requestedAt, until, true, obstacle);
+      }
+    }
+
+    /**
+     * This leader is stopping its work. Afterwards it names the next leader in the record.
+     *
+     * @param target the next leader, if it can still take over then
+     * @param epoch of the leader that hands over
+     * @param late whether its work did not stop within the drain limit
+     */
+    record Stopping(
+        HandoverRequest request,
+        Optional<String> target,
+        long epoch,
+        String oldLeader,
+        long until,
+        boolean late)
+        implements Handover {
+
+      @Override
+      public Stopping withLateWork() {
+        return new Stopping(request, target, epoch, oldLeader, until, true);
+      }
+
+      /** What the leader writes after its work has stopped. */
+      Transfer transfer() {
+        String cause =
+            switch (request.kind()) {
+              case HANDOVER -> Cause.HANDOVER;
+              case STEP_DOWN -> Cause.STEP_DOWN;
+              case WITHDRAW -> Cause.WITHDRAW;
+            };
+        Optional<String> id = request.by().map(operator -> request.id());
+        return new Transfer(cause, target, request.by(), id, false);
+      }
+    }
+
+    /** The record names the next leader, which has not confirmed yet. */
+    record Named(Stopping before) implements Handover {
+      @Override
+      public HandoverRequest request() {
+        return before.request();
+      }
+    }
+
+    record Ended(HandoverRequest request, HandoverOutcome outcome) implements Handover {}
+  }
+
+  static Handover.Waiting accept(HandoverRequest request, Timing timing, long now) {
+    long until = now + timing.lease().toNanos(); // Every live node renews its session by then.
+    return new Handover.Waiting(request, now, until, false, Optional.empty());
+  }
+
+  Handover next(Handover handover, ElectionState state) {
+    if (handover instanceof Handover.Waiting waiting) {
+      return start(waiting, state);
+    }
+    if (handover instanceof Handover.Stopping stopping) {
+      return follow(stopping, false, state);
+    }
+    if (handover instanceof Handover.Named named) {
+      return follow(named.before(), true, state);
+    }
+    return handover;
+  }
+
+  // ---- Before the work of the leader stops
+
+  private Handover start(Handover.Waiting waiting, ElectionState state) {
+    HandoverRequest request = waiting.request();
+    boolean leads = state.isLeader() && !state.isStopping() && rules.self().isPresent();
+    if (!leads || state.record().isEmpty()) {
+      boolean hasLed = waiting.obstacle().isPresent();
+      return ended(request, hasLed ? HandoverOutcome.OVERTAKEN : HandoverOutcome.NOT_LEADER);
+    }
+    ElectionRecord record = state.record().get();
+    if (wasCancelled(request, record)) {
+      return ended(request, HandoverOutcome.NO_ANSWER);
+    }
+    String self = rules.self().get().node();
+    if (isPaused(request, state, record, self)) {
+      return ended(request, HandoverOutcome.PAUSED);
+    }
+    long until = until(waiting, record);
+    boolean inTime = rules.now() - until < 0;
+    Optional<String> target =
+        request.target().or(() -> bestOther(waiting, state, record, self, inTime));
+    Optional<HandoverOutcome> obstacle =
+        target.isEmpty()
+            ? Optional.of(HandoverOutcome.NOBODY_ELSE)
+            : obstacle(waiting, record, target.get(), self);
+    if (obstacle.isPresent()) {
+      return inTime && mayDisappear(obstacle.get(), waiting.recordIsFresh())
+          ? new Handover.Waiting(
+              request, waiting.requestedAt(), until, waiting.recordIsFresh(), obstacle)
+          : ended(request, obstacle.get());
+    }
+    Timing timing = rules.timing();
+    return new Handover.Stopping(
+        request,
+        target,
+        state.leadership().epoch(),
+        self,
+        rules.now() + timing.drainLimit().plus(timing.lease().multipliedBy(2)).toNanos(),
+        false);
+  }
+
+  /** Whether the operator has cancelled this request. */
+  private static boolean wasCancelled(HandoverRequest request, ElectionRecord record) {
+    return request.by().isPresent()
+        && record.request().filter(open -> open.id().equals(request.id())).isEmpty();
+  }
+
+  private boolean isPaused(
+      HandoverRequest request, ElectionState state, ElectionRecord record, String self) {
+    Set<String> nodes = new HashSet<>(Set.of(self));
+    request.target().ifPresent(nodes::add);
+    return rules.pauseEnds(state, record, nodes).isPresent();
+  }
+
+  /** Extends the deadline if the target has a longer lease than this node. */
+  private static long until(Handover.Waiting waiting, ElectionRecord record) {
+    return waiting
+        .request()
+        .target()
+        .flatMap(record::candidate)
+        .map(target -> waiting.requestedAt() + MILLISECONDS.toNanos(target.leaseMillis()))
+        .filter(renewedBy -> renewedBy - waiting.until() > 0)
+        .orElse(waiting.until());
+  }
+
+  /** The best candidate. If it does not renew its session in time, the next one that did. */
+  private Optional<String> bestOther(
+      Handover.Waiting waiting,
+      ElectionState state,
+      ElectionRecord record,
+      String self,
+      boolean inTime) {
+    List<Candidate> others =
+        record.inPrecedence().stream()
+            .filter(candidate -> !candidate.node().equals(self) && record.mayLead(candidate))
+            .filter(candidate -> rules.pauseEnds(state, record, Set.of(candidate.node())).isEmpty())
+            .toList();
+    return others.stream()
+        .limit(inTime ? 1 : others.size())
+        .filter(candidate -> isAlive(candidate, waiting.requestedAt()))
+        .map(Candidate::node)
+        .findFirst();
+  }
+
+  /** What prevents the handover to a node at present. */
+  private Optional<HandoverOutcome> obstacle(
+      Handover.Waiting waiting, ElectionRecord record, String target, String self) {
+    if (target.equals(self)) {
+      return Optional.of(HandoverOutcome.ALREADY_LEADER);
+    }
+    Optional<Candidate> candidate = record.candidate(target);
+    if (candidate.isEmpty()) {
+      boolean wasCandidate =
+          waiting.obstacle().filter(before -> before != HandoverOutcome.TARGET_UNKNOWN).isPresent();
+      return Optional.of(
+          wasCandidate ? HandoverOutcome.TARGET_NOT_ALIVE : HandoverOutcome.TARGET_UNKNOWN);
+    }
+    if (!record.mayLead(candidate.get())) {
+      return Optional.of(HandoverOutcome.TARGET_NOT_ELIGIBLE);
+    }
+    return isAlive(candidate.get(), waiting.requestedAt())
+        ? Optional.empty()
+        : Optional.of(HandoverOutcome.TARGET_NOT_ALIVE);
+  }
+
+  /** Whether a newer record, or the next renewal of a session, can change this. */
+  private static boolean mayDisappear(HandoverOutcome obstacle, boolean recordIsFresh) {
+    return switch (obstacle) {
+      case TARGET_UNKNOWN, TARGET_NOT_ELIGIBLE -> !recordIsFresh;
+      case TARGET_NOT_ALIVE, NOBODY_ELSE -> true;
+      default -> false;
+    };
+  }
+
+  /** Leadership passes only to a node that has renewed its session since the request. */
+  private boolean isAlive(Candidate candidate, long requestedAt) {
+    Peer peer = rules.peers().apply(candidate.node());
+    return peer.isAlive(candidate.incarnation(), rules.now()) && peer.lastSign() - requestedAt >= 0;
+  }
+
+  // ---- After the work has started to stop
+
+  private Handover follow(Handover.Stopping stopping, boolean wasNamed, ElectionState state) {
+    HandoverRequest request = stopping.request();
+    boolean inTime = rules.now() - stopping.until() < 0;
+    Optional<ElectionRecord> record = state.record();
+    Optional<Holder> next = record.flatMap(ElectionRecord::holder);
+    boolean sameEpoch = record.filter(found -> found.epoch() == stopping.epoch()).isPresent();
+    if (sameEpoch && next.isPresent()) { // The leadership has not been transferred yet.
+      return inTime ? stopping : ended(request, HandoverOutcome.OVERTAKEN);
+    }
+    // If the target is gone, the old leader leads again.
+    boolean asRequested =
+        next.map(Holder::node)
+            .filter(leader -> !leader.equals(stopping.oldLeader()))
+            .filter(leader -> request.target().map(leader::equals).orElse(true))
+            .isPresent();
+    boolean transferred = asRequested && wasTransferred(record.orElseThrow());
+    boolean confirmed = asRequested && next.orElseThrow().confirmed();
+    if (transferred && confirmed) {
+      return ended(
+          request, stopping.late() ? HandoverOutcome.DRAIN_TOO_LONG : HandoverOutcome.HANDED_OVER);
+    }
+    if (asRequested && !confirmed && inTime) {
+      return wasNamed || transferred ? new Handover.Named(stopping) : stopping;
+    }
+    boolean failedAfterNaming = wasNamed || transferred || (asRequested && !confirmed);
+    return ended(
+        request,
+        failedAfterNaming ? HandoverOutcome.TARGET_DID_NOT_CONFIRM : HandoverOutcome.OVERTAKEN);
+  }
+
+  /**
+   * Whether the present leader was named by a transfer. One that claimed the election counts as
+   * confirmed at once, even if it has not started.
+   */
+  private static boolean wasTransferred(ElectionRecord record) {
+    return record
+        .lastTransition()
+        .filter(last -> !last.cause().word().equals(Cause.CLAIM))
+        .isPresent();
+  }
+
+  private static Handover ended(HandoverRequest request, HandoverOutcome outcome) {
+    return new Handover.Ended(request, outcome);
+  }
+}

@@ -1,0 +1,88 @@
+package io.primacy.election.core.election;
+
+import io.primacy.election.Contender;
+import io.primacy.election.EndReason;
+import io.primacy.election.FencingToken;
+import io.primacy.election.Leadership;
+import io.primacy.election.core.safety.Lease;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** A leadership of this process. The event loop ends it, and any thread may query it. */
+public final class HeldLeadership implements Leadership {
+
+  private final String election;
+  private final FencingToken token;
+  private final Lease lease;
+  private final Contender contender;
+  private final CompletableFuture<EndReason> ending = new CompletableFuture<>();
+  private final CompletableFuture<EndReason> ended = new CompletableFuture<>();
+  private volatile boolean over; // Written by the event loop.
+
+  public HeldLeadership(String election, long epoch, Lease lease, Contender contender) {
+    this.election = election;
+    this.token = new FencingToken(epoch);
+    this.lease = lease;
+    this.contender = contender;
+  }
+
+  @Override
+  public String election() {
+    return election;
+  }
+
+  @Override
+  public FencingToken token() {
+    return token;
+  }
+
+  @Override
+  public boolean isHeld() {
+    return !over && lease.holds();
+  }
+
+  @Override
+  public Duration remaining() {
+    return over ? Duration.ZERO : Duration.ofNanos(lease.remainingNanos());
+  }
+
+  @Override
+  public CompletionStage<EndReason> ending() {
+    return ending.minimalCompletionStage();
+  }
+
+  @Override
+  public CompletionStage<EndReason> ended() {
+    return ended.minimalCompletionStage();
+  }
+
+  Contender contender() {
+    return contender;
+  }
+
+  /** From now on, {@link #isHeld} returns false. */
+  public void end() {
+    over = true;
+  }
+
+  boolean isOver() {
+    return over;
+  }
+
+  /** Completes {@link #ending}, on a thread for user code. */
+  void publishEnding(EndReason reason) {
+    ending.complete(reason);
+  }
+
+  /** Completes {@link #ended}, on a thread for user code. */
+  void publishEnd(EndReason reason) {
+    ending.complete(reason);
+    ended.complete(reason);
+  }
+
+  @Override
+  public String toString() {
+    return "leadership " + token + " of '" + election + "'" + (isHeld() ? "" : " (over)");
+  }
+}

@@ -1,0 +1,214 @@
+package io.primacy.election.core.election;
+
+import static java.util.Objects.requireNonNull;
+
+import io.primacy.election.Candidacy;
+import io.primacy.election.Contender;
+import io.primacy.election.ElectionObserver;
+import io.primacy.election.ElectionView;
+import io.primacy.election.FencingToken;
+import io.primacy.election.HandoverOutcome;
+import io.primacy.election.JobHistory;
+import io.primacy.election.LeaderElection;
+import io.primacy.election.Leadership;
+import io.primacy.election.core.record.HandoverRequest;
+import io.primacy.election.core.record.Line;
+import io.primacy.election.core.store.CoreContext;
+import io.primacy.election.spi.Registration;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The application's handle for one election. Any thread may use it; it passes all changes to the
+ * event loop.
+ */
+public final class LocalElection implements LeaderElection {
+
+  /** Far above any real version, and still far enough below the limit for later tokens. */
+  private static final long LARGEST_FLOOR = Line.LARGEST_COUNT / 2;
+
+  private static final Contender WITHOUT_WORK = Contender.withoutWork();
+
+  private final String name;
+  private final NodeScope node;
+  private final Publisher publisher;
+  private final Participation participation; // Confined to the event loop.
+  private final CoreContext context;
+  private @Nullable Contender contender; // Guarded by this.
+  private @Nullable StoredJobs jobs; // Guarded by this; most elections have none.
+
+  /** Whether the application uses this election, so that its record must always be followed. */
+  volatile boolean usedByApplication;
+
+  LocalElection(String name, NodeScope node, CoreContext context) {
+    this.name = name;
+    this.node = node;
+    this.context = context;
+    this.publisher = new Publisher(name, context);
+    this.participation = new Participation(name, node, context, publisher);
+  }
+
+  public Participation participation() {
+    return participation;
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public CompletionStage<Void> campaign(Candidacy candidacy, Contender leads) {
+    requireNonNull(candidacy, "candidacy");
+    requireNonNull(leads, "contender");
+    Contender before = keep(leads);
+    if (before != null && !leads.equals(before)) {
+      throw new IllegalStateException(
+          "Election '" + name + "' already has another contender: withdraw it first.");
+    }
+    return node.call(result -> participation.campaign(candidacy, leads, result));
+  }
+
+  /** Stores the contender unless there already is one. Returns the existing one, or null. */
+  private synchronized @Nullable Contender keep(Contender leads) {
+    Contender before = contender;
+    contender = before == null ? leads : before;
+    return before;
+  }
+
+  @Override
+  public CompletionStage<Void> campaign(Candidacy candidacy) {
+    return campaign(candidacy, WITHOUT_WORK);
+  }
+
+  @Override
+  public CompletionStage<Void> change(Candidacy candidacy) {
+    requireNonNull(candidacy, "candidacy");
+    return change(before -> candidacy);
+  }
+
+  @Override
+  public CompletionStage<Void> eligible(boolean eligible) {
+    return change(before -> before.withEligible(eligible));
+  }
+
+  private CompletionStage<Void> change(UnaryOperator<Candidacy> change) {
+    return node.call(result -> participation.change(change, result));
+  }
+
+  @Override
+  public void reportRefusedWrite() {
+    node.refusedWrites().add(name);
+  }
+
+  @Override
+  public long refusedWrites() {
+    return node.refusedWrites().count(name);
+  }
+
+  @Override
+  public CompletionStage<Void> withdraw() {
+    synchronized (this) {
+      contender = null;
+    }
+    return node.call(participation::withdraw);
+  }
+
+  @Override
+  public CompletionStage<Void> raiseAbove(FencingToken floor) {
+    if (floor.value() > LARGEST_FLOOR) {
+      throw new IllegalArgumentException(
+          "Token "
+              + floor
+              + " is above "
+              + LARGEST_FLOOR
+              + ", which no election reaches. Find out what wrote it to the resource.");
+    }
+    return node.call(
+        result -> {
+          participation.raiseFloor(floor.value());
+          node.callbacks().execute(() -> result.complete(null));
+        });
+  }
+
+  @Override
+  public CompletionStage<HandoverOutcome> handOver(String targetNode) {
+    requireNonNull(targetNode, "targetNode");
+    return handOver(
+        HandoverRequest.local(
+            HandoverRequest.Kind.HANDOVER, Optional.of(targetNode), Duration.ZERO));
+  }
+
+  @Override
+  public CompletionStage<HandoverOutcome> stepDown(Duration coolDown) {
+    return handOver(
+        HandoverRequest.local(
+            HandoverRequest.Kind.STEP_DOWN,
+            Optional.empty(),
+            HandoverRequest.requireCoolDown(coolDown)));
+  }
+
+  private CompletionStage<HandoverOutcome> handOver(HandoverRequest request) {
+    return node.call(
+        result -> {
+          Consumer<HandoverOutcome> complete =
+              outcome -> node.callbacks().execute(() -> result.complete(outcome));
+          participation.handOver(request, complete);
+        });
+  }
+
+  @Override
+  public Optional<Leadership> leadership() {
+    return publisher.leadership();
+  }
+
+  @Override
+  public Optional<ElectionView> view() {
+    return publisher.view();
+  }
+
+  @Override
+  public Registration observe(ElectionObserver observer) {
+    return publisher.observe(requireNonNull(observer, "observer"));
+  }
+
+  @Override
+  public synchronized JobHistory jobs(Set<String> names) {
+    StoredJobs found = jobs;
+    if (found == null) {
+      found = new StoredJobs(name, node, context);
+      jobs = found;
+    }
+    found.keep(names);
+    StoredJobs followed = found;
+    context
+        .loop()
+        .execute(
+            () -> {
+              if (node.whyEnded().isEmpty()) {
+                followed.follow();
+              }
+            });
+    return found;
+  }
+
+  /** Stops following the record of the jobs. Confined to the event loop. */
+  public synchronized void closeJobs() {
+    if (jobs != null) {
+      jobs.close();
+    }
+  }
+
+  @Override
+  public Leadership awaitLeadership(Duration limit) throws InterruptedException, TimeoutException {
+    requireNonNull(limit, "limit");
+    node.whyEnded().ifPresent(publisher::neverLeads);
+    return publisher.awaitLeadership(limit, node::session);
+  }
+}

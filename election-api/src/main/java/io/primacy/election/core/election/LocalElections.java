@@ -1,0 +1,91 @@
+package io.primacy.election.core.election;
+
+import static java.util.Objects.requireNonNull;
+
+import io.primacy.election.Names;
+import io.primacy.election.core.loop.NodeLifecycle;
+import io.primacy.election.core.store.CoreContext;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * All elections that a node has used, by name, and whether it follows their records. Any thread may
+ * use this class.
+ */
+public final class LocalElections {
+
+  /** Publishing that work is active takes a write, which must not slow down a mass failover. */
+  private static final int MAX_PUBLISHING = 64;
+
+  private final AtomicInteger used = new AtomicInteger();
+  private final NodeScope node;
+  private final NodeLifecycle lifecycle;
+  private final CoreContext context;
+  private final ConcurrentMap<String, LocalElection> byName = new ConcurrentHashMap<>();
+
+  public LocalElections(NodeScope node, NodeLifecycle lifecycle, CoreContext context) {
+    this.node = node;
+    this.lifecycle = lifecycle;
+    this.context = context;
+  }
+
+  /** An election that the application uses. Its record is followed until the node closes. */
+  public LocalElection forApplication(String name) {
+    Names.requireValid("election", requireNonNull(name, "name"));
+    LocalElection election = getOrCreate(name);
+    if (!election.usedByApplication) {
+      election.usedByApplication = true;
+      if (used.incrementAndGet() <= MAX_PUBLISHING) {
+        context.loop().execute(election.participation()::publishWork);
+      }
+      follow(election);
+    }
+    return election;
+  }
+
+  /** The election of a shard. Its record is followed until {@link #releaseShard}. */
+  public LocalElection forShard(String name) {
+    LocalElection election = getOrCreate(name);
+    follow(election);
+    return election;
+  }
+
+  /** Stops following the election of a shard, unless the application uses it directly. */
+  public void releaseShard(String name) {
+    LocalElection election = getOrCreate(name);
+    context
+        .loop()
+        .execute(
+            () -> {
+              if (!election.usedByApplication) {
+                election.participation().unfollow();
+              }
+            });
+  }
+
+  public Collection<LocalElection> all() {
+    return byName.values();
+  }
+
+  public List<Participation> participations() {
+    return all().stream().map(LocalElection::participation).toList();
+  }
+
+  private LocalElection getOrCreate(String name) {
+    return byName.computeIfAbsent(name, key -> new LocalElection(key, node, context));
+  }
+
+  private void follow(LocalElection election) {
+    context
+        .loop()
+        .execute(
+            () -> {
+              if (!lifecycle.isClosing()) {
+                election.participation().follow();
+              }
+            });
+  }
+}

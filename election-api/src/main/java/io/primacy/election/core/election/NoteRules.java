@@ -1,0 +1,94 @@
+package io.primacy.election.core.election;
+
+import io.primacy.election.core.record.ElectionRecord;
+import io.primacy.election.core.record.ElectionRecord.Candidate;
+import io.primacy.election.core.record.Notes;
+import io.primacy.election.internal.ElectionDetails.CoolDown;
+import io.primacy.election.internal.WorkState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Decides which {@link Notes} a node puts into an election record. A pure function.
+ *
+ * @param epoch of the node's present or last leadership
+ * @param work the state of that leadership's work
+ * @param alwaysPublishes false if the node publishes its work only after an operator's request
+ */
+record NoteRules(
+    String node,
+    long incarnation,
+    long epoch,
+    WorkState work,
+    boolean alwaysPublishes,
+    Optional<CoolDown> coolDown) {
+
+  /** The attribute of a candidate that leaves after one run. */
+  private static final String ONCE = "primacy.once";
+
+  /** Adds the notes to a write. If they do not fit, the write proceeds without any. */
+  ElectionRecord annotate(Optional<ElectionRecord> before, ElectionRecord after) {
+    Map<String, Long> ineligible =
+        after.candidates().stream()
+            .filter(each -> !each.eligible())
+            .collect(Collectors.toMap(Candidate::node, Candidate::incarnation));
+    Notes notes =
+        after
+            .notes()
+            .withWork(after.epoch(), workIn(after))
+            .withCoolDownsOnlyOf(ineligible)
+            .withCoolDown(node, incarnation, coolDownIn(after));
+    List<Candidate> candidates = new ArrayList<>(after.candidates());
+    before.ifPresent(record -> candidates.addAll(record.candidates()));
+    if (!candidates.isEmpty()) {
+      boolean onDemand = candidates.stream().allMatch(each -> each.attributes().containsKey(ONCE));
+      notes =
+          notes
+              .withRetirement(after.epoch(), Optional.empty())
+              .withOnDemand(after.epoch(), onDemand)
+              .withUse(after.epoch(), !after.candidates().isEmpty());
+    }
+    ElectionRecord annotated = after.withNotes(notes);
+    return notes.lines().isEmpty() || annotated.mayReplace(before)
+        ? annotated
+        : after.withNotes(Notes.NONE);
+  }
+
+  /** The write that corrects the node's own notes, if it has nothing else to write. */
+  Optional<ElectionRecord> update(ElectionRecord record) {
+    // A confirmation is postponed in favour of more urgent writes, and will carry the note.
+    boolean confirmed = record.holder().filter(ElectionRecord.Holder::confirmed).isPresent();
+    boolean outdated =
+        (confirmed && !workIn(record).equals(record.work()))
+            || !coolDownIn(record).equals(record.notes().coolDown(node, incarnation));
+    return outdated
+        ? Optional.of(annotate(Optional.of(record), record)).filter(next -> !next.equals(record))
+        : Optional.empty();
+  }
+
+  private Optional<WorkState> workIn(ElectionRecord record) {
+    if (!record.namesAsLeader(node, incarnation)) {
+      return record.work();
+    }
+    boolean publishes =
+        alwaysPublishes
+            || record.work().isPresent()
+            || record.lastTransition().filter(last -> last.cause().answersRequest()).isPresent()
+            || (work == WorkState.STOPPING && record.request().isPresent());
+    return publishes
+        ? Optional.of(record.epoch() == epoch ? work : WorkState.STARTING)
+        : Optional.empty();
+  }
+
+  private Optional<CoolDown> coolDownIn(ElectionRecord record) {
+    return coolDown.filter(
+        any ->
+            record
+                .candidate(node)
+                .filter(own -> own.incarnation() == incarnation && !own.eligible())
+                .isPresent());
+  }
+}

@@ -1,0 +1,116 @@
+package io.primacy.election.core.election;
+
+import io.primacy.election.Application;
+import io.primacy.election.core.loop.Timer;
+import io.primacy.election.core.record.SessionRecord;
+import io.primacy.election.core.session.Peers;
+import io.primacy.election.core.store.CoreContext;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Reports nodes of other applications in the elections of this node. They share an election by
+ * mistake, for example because their names differ only in characters that the name of an election
+ * cannot contain. Confined to the event loop, except {@link #report}.
+ */
+public final class OtherApplications {
+
+  /** A node of another application that takes part in an election of this node. */
+  private record Found(String election, String node, Application application) {}
+
+  private static final Logger LOG = System.getLogger(OtherApplications.class.getName());
+
+  private static final long REPORT_EVERY_NANOS = TimeUnit.HOURS.toNanos(1);
+
+  private final Supplier<Optional<Application>> own;
+  private final Peers peers;
+  private final CoreContext context;
+  private final Timer timer;
+  private final Map<String, Found> found = new TreeMap<>(); // By election.
+  private final Map<Application, Long> reportedAt = new HashMap<>();
+  private volatile Optional<String> report = Optional.empty();
+
+  /**
+   * @param own the application of this node, if it is known
+   */
+  public OtherApplications(Supplier<Optional<Application>> own, Peers peers, CoreContext context) {
+    this.own = own;
+    this.peers = peers;
+    this.context = context;
+    this.timer = context.timer(this::log);
+  }
+
+  /** Which other application takes part in an election of this node, and what to do about it. */
+  public Optional<String> report() {
+    return report;
+  }
+
+  /**
+   * Compares this application with those of other nodes in an election.
+   *
+   * @param nodes those that this node watches
+   */
+  void check(String election, Set<String> nodes) {
+    Optional<Found> now = own.get().flatMap(mine -> find(mine, election, nodes));
+    Optional<Found> before =
+        now.isPresent()
+            ? Optional.ofNullable(found.put(election, now.get()))
+            : Optional.ofNullable(found.remove(election));
+    if (!now.equals(before)) {
+      report = found.values().stream().findFirst().map(this::text);
+      log();
+    }
+  }
+
+  private Optional<Found> find(Application mine, String election, Set<String> nodes) {
+    return nodes.stream()
+        .sorted()
+        .flatMap(node -> application(node).map(other -> new Found(election, node, other)).stream())
+        .filter(other -> mine.differsFrom(other.application()))
+        .findFirst();
+  }
+
+  private Optional<Application> application(String node) {
+    return peers
+        .peer(node)
+        .session()
+        .filter(SessionRecord::open)
+        .flatMap(SessionRecord::application);
+  }
+
+  /**
+   * Logs once an hour per application. Per election would flood the log, since there can be
+   * thousands.
+   */
+  private void log() {
+    long now = context.now();
+    reportedAt.values().removeIf(at -> now - at >= REPORT_EVERY_NANOS);
+    for (Found other : found.values()) {
+      if (reportedAt.putIfAbsent(other.application(), now) == null) {
+        LOG.log(Level.ERROR, text(other) + ".");
+      }
+    }
+    reportedAt.values().forEach(at -> timer.atLatest(at + REPORT_EVERY_NANOS));
+  }
+
+  private String text(Found other) {
+    return "Election "
+        + other.election()
+        + " is shared by two applications, and only one of them works: node "
+        + other.node()
+        + " belongs to "
+        + other.application()
+        + ", this node to "
+        + own.get().map(Application::toString).orElse("another one")
+        + ". Stop all instances of one application, and give it another"
+        + " primacy.election.namespace. If they share the election on purpose, set"
+        + " primacy.election.shared = true";
+  }
+}

@@ -1,0 +1,61 @@
+package io.primacy.election.core.election;
+
+import io.primacy.election.Actor;
+import io.primacy.election.Directives;
+import io.primacy.election.Directives.Directive;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Logs the directives that keep this node from leading. They outlive its process, so a new process
+ * that takes the same name inherits them without anybody noticing. Confined to the event loop.
+ */
+public final class OwnDirectives {
+
+  private static final Logger LOG = System.getLogger(OwnDirectives.class.getName());
+
+  /** Only this many are remembered. An older directive that is still set is logged again. */
+  private static final int MAX_REMEMBERED = 100;
+
+  /* One command can set the same directive in thousands of elections, and one message is enough. */
+  private final Set<Directive> reported = new LinkedHashSet<>();
+
+  /** Logs each drain and each pause of this node once. */
+  void logBlocking(String election, String node, Directives directives, long wallMillis) {
+    for (Directive directive : directives.all()) {
+      boolean applies =
+          (directive.kind() == Directive.Kind.DRAIN || directive.kind() == Directive.Kind.PAUSE)
+              && directive.node().equals(Optional.of(node))
+              && directive.until().orElse(Long.MAX_VALUE) > wallMillis;
+      if (applies && reported.add(directive)) {
+        LOG.log(Level.WARNING, message(election, node, directive));
+      }
+    }
+    while (reported.size() > MAX_REMEMBERED) {
+      reported.remove(reported.iterator().next());
+    }
+  }
+
+  private static String message(String election, String node, Directive directive) {
+    Actor by = directive.by();
+    Instant at = Instant.ofEpochMilli(directive.setAt());
+    return directive.kind() == Directive.Kind.DRAIN
+        ? ("Node %s may not lead %s, because %s drained it at %s (%s). A drain stays with the name,"
+                + " also after a restart. End it with 'primacy undrain %s --reason maintenance-done'.")
+            .formatted(node, election, by.name(), at, by.reason(), node)
+        : ("Node %s may not take over %s before %s, because %s paused it (%s). End the pause with"
+                + " 'primacy resume %s --node %s --reason maintenance-done'.")
+            .formatted(
+                node,
+                election,
+                Instant.ofEpochMilli(directive.until().orElseThrow()),
+                by.name(),
+                by.reason(),
+                election,
+                node);
+  }
+}

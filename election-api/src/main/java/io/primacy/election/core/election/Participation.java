@@ -1,0 +1,510 @@
+package io.primacy.election.core.election;
+
+import static java.util.Objects.requireNonNull;
+
+import io.primacy.election.Actor;
+import io.primacy.election.Candidacy;
+import io.primacy.election.Contender;
+import io.primacy.election.ElectionException;
+import io.primacy.election.EndReason;
+import io.primacy.election.HandoverOutcome;
+import io.primacy.election.core.election.ElectionRules.Decision;
+import io.primacy.election.core.election.PendingOperations.Result;
+import io.primacy.election.core.loop.BackOff;
+import io.primacy.election.core.loop.Timer;
+import io.primacy.election.core.record.ElectionRecord;
+import io.primacy.election.core.record.HandoverRequest;
+import io.primacy.election.core.session.Decider;
+import io.primacy.election.core.store.CoreContext;
+import io.primacy.election.core.store.RecordClient;
+import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes the decisions of {@link ElectionRules} for one election. Confined to the event loop.
+ *
+ * <p>At most one write is pending. Later decisions wait for its outcome, except the end of a
+ * leadership, which waits for nothing.
+ */
+public final class Participation
+    implements RecordClient.Listener<ElectionRecord>,
+        LeadershipRunner.Listener,
+        Decider,
+        NodeScope.Part {
+
+  private static final Logger LOG = System.getLogger(Participation.class.getName());
+
+  /** More consecutive decisions than this indicate a bug in the rules. */
+  private static final int MAX_STEPS = 32;
+
+  private final String name;
+  private final NodeScope node;
+  private final CoreContext context;
+  private final Publisher publisher;
+  private final RecordClient<ElectionRecord> record;
+  private final LeadershipRunner runner;
+  private final Handovers handovers;
+  private final PendingOperations pending;
+  private final BackOff backOff;
+  private final NoteKeeper notes;
+  // Created on demand, because most of thousands of elections need none.
+  private @Nullable Timer timer;
+  private ElectionState state = ElectionState.INITIAL;
+  private Set<String> watchedNodes = Set.of();
+  private Optional<Candidacy> candidacy = Optional.empty();
+  private boolean watchesMembers;
+  private boolean refusalIsLogged; // Reset by the next write that fits into the record.
+  private @Nullable Contender contender;
+
+  Participation(String name, NodeScope node, CoreContext context, Publisher publisher) {
+    this.name = name;
+    this.node = node;
+    this.context = context;
+    this.publisher = publisher;
+    this.record =
+        new RecordClient<>(
+            new RecordKey(RecordKinds.ELECTIONS, name),
+            ElectionRecord.FORMAT,
+            context,
+            false,
+            this);
+    this.runner = new LeadershipRunner(name, context, node.ownSession(), publisher, this);
+    this.handovers = new Handovers(context.timing());
+    this.pending = new PendingOperations(context.callbacks());
+    this.backOff = new BackOff(context.timing());
+    this.notes = new NoteKeeper(backOff);
+  }
+
+  /** Begins to follow the record, if it is not followed yet. */
+  void follow() {
+    if (!record.isFollowed()) {
+      state = state.with(draft -> draft.seen = false); // It may have changed in the meantime.
+      record.follow();
+    }
+  }
+
+  /** Stops following the record, unless this node takes part in the election. */
+  void unfollow() {
+    if (isOut()) {
+      record.unfollow();
+      publisher.forget();
+    }
+  }
+
+  /** Watches the sessions of the other candidates, even while this node does not lead. */
+  public void watchMembers() {
+    watchesMembers = true;
+    advance();
+  }
+
+  /** Publishes the state of the work in every leadership, not only after a requested handover. */
+  void publishWork() {
+    notes.alwaysPublish();
+  }
+
+  // ---- What the application wants
+
+  void campaign(Candidacy wanted, Contender leads, CompletableFuture<Void> recorded) {
+    pending.fail(Result.OUT, "This node is a candidate in '" + name + "' again; it did not leave.");
+    pending.add(Result.CANDIDATE, this::isRecorded, recorded);
+    if (node.rules().closing()) {
+      pending.fail(Result.CANDIDATE, "This node is shutting down, and cannot join '" + name + "'.");
+      return;
+    }
+    candidacy = Optional.of(wanted);
+    contender = leads;
+    node.campaigns(name);
+    node.ownSession().want();
+    advance();
+  }
+
+  void change(UnaryOperator<Candidacy> change, CompletableFuture<Void> recorded) {
+    pending.add(Result.CANDIDATE, () -> isOut() || isRecorded(), recorded);
+    candidacy = candidacy.map(change);
+    advance();
+  }
+
+  void withdraw(CompletableFuture<Void> out) {
+    pending.fail(Result.CANDIDATE, "This node withdrew from '" + name + "'.");
+    pending.add(Result.OUT, this::isOut, out);
+    candidacy = Optional.empty();
+    advance();
+  }
+
+  void raiseFloor(long token) {
+    state = state.withFloor(token);
+    advance();
+  }
+
+  void handOver(HandoverRequest request, Consumer<HandoverOutcome> result) {
+    handovers
+        .request(request, state, context.now(), result)
+        .ifPresent(
+            afterRead ->
+                record.readAgain(
+                    () -> {
+                      afterRead.run();
+                      advance();
+                    }));
+    advance();
+  }
+
+  private boolean isRecorded() {
+    return node.rules().isRecorded(state);
+  }
+
+  private boolean isOut() {
+    return candidacy.isEmpty() && isIdle();
+  }
+
+  /** Whether the session may be closed as far as this election is concerned. */
+  @Override
+  public boolean isIdle() {
+    return !record.isWriting() && node.rules().isOut(state);
+  }
+
+  /** Remains true while the leader is stopping its work. */
+  @Override
+  public boolean leads() {
+    return runner.isLeader();
+  }
+
+  // ---- Closing
+
+  /** Ends the leadership now, because orderly closing takes too long. */
+  public void cutShort() {
+    end(EndReason.CLOSED);
+    handovers.cancel();
+  }
+
+  /** Releases everybody who waits for this election. Its record is still followed. */
+  public void leftForGood(ElectionException why) {
+    candidacy = Optional.empty();
+    cancelAll(why);
+  }
+
+  public void close(ElectionException why) {
+    record.close();
+    runner.close();
+    decideAt(Timer.NEVER);
+    cancelAll(why);
+  }
+
+  /** Call this after an error on the event loop. Safe to call again. */
+  public void fail(ElectionException why) {
+    end(EndReason.FAILED);
+    cancelAll(why);
+  }
+
+  private void cancelAll(ElectionException why) {
+    handovers.cancel();
+    pending.failAll(why);
+    publisher.neverLeads(why);
+  }
+
+  // ---- Decisions
+
+  private void advance() {
+    ElectionRules rules = node.rules(); // All decisions for one event use the same snapshot.
+    Optional<Candidacy> wanted = candidacy.map(c -> backOff.apply(c, rules.now()));
+    // Reuses the existing object if nothing changed, which saves memory with thousands of
+    // elections.
+    state = state.withCandidacy(wanted.equals(candidacy) ? candidacy : wanted);
+    int steps = 0;
+    while (step(rules) && ++steps < MAX_STEPS) {
+      // Each step changes the input of the next decision.
+    }
+    if (steps == MAX_STEPS) {
+      LOG.log(
+          Level.ERROR,
+          "The decisions of election "
+              + name
+              + " do not converge; please report this state: "
+              + state);
+    }
+    advanceHandovers(rules);
+    Set<String> nodes = new HashSet<>(rules.watchedNodes(state, watchesMembers));
+    handovers.target().ifPresent(nodes::add);
+    watchedNodes = node.peers().follow(this, watchedNodes, nodes);
+    node.otherApplications().check(name, watchedNodes);
+    if (record.isFollowed()) {
+      publisher.update(state);
+    }
+    pending.complete();
+    node.settled(this);
+  }
+
+  /*
+   * Handover requests are handled after all other decisions, because they plan the end of this
+   * leadership.
+   */
+  private void advanceHandovers(ElectionRules rules) {
+    Handovers.Progress progress = handovers.advance(state, rules);
+    progress
+        .started()
+        .ifPresent(
+            request -> {
+              backOff.coolDown(
+                  rules.now(), TimeUnit.MILLISECONDS.toNanos(request.coolDownMillis()));
+              notes.coolsDown(false, context.time());
+              if (request.kind() == HandoverRequest.Kind.WITHDRAW) {
+                candidacy = Optional.empty();
+                pending.fail(
+                    Result.CANDIDATE, "An operator withdrew this node from '" + name + "'.");
+              }
+            });
+    handovers.nextCheck().ifPresent(time -> timer().atLatest(time));
+    if (!Objects.equals(progress.state(), state)) { // Usually the same object.
+      state = progress.state();
+      context.loop().execute(this::advance);
+    }
+  }
+
+  /** Executes one decision. Returns whether to decide again at once. */
+  private boolean step(ElectionRules rules) {
+    Decision decision = rules.next(state);
+    if (decision instanceof Decision.Lead lead) {
+      // Uses the session from the snapshot, because the real lease can expire at any moment.
+      lead(lead.epoch(), rules.self().orElseThrow().incarnation(), rules.now());
+      return true;
+    }
+    if (decision instanceof Decision.End end) {
+      boolean sessionLost = end.reason() == EndReason.LEASE_EXPIRED;
+      end(sessionLost ? node.ownSession().whyLost() : end.reason(), rules.now());
+      return true;
+    }
+    if (decision instanceof Decision.Stop stop) {
+      state = state.stopping(stop.reason());
+      notes.stopping(rules.now());
+      runner.stop(stop.reason());
+      return true;
+    }
+    if (decision instanceof Decision.Continue next) {
+      state = next.state();
+      return true;
+    }
+    if (decision instanceof Decision.Read) {
+      if (record.isReadable()) { // An unreadable record is read again after a pause.
+        record.read();
+      }
+    } else if (decision instanceof Decision.CloseSession close) {
+      node.peers().closeSession(close.node(), close.expired());
+      close.others().forEach(other -> node.peers().closeSession(other.node(), other.expired()));
+    } else if (decision instanceof Decision.Write write) {
+      write(write, rules);
+    } else if (decision instanceof Decision.Wait wait) {
+      await(wait, rules.now());
+      updateNotes(rules);
+    }
+    return false;
+  }
+
+  private void updateNotes(ElectionRules rules) {
+    long quietUntil = notes.quietUntil(rules.now());
+    if (quietUntil != Timer.NEVER) {
+      timer().atLatest(quietUntil);
+      return;
+    }
+    if (rules.self().isEmpty() || record.isWriting() || !record.isReadable()) {
+      return;
+    }
+    Optional<ElectionRecord> updated =
+        state.record().flatMap(notes.rules(rules.self().get(), rules.now())::update);
+    if (updated.isEmpty()) {
+      return;
+    }
+    if (context.now() - record.readyAt() < 0) {
+      timer().atLatest(record.readyAt());
+    } else {
+      record.write(state.version(), updated.get());
+    }
+  }
+
+  private void await(Decision.Wait wait, long now) {
+    decideAt(candidacy.isPresent() ? backOff.earlier(wait.until(), now) : wait.until());
+    wait.peers().forEach(node.peers()::decideAt);
+    wait.vacantBy().ifPresent(pause -> node.pausedElections().hasNoLeader(name, pause));
+  }
+
+  private void decideAt(long time) {
+    if (timer != null || time != Timer.NEVER) {
+      timer().set(time);
+    }
+  }
+
+  private Timer timer() {
+    if (timer == null) {
+      timer = context.timer(this::advance);
+    }
+    return timer;
+  }
+
+  private void write(Decision.Write write, ElectionRules rules) {
+    if (record.isWriting() || !record.isReadable()) {
+      return;
+    }
+    if (context.now() - record.readyAt() < 0) {
+      decideAt(record.readyAt());
+      return;
+    }
+    ElectionRecord content =
+        notes
+            .rules(rules.self().orElseThrow(), rules.now())
+            .annotate(state.record(), write.content());
+    if (!content.mayReplace(state.record())) {
+      String refusal = content.refusal(record.key().toString());
+      if (!refusalIsLogged) {
+        refusalIsLogged = true;
+        LOG.log(Level.ERROR, refusal);
+      }
+      pending.fail(Result.CANDIDATE, refusal);
+      undoChange();
+      await(write.ifFull(), rules.now());
+      return;
+    }
+    refusalIsLogged = false;
+    state = state.withUsedEpoch(write.usedEpoch());
+    record.write(write.expectedVersion(), content);
+  }
+
+  /**
+   * Returns to the recorded priority and attributes. Otherwise a change that does not fit would
+   * prevent all later ones, such as the removal of a dead candidate.
+   */
+  private void undoChange() {
+    Optional<Candidacy> recorded =
+        state
+            .record()
+            .flatMap(record -> record.candidate(node.node()))
+            .flatMap(
+                own ->
+                    candidacy.map(
+                        wanted ->
+                            wanted.withPriority(own.priority()).withAttributes(own.attributes())));
+    if (recorded.isPresent() && !recorded.equals(candidacy)) {
+      candidacy = recorded;
+      context.loop().execute(this::advance);
+    }
+  }
+
+  private void lead(long epoch, long incarnation, long now) {
+    state = state.leading(epoch, incarnation, now);
+    notes.starting(epoch);
+    publisher.update(state); // Publish first, because the contender may look at the election.
+    runner.start(epoch, requireNonNull(contender, "a candidate has a contender"));
+  }
+
+  private void end(EndReason reason) {
+    end(reason, context.now());
+  }
+
+  private void end(EndReason reason, long now) {
+    if (runner.isLeader()) {
+      state = state.ended(now); // First, because calling the contender can fail.
+      notes.stopped(now);
+      runner.end(reason);
+    }
+  }
+
+  // ---- Answers from the store
+
+  @Override
+  public void recordSeen(long version, Optional<ElectionRecord> content) {
+    content.ifPresent(this::warnIfRewound);
+    content
+        .flatMap(found -> notes.endCoolDownIfAsked(found, node.node()))
+        .ifPresent(this::logEndOfCoolDown);
+    content.ifPresent(this::warnIfKeptFromLeading);
+    state = state.withRecord(version, content, context.now());
+    if (!state.isLeader() && node.rules().hasMovedOn(state)) {
+      state = state.with(draft -> draft.transfer = Optional.empty());
+    }
+  }
+
+  private void logEndOfCoolDown(Actor by) {
+    LOG.log(
+        Level.INFO,
+        "%s ended the cool-down of %s in %s: %s"
+            .formatted(by.name(), node.node(), name, by.reason()));
+  }
+
+  private void warnIfKeptFromLeading(ElectionRecord found) {
+    if (candidacy.isPresent()) {
+      node.ownDirectives()
+          .logBlocking(name, node.node(), found.directives(), context.time().wallMillis());
+    }
+  }
+
+  private void warnIfRewound(ElectionRecord found) {
+    if (state.isBehindLast(found) && state.record().filter(state::isBehindLast).isEmpty()) {
+      LOG.log(
+          Level.WARNING,
+          "The record "
+              + record.key()
+              + " went back from token "
+              + state.lastRecord().orElseThrow().epoch()
+              + " to "
+              + found.epoch()
+              + ": somebody deleted it or wrote back an old copy. The next leader gets a higher"
+              + " token. Check pauses, drains and preferences with 'status': they may be outdated.");
+    }
+  }
+
+  @Override
+  public void outcomeUnknown(long expectedVersion) {
+    state = state.with(draft -> draft.pendingWrite = OptionalLong.of(expectedVersion));
+    record.read();
+  }
+
+  @Override
+  public void unreadable() {
+    end(EndReason.RECORD_LOST);
+  }
+
+  @Override
+  public void decide() {
+    advance();
+  }
+
+  // ---- Results from the contender
+
+  @Override
+  public void started(HeldLeadership leadership, boolean returned) {
+    if (returned) {
+      backOff.reset();
+      if (runner.holds(leadership) && !state.isStopping()) {
+        notes.active();
+      }
+    } else if (runner.holds(leadership) && !state.isStopping()) {
+      // A start that was cancelled is not a failure, so only this case backs off.
+      backOff.failed(context.now());
+      notes.coolsDown(true, context.time());
+      state = state.endingWith(EndReason.CONTENDER_FAILED, Optional.empty());
+    }
+    advance();
+  }
+
+  @Override
+  public void stopped(boolean late) {
+    if (state.isStopping()) {
+      if (late) {
+        state = state.late();
+        handovers.workWasLate();
+      }
+      end(state.plannedEnd().orElseThrow());
+      advance();
+    }
+  }
+}

@@ -1,0 +1,224 @@
+package io.primacy.election.core.locks;
+
+import io.primacy.election.core.locks.LockRecord.Claim;
+import io.primacy.election.core.record.ElectionRecord.Holder;
+import io.primacy.election.core.safety.LockSafety;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Decides what one bucket of a set of locks should contain, and where each request of this node
+ * stands in it. A pure function.
+ *
+ * @param version of the record; 0 if it is absent, or has not been seen yet
+ * @param gone the sessions that are proven to have ended
+ */
+record LockRules(
+    LockSafety safety, LockRecord record, long version, Claimant me, Set<Holder> gone) {
+
+  /** The room for claims. The rest of a record is enough for the lines about lost generations. */
+  static final int CLAIM_BYTES = 52 * 1024;
+
+  static final int MOST_LOST = 64;
+
+  /**
+   * This node, as its claims name it.
+   *
+   * @param mayClaim false while it may only remove claims, see {@link LockSafety#isUsable}
+   */
+  record Claimant(Holder holder, long generation, boolean mayClaim) {}
+
+  /**
+   * The keys that one attempt of a request wants in one bucket.
+   *
+   * @param requestedAt on the wall clock, for people
+   */
+  record ClaimRequest(long id, List<String> keys, String owner, long requestedAt) {
+
+    List<Claim> claims(Holder holder, long generation, long token) {
+      return keys.stream()
+          .map(key -> new Claim(key, holder, generation, id, token, requestedAt, owner, Map.of()))
+          .toList();
+    }
+  }
+
+  /** Where a request stands in a bucket. */
+  sealed interface QueuePosition {
+
+    /** It has the first claim of each of its keys. */
+    record First(long token) implements QueuePosition {}
+
+    /** It has claims, behind those of these sessions. */
+    record Behind(Set<Holder> holders) implements QueuePosition {}
+
+    /** Its wait is over, so it does not queue behind the claims of these sessions. */
+    record Blocked(Set<Holder> holders) implements QueuePosition {}
+
+    /** An earlier request of this node wants one of its keys. */
+    record BehindOwn() implements QueuePosition {}
+
+    /** Its claims do not fit into the record, or those of an earlier request do not. */
+    record BucketFull() implements QueuePosition {}
+
+    /** Its claims are still to be written. */
+    record WritePending() implements QueuePosition {}
+  }
+
+  /**
+   * The result.
+   *
+   * @param next what the record should contain
+   * @param positions in the present record, by the number of the request
+   */
+  record Decision(LockRecord next, Map<Long, QueuePosition> positions) {
+
+    /** How many sessions must leave before any waiter of this node can advance; 0 if none waits. */
+    int sessionsAhead() {
+      return positions.values().stream()
+          .filter(
+              position ->
+                  position instanceof QueuePosition.Behind
+                      || position instanceof QueuePosition.BucketFull)
+          .mapToInt(
+              position ->
+                  position instanceof QueuePosition.Behind behind ? behind.holders().size() : 1)
+          .min()
+          .orElse(0);
+    }
+  }
+
+  /**
+   * Removes the claims that this node no longer wants and those of sessions that are gone, and
+   * appends new ones. Their token is the version that the write replaces. A node has at most one
+   * claim for each key, so one write never gives out the same token twice for a key.
+   *
+   * <p>A request whose wait is over keeps or gets claims only if they are first. So it leaves the
+   * queue only by a write that finds it behind another claim, and a claim that reaches the front is
+   * always granted. Otherwise, requests could keep refusing each other while nobody holds the key.
+   *
+   * @param requests of this node, the oldest first
+   * @param timedOut the requests whose wait is over
+   */
+  Decision decide(Collection<ClaimRequest> requests, Set<Long> timedOut) {
+    Set<Long> wanted = new HashSet<>();
+    requests.forEach(request -> wanted.add(request.id()));
+    List<Claim> claims = new ArrayList<>();
+    Map<String, Long> lost = new LinkedHashMap<>(record.lost());
+    for (Claim claim : record.claims()) {
+      boolean own = isOwn(claim);
+      if (own ? wanted.contains(claim.request()) : !gone.contains(claim.holder())) {
+        claims.add(claim);
+      } else if (safety.isLost(own, claim.generation(), me.generation())) {
+        addLost(lost, claim);
+      }
+    }
+    Map<Long, QueuePosition> positions = positionsOf(record.claims());
+    positions.keySet().retainAll(wanted);
+    if (!timedOut.isEmpty()) {
+      Map<Long, QueuePosition> remaining = positionsOf(claims);
+      claims.removeIf(
+          claim ->
+              isOwn(claim)
+                  && timedOut.contains(claim.request())
+                  && remaining.get(claim.request()) instanceof QueuePosition.Behind);
+    }
+    append(requests, timedOut, claims, positions);
+    // A missing record is first created empty, to learn a version above all earlier tokens.
+    return new Decision(
+        version == 0 ? LockRecord.EMPTY : new LockRecord(claims, lost, record.others()), positions);
+  }
+
+  private boolean isOwn(Claim claim) {
+    return claim.holder().equals(me.holder());
+  }
+
+  private static void addLost(Map<String, Long> lost, Claim claim) {
+    String node = claim.holder().node();
+    Long before = lost.remove(node);
+    lost.put(node, before == null ? claim.generation() : Math.max(before, claim.generation()));
+    while (lost.size() > MOST_LOST) {
+      lost.remove(lost.keySet().iterator().next());
+    }
+  }
+
+  /** The positions of this node's requests that have some of these claims. */
+  private Map<Long, QueuePosition> positionsOf(List<Claim> claims) {
+    Map<String, List<Holder>> queues = new HashMap<>();
+    Map<Long, Set<Holder>> ahead = new HashMap<>();
+    Map<Long, QueuePosition> positions = new HashMap<>();
+    for (Claim claim : claims) {
+      List<Holder> queue = queues.computeIfAbsent(claim.key(), key -> new ArrayList<>(1));
+      if (isOwn(claim)) {
+        Set<Holder> holders = ahead.computeIfAbsent(claim.request(), request -> new HashSet<>());
+        holders.addAll(queue);
+        positions.put(
+            claim.request(),
+            holders.isEmpty()
+                ? new QueuePosition.First(claim.token())
+                : new QueuePosition.Behind(holders));
+      }
+      queue.add(claim.holder());
+    }
+    return positions;
+  }
+
+  /** Appends the claims of the requests without a position, and gives each of them one. */
+  private void append(
+      Collection<ClaimRequest> requests,
+      Set<Long> timedOut,
+      List<Claim> claims,
+      Map<Long, QueuePosition> positions) {
+    Set<String> taken = new HashSet<>();
+    claims.stream().filter(this::isOwn).forEach(claim -> taken.add(claim.key()));
+    int bytes = -1; // Counted only if there is something to append.
+    for (ClaimRequest request : requests) {
+      if (positions.containsKey(request.id())) {
+        continue;
+      }
+      Set<Holder> blockers =
+          timedOut.contains(request.id()) ? claimantsOf(request, claims) : Set.of();
+      if (request.keys().stream().anyMatch(taken::contains)) {
+        positions.put(request.id(), new QueuePosition.BehindOwn());
+      } else if (!blockers.isEmpty()) {
+        positions.put(request.id(), new QueuePosition.Blocked(blockers));
+        continue; // It is about to be refused, and must not keep later requests from its keys.
+      } else if (!me.mayClaim()) {
+        positions.put(request.id(), new QueuePosition.WritePending());
+      } else {
+        List<Claim> more = request.claims(me.holder(), me.generation(), version);
+        bytes = bytes < 0 ? LockRecord.bytes(claims) + foreignBytes() : bytes;
+        // Once it is full it stays so, or small requests could keep a large one out forever.
+        bytes += bytes > CLAIM_BYTES ? 0 : LockRecord.bytes(more);
+        if (bytes <= CLAIM_BYTES) {
+          claims.addAll(more);
+        }
+        positions.put(
+            request.id(),
+            bytes <= CLAIM_BYTES
+                ? new QueuePosition.WritePending()
+                : new QueuePosition.BucketFull());
+      }
+      taken.addAll(request.keys());
+    }
+  }
+
+  private static Set<Holder> claimantsOf(ClaimRequest request, List<Claim> claims) {
+    return claims.stream()
+        .filter(claim -> request.keys().contains(claim.key()))
+        .map(Claim::holder)
+        .collect(Collectors.toSet());
+  }
+
+  private int foreignBytes() {
+    return record.others().isEmpty()
+        ? 0
+        : new LockRecord(List.of(), Map.of(), record.others()).encode().length;
+  }
+}

@@ -1,0 +1,48 @@
+package io.primacy.election.core.locks;
+
+import io.primacy.election.core.record.Line;
+import io.primacy.election.core.record.LineReader;
+import io.primacy.election.core.record.RecordFormat;
+import io.primacy.election.core.record.UnreadableRecordException;
+import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+
+/**
+ * Asks all nodes to leave one bucket of a set of locks alone for a moment, so that a node that is
+ * far from the store gets its turn.
+ */
+record TurnRecord(long bucket, long micros) {
+
+  static final String SUFFIX = ".turn";
+
+  static final RecordFormat<TurnRecord> FORMAT =
+      new RecordFormat<>(TurnRecord::encode, TurnRecord::decode, record -> false);
+
+  private static final TurnRecord NO_REQUEST = new TurnRecord(0, 0);
+  private static final String WORD = "turn";
+
+  static RecordKey key(String set) {
+    return new RecordKey(RecordKinds.LOCKS, set + SUFFIX);
+  }
+
+  private byte[] encode() {
+    return new Line.Writer().line(WORD).put("bucket", bucket).put("micros", micros).toBytes();
+  }
+
+  /**
+   * The record is only advice. So a damaged one asks for nothing, and the next node replaces it.
+   */
+  private static TurnRecord decode(byte[] bytes) {
+    try {
+      for (Line line : Line.decode(bytes)) {
+        if (line.word().equals(WORD)) {
+          LineReader in = new LineReader(line);
+          return new TurnRecord(in.count("bucket"), in.count("micros"));
+        }
+      }
+      return NO_REQUEST;
+    } catch (UnreadableRecordException e) {
+      return NO_REQUEST;
+    }
+  }
+}

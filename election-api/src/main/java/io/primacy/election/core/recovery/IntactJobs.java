@@ -1,0 +1,75 @@
+package io.primacy.election.core.recovery;
+
+import io.primacy.election.core.record.ElectionRecord;
+import io.primacy.election.core.record.JobUncertainty;
+import io.primacy.election.core.record.RecoveryProgress;
+import io.primacy.election.core.record.RecoveryRecord;
+import io.primacy.election.core.record.SessionRecord;
+import io.primacy.election.core.record.StoreState;
+import io.primacy.election.core.safety.RecoverySafety;
+import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Decides which elections have lost no record of a job in a recovery. A leader records each run
+ * before it starts it, so it would remember a lost one. A pure function.
+ */
+record IntactJobs(RecoverySafety safety, RecoveryProgress progress, SuspectRecords records) {
+
+  /** The value of {@link JobUncertainty#intact} for one namespace. */
+  Map<String, Long> in(String namespace) {
+    String path = namespace + "/" + RecoveryRecord.KEY;
+    StoredRecord stored = records.stored().get(path);
+    Optional<JobUncertainty> earlier =
+        Optional.ofNullable(stored)
+            .flatMap(record -> SuspectRecords.decode(record.value(), JobUncertainty::decode));
+    boolean isDamaged = stored != null && earlier.isEmpty();
+    // During a move, the sessions and the jobs of an election can be in different stores.
+    boolean isMoving = records.stateAt(path).phase() != StoreState.Phase.HOME;
+    if (isDamaged || isMoving || !isNothingMissing()) {
+      return Map.of();
+    }
+    Map<String, Long> intact = new LinkedHashMap<>();
+    for (String election : withLeaderAsWitness(namespace)) {
+      long until =
+          earlier.flatMap(found -> found.until(election)).map(Instant::toEpochMilli).orElse(0L);
+      intact.put(election, safety.remainingUncertainty(until));
+    }
+    return intact;
+  }
+
+  private boolean isNothingMissing() {
+    return !safety.isLossKnown(progress)
+        && records
+            .sessionsUnless(session -> !session.open() || safety.missesNothing(session, progress))
+            .isEmpty();
+  }
+
+  /* Elections with jobs come first, because thousands of shards may not fit into the record. */
+  private List<String> withLeaderAsWitness(String namespace) {
+    String elections = namespace + "/" + RecordKinds.ELECTIONS + "/";
+    String jobs = namespace + "/" + RecordKinds.JOBS + "/";
+    return records.elections().entrySet().stream()
+        .filter(each -> each.getKey().startsWith(elections))
+        .filter(
+            each ->
+                safety.hasLeaderAsWitness(
+                    each.getValue().holder().flatMap(leader -> sessionOf(leader, namespace))))
+        .map(each -> each.getKey().substring(elections.length()))
+        .sorted(Comparator.comparing(name -> !records.stored().containsKey(jobs + name)))
+        .toList();
+  }
+
+  /* A later session may belong to a restarted process, which remembers nothing. */
+  private Optional<SessionRecord> sessionOf(ElectionRecord.Holder leader, String namespace) {
+    String path = namespace + "/" + RecordKinds.SESSIONS + "/" + leader.node();
+    return Optional.ofNullable(records.sessions().get(path))
+        .filter(session -> session.incarnation() == leader.incarnation());
+  }
+}

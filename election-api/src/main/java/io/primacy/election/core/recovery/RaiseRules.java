@@ -1,0 +1,121 @@
+package io.primacy.election.core.recovery;
+
+import io.primacy.election.core.record.RaiseRecord;
+import io.primacy.election.core.record.RaiseRecord.Gap;
+import io.primacy.election.core.safety.RecoverySafety;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.StoreRecovery.VersionClock;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Decides how versions are raised on a successor: a new server that should have every commit, such
+ * as a promoted standby after synchronous replication. Nothing proves that it does, so its tokens
+ * continue above the floor of a recovery. Unlike a recovery, a raise changes no content and waits
+ * for nothing. A pure function.
+ *
+ * @param last the stored record of earlier raises
+ * @param recoveries a number that changes with each recovery of the store
+ * @param isRecovering whether a recovery is under way
+ */
+public record RaiseRules(
+    RecoverySafety safety, Optional<RaiseRecord> last, long recoveries, boolean isRecovering) {
+
+  /** A process that stays away for more raises than this no longer notices a lost write. */
+  private static final int MOST_GAPS = 100;
+
+  /** Reads the stored record. A missing or damaged one counts as no raise. */
+  public static RaiseRules of(
+      RecoverySafety safety, byte[] stored, long recoveries, boolean isRecovering) {
+    return new RaiseRules(
+        safety, SuspectRecords.decode(stored, RaiseRecord::decode), recoveries, isRecovering);
+  }
+
+  /* A finished recovery, by whichever release, has dealt with everything that was lost before it. */
+  private Optional<RaiseRecord> sinceLastRecovery() {
+    return last.filter(raise -> isRecovering || raise.recoveries() == recoveries);
+  }
+
+  /** Whether the versions have been raised on this server. */
+  public boolean isRaisedOn(String server) {
+    return sinceLastRecovery().filter(raise -> raise.server().equals(server)).isPresent();
+  }
+
+  /** Those of the remembered versions, by path, that the store lacked when it was raised. */
+  public Map<String, Long> hiddenLosses(Map<String, Long> remembered) {
+    Map<String, Long> lost = new TreeMap<>(remembered);
+    lost.entrySet()
+        .removeIf(
+            each ->
+                sinceLastRecovery()
+                    .filter(raise -> lacked(raise, each.getKey(), each.getValue()))
+                    .isEmpty());
+    return lost;
+  }
+
+  private boolean lacked(RaiseRecord raise, String path, long remembered) {
+    Long before = raise.versions().get(path);
+    return (before != null && safety.wasSkipped(remembered, before, raise.floor()))
+        || raise.gaps().stream()
+            .anyMatch(gap -> safety.wasSkipped(remembered, gap.highest(), gap.floor()));
+  }
+
+  /** Whether {@link #next} uses the content of a record, and not only its version. */
+  public static boolean needsContent(String path) {
+    return SuspectRecords.isDecoded(path);
+  }
+
+  /**
+   * The record of a raise that takes place now.
+   *
+   * @param stored all records, by path
+   * @return empty if tokens would reach 2^53
+   */
+  public Optional<RaiseRecord> next(
+      String server, Map<String, StoredRecord> stored, VersionClock clock) {
+    SuspectRecords records = SuspectRecords.of(stored);
+    long now = clock.now().toEpochMilli();
+    // A raise dates the versions too, in case no session has been renewed since.
+    long storedAt =
+        Math.max(
+            records.writtenAt(now), Math.min(now, last.map(RaiseRecord::wallMillis).orElse(0L)));
+    long highest = records.highestVersion();
+    long floor =
+        safety.above(safety.highestCounter(highest, highestEpoch(records)), storedAt, clock);
+    if (floor + records.highestBase() >= RecoveryRules.LIMIT) {
+      return Optional.empty();
+    }
+    List<Gap> gaps = new ArrayList<>(sinceLastRecovery().map(RaiseRecord::gaps).orElse(List.of()));
+    gaps.add(new Gap(highest, floor));
+    List<Gap> latest = gaps.subList(Math.max(0, gaps.size() - MOST_GAPS), gaps.size());
+    return Optional.of(new RaiseRecord(server, recoveries, now, latest, versions(records)));
+  }
+
+  /* One absurd epoch must not use up the versions of all other elections. */
+  private static long highestEpoch(SuspectRecords records) {
+    return records.elections().entrySet().stream()
+        .mapToLong(each -> each.getValue().epoch() - records.stateAt(each.getKey()).base())
+        .filter(epoch -> epoch + records.highestBase() < RecoveryRules.LIMIT / 2)
+        .max()
+        .orElse(0);
+  }
+
+  /*
+   * In MySQL each record counts its own writes, so the highest version says little about the others.
+   * Open sessions come first, because almost every loss includes a renewal.
+   */
+  private static Map<String, Long> versions(SuspectRecords records) {
+    Set<String> open = records.renewals().keySet();
+    Map<String, Long> versions = new LinkedHashMap<>();
+    records.stored().entrySet().stream()
+        .sorted(Comparator.comparing(each -> !open.contains(each.getKey())))
+        .forEachOrdered(each -> versions.put(each.getKey(), each.getValue().version()));
+    return versions;
+  }
+}

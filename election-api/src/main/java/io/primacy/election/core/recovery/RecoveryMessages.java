@@ -1,0 +1,124 @@
+package io.primacy.election.core.recovery;
+
+import io.primacy.election.core.record.RecoveryProgress;
+import io.primacy.election.core.recovery.RecoveryRules.Decision;
+import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.RecoveryTexts;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.stream.Collectors;
+
+/** Tells operators what happened to the store, how far its recovery is, and what they must do. */
+final class RecoveryMessages {
+
+  private static final int MOST_NAMES = 20;
+
+  private static final String ACCEPT =
+      "make sure that the previous server is stopped or read-only, and run 'primacy accept --reason old-server-stopped'.";
+
+  /* A copy looks exactly like a failover, but its "previous server" is production. */
+  private static final String COPY =
+      " If this is only a copy for staging, tests or development, leave the original running, and"
+          + " run 'primacy accept --reason copy' on the copy";
+
+  private RecoveryMessages() {}
+
+  /**
+   * Describes the state of the recovery in a few sentences.
+   *
+   * @param store its name in the settings
+   * @param renewing the sessions that were renewed during the wait
+   */
+  static String describe(
+      String store, RecoveryRules rules, String cause, Decision next, Collection<String> renewing) {
+    return rules.found().title()
+        + " may lack commits that Primacy relies on: "
+        + rules.progress().map(RecoveryProgress::cause).orElse(cause)
+        + ". "
+        + RecoveryTexts.NO_LEADER
+        + ". "
+        + step(store, rules, next, renewing);
+  }
+
+  private static String step(
+      String store, RecoveryRules rules, Decision next, Collection<String> renewing) {
+    if (next instanceof Decision.Blocked blocked) {
+      return obstacle(store, rules, blocked);
+    }
+    if (!(next instanceof Decision.Wait wait)) {
+      return "A running node does that automatically if it is safe; without one, "
+          + ACCEPT
+          + COPY
+          + ".";
+    }
+    String waiting =
+        "The recovery is under way, because %s. It waits %s for the last lease to run out."
+            .formatted(
+                rules.progress().flatMap(RecoveryProgress::evidence).orElseThrow(),
+                seconds(wait.length()));
+    return renewing.isEmpty()
+        ? waiting
+        : waiting
+            + " The wait starts again with each renewal by "
+            + nodes(renewing)
+            + ". If that goes on, restart these nodes: they have not noticed the recovery.";
+  }
+
+  private static String obstacle(String store, RecoveryRules rules, Decision.Blocked blocked) {
+    String forCopy = COPY + ", or set election." + store + ".recovery = always for its nodes.";
+    return switch (blocked.obstacle()) {
+      case RIVALS ->
+          "That cannot happen while another server accepts writes: stop "
+              + String.join(", ", blocked.names())
+              + " or make it read-only. If it is an unrelated server, remove it from the URL.";
+      // Nothing was written, so a command may see no sign of a loss, and neither would a new node.
+      case MAY_BE_REPLICA ->
+          "This server may still be a replica, or a former primary. Bring the primary back. If"
+              + " this server has replaced it, as in a rollback, make sure that the other one is"
+              + " stopped or read-only, and run 'primacy accept --force --reason other-server-stopped'. Do not start or restart"
+              + " nodes before that: they could grant old tokens again.";
+      case MANUAL -> "The setting recovery is manual, so " + ACCEPT + forCopy;
+      case MOVE ->
+          "Elections are moving between this store and another one, or have left this one, so the"
+              + " lost commits may belong to the move. Stop all nodes of these elections, "
+              + ACCEPT
+              + " Then complete the move with 'primacy move --force --reason recovered' before you start them."
+              + " If this is only a copy for staging, tests or development, leave the original"
+              + " running, drop Primacy's tables in the copy, and start without election.move-from.";
+      case MISSING_NODES ->
+          "The previous server could still be serving "
+              + nodes(blocked.names())
+              + ", which did not check in here. The recovery continues when they do, or when that"
+              + " server is seen to be read-only. A node that crashed or restarted never checks in; then "
+              + ACCEPT
+              + forCopy;
+      case OLD_NODES ->
+          "An earlier release of Primacy, which would not wait for the recovery, runs as "
+              + nodes(blocked.names())
+              + ". Stop these nodes, "
+              + ACCEPT
+              + COPY
+              + ".";
+      case MISSING_PERMISSION -> rules.found().missingPermission().orElseThrow();
+      case NO_TOKENS_LEFT ->
+          "The next fencing token would exceed 2^53. Check the clock of the server, which shows "
+              + rules.found().clock().now()
+              + ".";
+    };
+  }
+
+  private static String nodes(Collection<String> sessionPaths) {
+    String names =
+        sessionPaths.stream()
+            .limit(MOST_NAMES)
+            .map(path -> path.split("/" + RecordKinds.SESSIONS + "/", 2))
+            .map(parts -> parts[1] + " (namespace " + parts[0] + ")")
+            .collect(Collectors.joining(", "));
+    int more = sessionPaths.size() - MOST_NAMES;
+    return more > 0 ? names + " and " + more + " more" : names;
+  }
+
+  private static String seconds(Duration length) {
+    return Math.round(length.toMillis() / 100.0) / 10.0 + " s";
+  }
+}

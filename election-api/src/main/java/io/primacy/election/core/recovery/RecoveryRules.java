@@ -1,0 +1,367 @@
+package io.primacy.election.core.recovery;
+
+import io.primacy.election.Actor;
+import io.primacy.election.LastRecovery;
+import io.primacy.election.Timing;
+import io.primacy.election.core.record.ElectionRecord;
+import io.primacy.election.core.record.JobUncertainty;
+import io.primacy.election.core.record.RecoveryProgress;
+import io.primacy.election.core.record.RecoveryProgress.Floor;
+import io.primacy.election.core.record.RecoveryRecord;
+import io.primacy.election.core.record.SessionRecord;
+import io.primacy.election.core.record.StoreState;
+import io.primacy.election.core.safety.RecoverySafety;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.StoreRecovery.Findings;
+import io.primacy.election.spi.StoreRecovery.Policy;
+import io.primacy.election.spi.StoreRecovery.Rewrite;
+import io.primacy.election.spi.StoreRecovery.Servers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Decides the next step in the recovery of a store that may have lost writes. A pure function of
+ * one inspection, so any process can continue where another one has stopped.
+ *
+ * <p>The steps: mark the store, check in, find evidence that no previous server confirms leases,
+ * wait until its last lease has run out, choose a floor, raise every record, and remove the mark.
+ *
+ * @param timing with the longest lease of this process
+ * @param run identifies this process
+ * @param acceptance the operator who declares, through this process, that the previous server is
+ *     isolated
+ * @param lostWrites the versions that this process remembers and the store lacks, if it can tell
+ * @param concernsMove whether the lost writes may include those of a move to or from this store
+ */
+record RecoveryRules(
+    Timing timing,
+    RecoverySafety safety,
+    Policy policy,
+    String run,
+    Optional<Actor> acceptance,
+    Findings found,
+    Optional<Map<String, Long>> lostWrites,
+    SuspectRecords records,
+    boolean concernsMove) {
+
+  /** JSON parsers and Prometheus represent only numbers below this limit exactly. */
+  static final long LIMIT = 1L << 53;
+
+  /**
+   * A floor expires after this time. Older progress may come from a backup, and its tokens may
+   * already have been granted.
+   */
+  private static final Duration FLOOR_LASTS = Duration.ofMinutes(5);
+
+  /** What to do next. */
+  sealed interface Decision {
+
+    /** The store can be trusted. */
+    record Done() implements Decision {}
+
+    record Save(RecoveryProgress progress) implements Decision {}
+
+    record CheckIn(Rewrite session) implements Decision {}
+
+    /** Nothing can be done until a server, a node or an operator changes something. */
+    record Blocked(Obstacle obstacle, List<String> names) implements Decision {}
+
+    /** Leases from a previous server may be valid until no session has changed for this long. */
+    record Wait(Duration length) implements Decision {}
+
+    record Raise(long floor, List<Rewrite> records) implements Decision {}
+
+    record Finish(long floor) implements Decision {}
+  }
+
+  /** What blocks a recovery. */
+  enum Obstacle {
+    /** The named servers accept writes. */
+    RIVALS,
+    /** Nothing shows that this server was promoted. */
+    MAY_BE_REPLICA,
+    /** The settings ask for an operator. */
+    MANUAL,
+    /** Elections are moving into or out of the store, or have left it. */
+    MOVE,
+    /** The named sessions have not checked in. */
+    MISSING_NODES,
+    /** The named sessions belong to an older release, which would not wait for the recovery. */
+    OLD_NODES,
+    MISSING_PERMISSION,
+    /** The floor would reach 2^53. */
+    NO_TOKENS_LEFT
+  }
+
+  /** The progress of the recovery of this server, if one is under way and may continue. */
+  Optional<RecoveryProgress> progress() {
+    return stored()
+        .filter(progress -> safety.isOf(progress, found.servers()) && isFresh(progress))
+        .filter(progress -> safety.isCurrent(progress, found, records.highestVersion()));
+  }
+
+  private Optional<RecoveryProgress> stored() {
+    return found
+        .progress()
+        .flatMap(bytes -> SuspectRecords.decode(bytes, RecoveryProgress::decode));
+  }
+
+  private boolean isFresh(RecoveryProgress progress) {
+    return progress.floor().stream()
+        .allMatch(
+            floor ->
+                now() - floor.wallMillis() < FLOOR_LASTS.toMillis()
+                    && found.remembered() <= floor.version());
+  }
+
+  /**
+   * Decides the next step.
+   *
+   * @param cause why the store must be recovered; empty if it need not be
+   * @param quiet how long the same evidence had been in the store before this inspection, with no
+   *     rival and no renewal of a session
+   * @param newId for a recovery that begins now
+   */
+  Decision next(Optional<String> cause, Duration quiet, String newId) {
+    if (cause.isEmpty()) {
+      return new Decision.Done();
+    }
+    return progress()
+        .filter(progress -> !safety.hasRival(found.servers()))
+        .map(progress -> checkIn(progress).orElseGet(() -> proceed(progress, quiet)))
+        .orElseGet(() -> begin(cause.get(), newId, false));
+  }
+
+  /**
+   * Begins a new recovery, even if one is in progress. It keeps the previous servers that the old
+   * one had recorded.
+   *
+   * @param isForced whether an operator says that writes were lost
+   */
+  Decision begin(String cause, String id, boolean isForced) {
+    Servers servers = found.servers();
+    if (safety.hasRival(servers)) {
+      return new Decision.Blocked(Obstacle.RIVALS, servers.writable());
+    }
+    Set<String> previous = new HashSet<>(RecoveryProgress.storedNames(servers.previous()));
+    if (found.progress().isPresent() && stored().isEmpty()) {
+      previous.add(RecoveryProgress.UNKNOWN_SERVER);
+    }
+    stored().ifPresent(earlier -> previous.addAll(earlier.previous()));
+    stored()
+        .filter(earlier -> !earlier.server().equals(servers.id()))
+        .ifPresent(earlier -> previous.add(earlier.serverName()));
+    // Even writing the mark would break replication if this server is a replica.
+    if (servers.mayBeReplica() && acceptance.isEmpty() && !safety.areReadOnly(previous, servers)) {
+      return new Decision.Blocked(Obstacle.MAY_BE_REPLICA, List.of());
+    }
+    long remembered =
+        Math.max(found.remembered(), stored().map(RecoveryProgress::remembered).orElse(0L));
+    return new Decision.Save(
+        new RecoveryProgress(
+            id,
+            servers.id(),
+            servers.name(),
+            previous,
+            stored().map(RecoveryProgress::cause).orElse(cause),
+            remembered,
+            Optional.empty(),
+            Optional.empty(),
+            isForced || remembersLoss() || stored().filter(RecoveryProgress::hasLoss).isPresent()));
+  }
+
+  private boolean remembersLoss() {
+    return lostWrites.orElse(Map.of()).entrySet().stream()
+        .anyMatch(lost -> lost.getValue() > earlierFloor(lost.getKey()));
+  }
+
+  /* A record that was lost before an earlier recovery can stay missing for good. */
+  private long earlierFloor(String path) {
+    LastRecovery earlier =
+        records.recoveries().get(SuspectRecords.namespaceOf(path) + "/" + RecoveryRecord.KEY);
+    return earlier == null ? 0 : earlier.floor() - records.stateAt(path).base();
+  }
+
+  private Optional<Decision> checkIn(RecoveryProgress progress) {
+    if (progress.floor().isPresent()) {
+      return Optional.empty();
+    }
+    if (raisesFloor(progress)) {
+      return Optional.of(new Decision.Save(progress.withRemembered(found.remembered())));
+    }
+    // This comes first, because a check-in overwrites the version that shows a lost renewal.
+    if (remembersLoss() && !progress.hasLoss()) {
+      return Optional.of(new Decision.Save(progress.withLoss()));
+    }
+    boolean missesNothing = lostWrites.isPresent() && !remembersLoss();
+    for (Map.Entry<String, SessionRecord> each : records.sessions().entrySet()) {
+      SessionRecord session = each.getValue();
+      if (session.open() && session.run().equals(run) && !session.hasCheckedIn(progress.id())) {
+        SessionRecord reported = missesNothing ? session.missingNothing(progress.id()) : session;
+        byte[] value = reported.checkedIn(progress.id()).encode();
+        return Optional.of(new Decision.CheckIn(rewrite(each.getKey(), Optional.of(value))));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /*
+   * The clock is usually far ahead, which saves hundreds of nodes from writing the versions they
+   * have seen.
+   */
+  private boolean raisesFloor(RecoveryProgress progress) {
+    return found.remembered() > progress.remembered()
+        && safety.aboveRemembered(found.remembered(), found.clock()) > floor(progress);
+  }
+
+  private Decision proceed(RecoveryProgress progress, Duration quiet) {
+    if (progress.evidence().isEmpty()) {
+      return findEvidence(progress);
+    }
+    if (found.missingPermission().isPresent()) {
+      return new Decision.Blocked(Obstacle.MISSING_PERMISSION, List.of());
+    }
+    if (progress.floor().isPresent()) {
+      return raise(progress, progress.floor().get());
+    }
+    Duration wait = safety.waitFor(records.longestLeaseMillis(timing), timing);
+    if (quiet.compareTo(wait) < 0) {
+      return new Decision.Wait(wait);
+    }
+    long floor = floor(progress);
+    return floor + records.highestBase() < LIMIT
+        ? new Decision.Save(progress.withFloor(new Floor(floor, now())))
+        : new Decision.Blocked(Obstacle.NO_TOKENS_LEFT, List.of());
+  }
+
+  private Decision findEvidence(RecoveryProgress progress) {
+    if (acceptance.isPresent()) {
+      Actor by = acceptance.get();
+      return save(progress, by.name() + " accepted the server: " + by.reason());
+    }
+    if (concernsMove) {
+      return new Decision.Blocked(Obstacle.MOVE, List.of());
+    }
+    if (policy == Policy.MANUAL) {
+      return new Decision.Blocked(Obstacle.MANUAL, List.of());
+    }
+    SortedSet<String> old =
+        records.sessionsUnless(session -> !session.open() || session.knowsRecovery());
+    if (!found.keepsOutOldNodes() && !old.isEmpty()) {
+      return new Decision.Blocked(Obstacle.OLD_NODES, List.copyOf(old));
+    }
+    if (policy == Policy.ALWAYS) {
+      return save(progress, "the setting recovery is " + policy);
+    }
+    if (progress.previous().isEmpty()) {
+      return save(progress, "it is the same server as before");
+    }
+    if (safety.areReadOnly(progress.previous(), found.servers())) {
+      return save(progress, "the previous server is read-only");
+    }
+    SortedSet<String> missing =
+        records.sessionsUnless(session -> safety.hasLeft(session, progress));
+    return missing.isEmpty()
+        ? save(progress, "every node with an open session has moved to this server")
+        : new Decision.Blocked(Obstacle.MISSING_NODES, List.copyOf(missing));
+  }
+
+  private static Decision save(RecoveryProgress progress, String evidence) {
+    return new Decision.Save(progress.withEvidence(evidence));
+  }
+
+  private long floor(RecoveryProgress progress) {
+    return Math.max(
+        above(records.highestVersion()),
+        safety.aboveRemembered(progress.remembered(), found.clock()));
+  }
+
+  private long above(long stored) {
+    return safety.above(stored, records.writtenAt(now()), found.clock());
+  }
+
+  /*
+   * The time of the recovery is written first, because it dates the raised versions if the recovery
+   * has to start again.
+   */
+  private Decision raise(RecoveryProgress progress, Floor floor) {
+    SortedSet<String> notes = new TreeSet<>();
+    records.namespaces().forEach(namespace -> notes.add(namespace + "/" + RecoveryRecord.KEY));
+    List<Rewrite> rewrites = new ArrayList<>();
+    // This process may have arrived after the floor was chosen, too late to report its loss.
+    IntactJobs jobs =
+        new IntactJobs(safety, remembersLoss() ? progress.withLoss() : progress, records);
+    for (String path : notes) {
+      if (version(path) <= floor.version()) {
+        LastRecovery note =
+            new LastRecovery(
+                floor.wallMillis(),
+                progress.cause(),
+                progress.evidence().orElseThrow(),
+                tokenFloor(path, floor));
+        Map<String, Long> intact = jobs.in(SuspectRecords.namespaceOf(path));
+        rewrites.add(rewrite(path, Optional.of(new JobUncertainty(note, intact).encode())));
+      }
+    }
+    for (String path : records.stored().keySet()) {
+      if (!notes.contains(path) && !safety.isRaised(version(path), floor.version())) {
+        rewrites.add(rewrite(path, raised(path, progress, floor)));
+      }
+    }
+    return rewrites.isEmpty()
+        ? new Decision.Finish(floor.version())
+        : new Decision.Raise(floor.version(), rewrites);
+  }
+
+  private Optional<byte[]> raised(String path, RecoveryProgress progress, Floor floor) {
+    SessionRecord session = records.sessions().get(path);
+    if (session != null) {
+      // A session that has checked in stays open, so that a second failover must wait for it again.
+      boolean staysOpen = session.open() && session.hasCheckedIn(progress.id());
+      return Optional.of(session.recovered(tokenFloor(path, floor), staysOpen).encode());
+    }
+    ElectionRecord election = records.elections().get(path);
+    if (election == null) {
+      return Optional.empty();
+    }
+    // Only raiseAbove can have lifted an epoch above the versions.
+    long base = records.stateAt(path).base();
+    long lifted = election.epoch() - base;
+    long epoch =
+        Math.max(
+            tokenFloor(path, floor),
+            lifted > version(path) ? above(lifted) + base : election.epoch());
+    // A record without room for the change is safe as it is: the next epoch follows its version.
+    return Optional.of(election.recovered(epoch, floor.wallMillis()))
+        .filter(changed -> changed.mayReplace(Optional.of(election)))
+        .map(ElectionRecord::encode);
+  }
+
+  /**
+   * The floor for epochs and incarnations, which include the base of an earlier move. In a store
+   * that is being left, nodes have seen nothing above the base of the next one.
+   */
+  private long tokenFloor(String path, Floor floor) {
+    StoreState state = records.stateAt(path);
+    return state.isAbandoned() ? state.ceiling() : floor.version() + state.base();
+  }
+
+  private Rewrite rewrite(String path, Optional<byte[]> value) {
+    return new Rewrite(path, version(path), value);
+  }
+
+  private long version(String path) {
+    return Optional.ofNullable(records.stored().get(path)).map(StoredRecord::version).orElse(0L);
+  }
+
+  private long now() {
+    return found.clock().now().toEpochMilli();
+  }
+}

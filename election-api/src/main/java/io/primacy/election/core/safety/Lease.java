@@ -1,0 +1,219 @@
+package io.primacy.election.core.safety;
+
+import io.primacy.election.Renewals;
+import io.primacy.election.core.safety.Lease.Moment;
+import io.primacy.election.spi.TimeSource;
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The time until which this process may rely on its session.
+ *
+ * <p>The event loop extends the lease, and any thread may read it. Once any thread has seen it
+ * expired, it stays expired: a renewal that is confirmed too late extends nothing, so no leadership
+ * ever resumes.
+ *
+ * <p>The lease counts from the moment when the last confirmed renewal was sent, on the monotonic
+ * clock, which can stop while a machine is suspended. The wall clock, which is cheap to read,
+ * reveals that this may have happened. The machine's uptime then shows how long it was suspended,
+ * and the lease is shortened by that time. Where the uptime is not known, the wall clock counts,
+ * too. Neither can extend a lease.
+ */
+public final class Lease {
+
+  /** Two healthy clocks can differ by this much, because the wall clock is rounded and slewed. */
+  private static final long TOLERANCE = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** How far {@link TimeSource#uptimeNanos} can lag behind the real uptime. */
+  private static final long UPTIME_RESOLUTION = TimeUnit.MILLISECONDS.toNanos(10);
+
+  /**
+   * A moment on the clocks of this machine.
+   *
+   * @param nanos on the monotonic clock; compare by difference only, because it may overflow
+   * @param wallMillis on the wall clock
+   * @param suspended a lower bound for the uptime minus the monotonic clock. It grows while the
+   *     machine is suspended. Empty if the uptime is not known
+   */
+  public record Moment(long nanos, long wallMillis, OptionalLong suspended) {
+
+    public static Moment now(TimeSource time) {
+      // Read first, so that the difference is never overestimated.
+      OptionalLong uptime = time.uptimeNanos();
+      long nanos = time.nanoTime();
+      return new Moment(
+          nanos,
+          time.wallMillis(),
+          uptime.isPresent() ? OptionalLong.of(uptime.getAsLong() - nanos) : uptime);
+    }
+
+    /** A later moment, if the machine is not suspended. */
+    private Moment plus(long length) {
+      return new Moment(
+          nanos + length, wallMillis + TimeUnit.NANOSECONDS.toMillis(length), suspended);
+    }
+
+    /**
+     * How long the machine was suspended since this moment, rounded up to be safe. Empty if that is
+     * not known.
+     */
+    OptionalLong suspendedUntil(TimeSource time) {
+      long now = time.nanoTime(); // Read first, so that the result is never underestimated.
+      OptionalLong uptime = time.uptimeNanos();
+      if (suspended.isEmpty() || uptime.isEmpty()) {
+        return OptionalLong.empty();
+      }
+      long length = uptime.getAsLong() + UPTIME_RESOLUTION - now - suspended.getAsLong();
+      // A negative result means that the uptime comes from another machine.
+      return length < 0 ? OptionalLong.empty() : OptionalLong.of(length);
+    }
+  }
+
+  private final TimeSource time;
+  private final Runnable whenClocksDiffer;
+  private final AtomicReference<@Nullable Moment> expiry; // Null when the lease has expired.
+  private volatile Statistics statistics; // Written by the event loop.
+  private volatile Renewal last; // Written by the event loop.
+
+  /** The last confirmed renewal: when it was sent, and the lease that it contains. */
+  public record Renewal(Moment sent, long lengthNanos) {}
+
+  /**
+   * Begins with a confirmed write.
+   *
+   * @param whenClocksDiffer called on any thread, when the wall clock was set or the machine was
+   *     suspended. A hypervisor that stops all clocks also sets the wall clock later, so only a
+   *     renewal can show that no other node leads
+   */
+  public Lease(TimeSource time, long lengthNanos, Moment start, Runnable whenClocksDiffer) {
+    this.time = time;
+    this.whenClocksDiffer = whenClocksDiffer;
+    this.last = new Renewal(start, lengthNanos);
+    this.expiry = new AtomicReference<>(start.plus(lengthNanos));
+    this.statistics = new Statistics(0, 0, 0, lengthNanos, lengthNanos);
+  }
+
+  /** Whether the lease is valid at the time of the call. Allocates no memory. */
+  public boolean holds() {
+    return remainingNanos() > 0;
+  }
+
+  /**
+   * The remaining time, according to whichever clock leaves less. It is 0 once the lease has ended.
+   */
+  public long remainingNanos() {
+    while (true) {
+      Moment until = expiry.get();
+      if (until == null) {
+        return 0;
+      }
+      long monotonic = until.nanos() - time.nanoTime();
+      long wall = TimeUnit.MILLISECONDS.toNanos(until.wallMillis() - time.wallMillis());
+      if (monotonic > 0 && monotonic - wall > TOLERANCE && correctForSuspension(until)) {
+        continue;
+      }
+      long left = Math.min(monotonic, wall);
+      if (left > 0) {
+        return left;
+      }
+      if (expiry.compareAndSet(until, null)) {
+        return 0;
+      }
+    }
+  }
+
+  /**
+   * Call this when the two clocks disagree. Shortens the lease by the time that the machine was
+   * suspended, and restates its end on the wall clock. Returns false if that time is not known.
+   */
+  private boolean correctForSuspension(Moment until) {
+    OptionalLong suspended = until.suspendedUntil(time);
+    if (suspended.isEmpty()) {
+      return false;
+    }
+    long length = suspended.getAsLong();
+    long nanos = until.nanos() - length;
+    long left = nanos - time.nanoTime();
+    Moment agreed =
+        new Moment(
+            nanos,
+            time.wallMillis() + TimeUnit.NANOSECONDS.toMillis(left),
+            OptionalLong.of(until.suspended().orElseThrow() + length));
+    if (expiry.compareAndSet(until, agreed)) { // Otherwise another thread has changed the expiry.
+      whenClocksDiffer.run();
+    }
+    return true;
+  }
+
+  /** The last confirmed renewal, even after the lease has ended. */
+  public Renewal last() {
+    return last;
+  }
+
+  /**
+   * Extends the lease after a later renewal was confirmed. Returns false if it had expired.
+   *
+   * @param lengthNanos the lease in this renewal
+   */
+  public boolean extend(Moment sent, long lengthNanos) {
+    Moment later = sent.plus(lengthNanos);
+    while (true) {
+      long headroom = remainingNanos();
+      Moment until = expiry.get();
+      if (until == null || headroom == 0) {
+        return false;
+      }
+      if (sent.nanos() - last.sent().nanos() <= 0) {
+        return true; // This renewal has already been counted.
+      }
+      // A shorter lease never moves the expiry to an earlier time.
+      Moment end = later.nanos() - until.nanos() < 0 ? until : later;
+      if (expiry.compareAndSet(until, end)) {
+        long growth = Math.max(0, lengthNanos - last.lengthNanos());
+        last = new Renewal(sent, lengthNanos);
+        statistics = statistics.with(time.nanoTime() - sent.nanos(), headroom, growth);
+        return true;
+      }
+    }
+  }
+
+  public void end() {
+    expiry.set(null);
+  }
+
+  public Renewals renewals() {
+    return statistics.view();
+  }
+
+  /**
+   * The renewals of one session. {@code least} is the smallest headroom since the count was last a
+   * multiple of {@link Renewals#REMEMBERED}, {@code leastBefore} that of the period before.
+   */
+  private record Statistics(
+      long count, long totalNanos, long lastNanos, long least, long leastBefore) {
+
+    /**
+     * If the lease has grown, earlier headrooms are raised by the same amount, to stay comparable.
+     */
+    Statistics with(long latencyNanos, long headroomNanos, long growthNanos) {
+      boolean newPeriod = count > 0 && count % Renewals.REMEMBERED == 0;
+      return new Statistics(
+          count + 1,
+          totalNanos + latencyNanos,
+          latencyNanos,
+          growthNanos + (newPeriod ? headroomNanos : Math.min(least, headroomNanos)),
+          growthNanos + (newPeriod ? least : leastBefore));
+    }
+
+    Renewals view() {
+      return new Renewals(
+          count,
+          Duration.ofNanos(totalNanos),
+          Duration.ofNanos(lastNanos),
+          Duration.ofNanos(Math.min(least, leastBefore)));
+    }
+  }
+}

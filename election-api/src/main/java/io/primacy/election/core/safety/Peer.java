@@ -1,0 +1,136 @@
+package io.primacy.election.core.safety;
+
+import io.primacy.election.Timing;
+import io.primacy.election.core.loop.Timer;
+import io.primacy.election.core.record.ElectionRecord.Holder;
+import io.primacy.election.core.record.SessionRecord;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * What this process has observed in a node's session record, and whether that node may still lead.
+ * Immutable.
+ *
+ * <p>A leader is gone only if the session record says so: it shows that incarnation closed, or a
+ * later one. If the record does not change for its own lease, measured here from the time when this
+ * version was first seen, this node may close it with a write on the condition of that version. If
+ * the session was renewed in the meantime, the write fails. A record that is absent, or shows an
+ * earlier incarnation, may be a stale read and is treated like one that does not change. If an
+ * operator deleted the record and it was created again, the leader is gone after its lease.
+ *
+ * @param seen whether the record was read at all
+ * @param version of the record, 0 while it is absent
+ * @param session the content, if there is any
+ * @param versionSince when this version was first seen
+ * @param firstIncarnationSince when a record with this first incarnation was first seen
+ * @param renewals how often its owner was seen to renew it, capped at about {@link
+ *     #MAX_COUNTED_RENEWALS}
+ * @param lastSign when its owner was last seen to write it
+ * @param damaged whether the present content cannot be read; the session is then not closed
+ */
+public record Peer(
+    boolean seen,
+    long version,
+    Optional<SessionRecord> session,
+    long versionSince,
+    long firstIncarnationSince,
+    int renewals,
+    long lastSign,
+    boolean damaged) {
+
+  /** The count is capped, because it would overflow after some years. */
+  private static final int MAX_COUNTED_RENEWALS = 1_000;
+
+  public static final Peer UNSEEN = new Peer(false, 0, Optional.empty(), 0, 0, 0, 0, false);
+
+  /** Whether a leader may still lead. */
+  public sealed interface Status {
+
+    /** It knows that it no longer leads, and this incarnation will never lead again. */
+    record Gone() implements Status {}
+
+    /**
+     * It may still be leading, so no other node may lead before {@code until}.
+     *
+     * @param renewalPostpones whether a renewal of its session postpones that time
+     */
+    record PossiblyLeading(long until, boolean renewalPostpones) implements Status {}
+
+    /** Its session has expired: {@code closed} may be written on the condition of the version. */
+    record Expired(long version, SessionRecord closed) implements Status {}
+
+    /** Its session record has not been read yet. */
+    record Unseen() implements Status {}
+  }
+
+  /**
+   * The state after a read of its session record, or after a conflict that returned this content.
+   */
+  public Peer after(long newVersion, Optional<SessionRecord> content, long now) {
+    if (seen && newVersion == version) {
+      return this;
+    }
+    boolean sameFirst = seen && firstIncarnation(content) == firstIncarnation(session);
+    boolean renewed =
+        sameFirst
+            && content.isPresent()
+            && session.isPresent()
+            && content.get().open()
+            && content.get().run().equals(session.get().run())
+            && content.get().incarnation() == session.get().incarnation();
+    boolean open = content.filter(SessionRecord::open).isPresent();
+    return new Peer(
+        true,
+        newVersion,
+        content,
+        now,
+        sameFirst ? firstIncarnationSince : now,
+        renewed ? 1 + Math.min(MAX_COUNTED_RENEWALS, renewals) : 0,
+        open || !seen ? now : lastSign,
+        false);
+  }
+
+  public Peer withDamage() {
+    return new Peer(
+        seen, version, session, versionSince, firstIncarnationSince, renewals, lastSign, true);
+  }
+
+  /** Whether this node may still lead as the holder of an election. */
+  public Status status(Holder holder, Safety safety, Timing timing, long now) {
+    if (!seen) {
+      return new Status.Unseen();
+    }
+    if (safety.isGone(session, holder.incarnation())) {
+      return new Status.Gone();
+    }
+    if (damaged) {
+      return new Status.PossiblyLeading(Timer.NEVER, true); // Until the record is repaired.
+    }
+    SessionRecord found = session.orElseGet(() -> SessionRecord.fresh(holder.leaseMillis()));
+    if (session.isPresent() && found.firstIncarnation() > holder.incarnation()) {
+      // An operator deleted the record that this holder renewed. It cannot renew the new one.
+      long until = safety.expiresAt(firstIncarnationSince, holder.leaseMillis(), timing);
+      return now - until >= 0 ? new Status.Gone() : new Status.PossiblyLeading(until, false);
+    }
+    boolean ofHolder = found.incarnation() == holder.incarnation();
+    long lease =
+        ofHolder ? found.leaseMillis() : Math.max(found.leaseMillis(), holder.leaseMillis());
+    long until = safety.expiresAt(versionSince, lease, timing);
+    return now - until >= 0
+        ? new Status.Expired(version, found.closedFor(holder.incarnation()))
+        : new Status.PossiblyLeading(until, true);
+  }
+
+  /** Whether the session of a candidate is open and was renewed within its lease, as seen here. */
+  public boolean isAlive(long incarnation, long now) {
+    return session.isPresent()
+        && session.get().open()
+        && session.get().incarnation() == incarnation
+        && renewals > 0
+        && now - versionSince < TimeUnit.MILLISECONDS.toNanos(session.get().leaseMillis());
+  }
+
+  private static long firstIncarnation(Optional<SessionRecord> session) {
+    return session.map(SessionRecord::firstIncarnation).orElse(-1L);
+  }
+}

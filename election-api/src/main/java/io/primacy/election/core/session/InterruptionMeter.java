@@ -1,0 +1,78 @@
+package io.primacy.election.core.session;
+
+import io.primacy.election.core.record.InterruptionHistory;
+import io.primacy.election.core.record.SessionRecord;
+import io.primacy.election.core.safety.Lease.Moment;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures how long a renewal takes, and how long renewals are interrupted, including interruptions
+ * that cost the session. Confined to the event loop, except {@link #history}.
+ */
+final class InterruptionMeter {
+
+  /** Each new sample contributes 1/WEIGHT to the moving average. */
+  private static final int WEIGHT = 16;
+
+  private final long longestLeaseMillis;
+  private @Nullable Moment last; // When the last confirmed renewal was sent.
+  private long intervalNanos; // From that renewal to the next.
+  private long meanNanos;
+  private volatile InterruptionHistory history = InterruptionHistory.NONE;
+
+  /**
+   * @param longestLeaseMillis see {@link InterruptionHistory#after}
+   */
+  InterruptionMeter(long longestLeaseMillis) {
+    this.longestLeaseMillis = longestLeaseMillis;
+  }
+
+  /** Adds what an earlier process of this node, or another node, has recorded. */
+  void remember(SessionRecord recorded) {
+    history = history.and(recorded.interruptions());
+  }
+
+  /**
+   * Call this when a renewal is confirmed.
+   *
+   * @param nextNanos the time from sending it until the next one is due
+   */
+  void confirmed(Moment sent, Moment now, long nextNanos) {
+    if (last != null && sent.nanos() - last.nanos() <= 0) {
+      return; // This renewal has already been counted.
+    }
+    meanNanos += (now.nanos() - sent.nanos() - meanNanos) / WEIGHT;
+    if (last != null) {
+      add(last, sent, now);
+    }
+    last = sent;
+    intervalNanos = nextNanos;
+  }
+
+  private void add(Moment before, Moment sent, Moment now) {
+    long suspended =
+        before.suspended().isPresent() && now.suspended().isPresent()
+            ? Math.max(0, now.suspended().getAsLong() - before.suspended().getAsLong())
+            : 0;
+    long elapsed = sent.nanos() - before.nanos();
+    // If the renewal was sent early, only a slow answer counts as an interruption.
+    long due = Math.min(elapsed, intervalNanos);
+    long interruption = now.nanos() - before.nanos() - due + suspended;
+    history =
+        history.after(
+            Math.max(0, TimeUnit.NANOSECONDS.toMillis(elapsed)),
+            TimeUnit.NANOSECONDS.toMillis(interruption),
+            longestLeaseMillis);
+  }
+
+  /** The moving average of the renewal latency. */
+  long meanRenewalNanos() {
+    return meanNanos;
+  }
+
+  /** Any thread may call this. */
+  InterruptionHistory history() {
+    return history;
+  }
+}

@@ -1,0 +1,268 @@
+package io.primacy.election.core.session;
+
+import io.primacy.election.Interruptions;
+import io.primacy.election.NodeView;
+import io.primacy.election.core.loop.Timer;
+import io.primacy.election.core.record.SessionRecord;
+import io.primacy.election.core.safety.Peer;
+import io.primacy.election.core.store.CoreContext;
+import io.primacy.election.core.store.RecordClient;
+import io.primacy.election.core.store.RecordUpdate;
+import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.WritePurpose;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Watches the sessions of other nodes, each with one watch and one timer for all elections that
+ * depend on it. Confined to the event loop, except {@link #view}.
+ */
+public final class Peers {
+
+  private static final Logger LOG = System.getLogger(Peers.class.getName());
+
+  /**
+   * This many elections decide in one task. Between tasks, the session can be renewed, and the
+   * first elections can start leading while the others still wait for the store.
+   */
+  private static final int DECISIONS_PER_TASK = 64;
+
+  private final CoreContext context;
+  private final Consumer<SessionRecord> left;
+  private final Map<String, Watch> watches = new HashMap<>();
+  private final Map<String, Peer> seen = new ConcurrentHashMap<>(); // By node, for other threads.
+  private final Set<Decider> undecided = new LinkedHashSet<>();
+
+  /**
+   * @param left receives the last session record of each node that is not watched any more
+   */
+  public Peers(CoreContext context, Consumer<SessionRecord> left) {
+    this.context = context;
+    this.left = left;
+  }
+
+  /** What this process has observed about a node. */
+  public Peer peer(String node) {
+    Watch watch = watches.get(node);
+    return watch == null ? Peer.UNSEEN : watch.peer;
+  }
+
+  /**
+   * The session of a watched node, with the time of the last renewal on the wall clock of this
+   * machine. Any thread may call this.
+   */
+  public Optional<NodeView> view(String node) {
+    Peer peer = seen.get(node);
+    if (peer == null) {
+      return Optional.empty();
+    }
+    long age = TimeUnit.NANOSECONDS.toMillis(context.now() - peer.versionSince());
+    return Optional.of(
+        view(node, new RecordUpdate.Found<>(peer.version(), peer.session()))
+            .withRenewedAt(OptionalLong.of(context.time().wallMillis() - age)));
+  }
+
+  /** How many nodes are watched. A leader watches all other candidates. */
+  public int count() {
+    return watches.size();
+  }
+
+  /** The combined interruptions that the watched nodes have recorded. */
+  public Interruptions interruptions() {
+    return seen.values().stream()
+        .flatMap(peer -> peer.session().stream())
+        .map(session -> session.interruptions().interruptions())
+        .reduce(Interruptions.NONE, Interruptions::and);
+  }
+
+  /** Replaces the nodes that an election depends on, and returns them. */
+  public Set<String> follow(Decider election, Set<String> before, Set<String> wanted) {
+    if (before.equals(wanted)) {
+      return before;
+    }
+    for (String node : wanted) {
+      if (!before.contains(node)) {
+        watches.computeIfAbsent(node, Watch::new).elections.add(election);
+      }
+    }
+    for (String node : before) {
+      Watch watch = watches.get(node);
+      if (!wanted.contains(node) && watch != null) {
+        watch.elections.remove(election);
+        if (watch.elections.isEmpty()) {
+          watch.close();
+          watches.remove(node);
+          seen.remove(node);
+          watch.peer.session().ifPresent(left);
+        }
+      }
+    }
+    return Set.copyOf(wanted);
+  }
+
+  /**
+   * Lets the elections decide again at the given time, unless the node renews its session first.
+   */
+  public void decideAt(String node, long time) {
+    Watch watch = watches.get(node);
+    if (watch != null && time != Timer.NEVER) {
+      watch.timer.atLatest(time);
+    }
+  }
+
+  /** Closes the expired session of a node if it has not changed. One write serves all elections. */
+  public void closeSession(String node, Peer.Status.Expired expired) {
+    Watch watch = watches.get(node);
+    if (watch != null) {
+      watch.closeSession(expired);
+    }
+  }
+
+  private final class Watch implements RecordClient.Listener<SessionRecord> {
+
+    private final RecordClient<SessionRecord> record;
+    private final Timer timer = context.timer(this::decideIfDue);
+    private final Set<Decider> elections = new LinkedHashSet<>();
+    private Peer peer = Peer.UNSEEN;
+    private boolean closing;
+    private boolean changed;
+
+    Watch(String node) {
+      record =
+          new RecordClient<>(
+              new RecordKey(RecordKinds.SESSIONS, node),
+              SessionRecord.FORMAT,
+              context,
+              false,
+              this);
+      record.follow();
+    }
+
+    void close() {
+      record.close();
+      timer.set(Timer.NEVER);
+    }
+
+    void closeSession(Peer.Status.Expired expired) {
+      if (closing || !record.isReadable()) {
+        return;
+      }
+      long now = context.now();
+      if (now - record.readyAt() < 0) {
+        timer.atLatest(record.readyAt());
+        return;
+      }
+      closing = true;
+      record.write(expired.version(), expired.closed(), WritePurpose.CLOSE_SESSION);
+      long silent = TimeUnit.NANOSECONDS.toMillis(now - peer.versionSince());
+      LOG.log(
+          Level.INFO,
+          "Closing the expired session of node "
+              + record.key().name()
+              + ", which has not renewed it for "
+              + silent
+              + " ms");
+    }
+
+    @Override
+    public void recordSeen(long version, Optional<SessionRecord> content) {
+      long now = context.now();
+      // A node that was silent for a whole lease counts as dead, so its next renewal is a real
+      // change.
+      boolean wasAlive =
+          peer.session().filter(found -> peer.isAlive(found.incarnation(), now)).isPresent();
+      peer = peer.after(version, content, now);
+      seen.put(record.key().name(), peer);
+      boolean plainRenewal = peer.renewals() > 1 && wasAlive;
+      changed |= !plainRenewal;
+    }
+
+    @Override
+    public void outcomeUnknown(long expectedVersion) {
+      record.read();
+    }
+
+    @Override
+    public void unreadable() {
+      peer = peer.withDamage();
+    }
+
+    /** After an attempt to close the session, the elections decide again whatever its outcome. */
+    @Override
+    public void decide() {
+      boolean closed = closing && !record.isWriting();
+      closing &= !closed;
+      if (changed || closed) {
+        decideAll();
+      }
+    }
+
+    /** If the node has renewed its session since the timer was set, the decision is postponed. */
+    private void decideIfDue() {
+      Optional<SessionRecord> open = peer.session().filter(SessionRecord::open);
+      if (open.isPresent()) {
+        long due = context.expiresAt(peer.versionSince(), open.get().leaseMillis());
+        if (context.now() - due < 0) {
+          timer.set(due);
+          return;
+        }
+      }
+      decideAll();
+    }
+
+    private void decideAll() {
+      changed = false;
+      decideSoon(elections);
+    }
+  }
+
+  /**
+   * All nodes share one queue, so an election decides only a few times even if hundreds of nodes
+   * change at once.
+   */
+  private void decideSoon(Set<Decider> elections) {
+    boolean underWay = !undecided.isEmpty();
+    undecided.addAll(elections);
+    if (!underWay) {
+      decideNext();
+    }
+  }
+
+  private void decideNext() {
+    List<Decider> next = undecided.stream().limit(DECISIONS_PER_TASK).toList();
+    next.forEach(undecided::remove);
+    if (!undecided.isEmpty()) {
+      context.loop().execute(this::decideNext);
+    }
+    Decider.decideAll(next);
+  }
+
+  /** A session record as operators see it. */
+  public static NodeView view(String name, RecordUpdate.Found<SessionRecord> found) {
+    SessionRecord session = found.content().orElseGet(() -> SessionRecord.fresh(0));
+    return new NodeView(
+        name,
+        found.content().isPresent(),
+        found.version(),
+        session.incarnation(),
+        session.open(),
+        Duration.ofMillis(session.leaseMillis()),
+        session.writtenAt(),
+        session.application(),
+        session.process(),
+        session.refusedWrites(),
+        session.interruptions().interruptions());
+  }
+}

@@ -1,0 +1,65 @@
+package io.primacy.election.core.session;
+
+import io.primacy.election.Application;
+import io.primacy.election.Interruptions;
+import io.primacy.election.NodeView;
+import io.primacy.election.SessionView;
+import io.primacy.election.core.record.SessionRecord;
+import io.primacy.election.core.safety.Lease;
+import io.primacy.election.core.store.CoreContext;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * What this process tells other nodes and operators about itself in its session record.
+ *
+ * @param run the run id, which identifies this process
+ * @param name a description of the process for people; empty if there is none
+ * @param application the application that it belongs to, if that is known
+ * @param movesTo the id of the store to which it is ready to move, if there is one
+ * @param sweeps whether it closes expired sessions, see {@link SessionSweeper}
+ */
+public record ProcessInfo(
+    String run,
+    String name,
+    Supplier<Optional<Application>> application,
+    RefusedWrites refusedWrites,
+    Supplier<Optional<String>> movesTo,
+    BooleanSupplier sweeps) {
+
+  /** Adds this information to a record that is about to be written. */
+  SessionRecord addTo(SessionRecord record, OptionalLong previousLastWrite) {
+    return record
+        .writtenBy(name, application.get())
+        .after(previousLastWrite)
+        .withRefusedWrites(refusedWrites.most())
+        .sweeping(sweeps.getAsBoolean())
+        .readyFor(movesTo.get());
+  }
+
+  /** This node as other nodes see it. Any thread may call this. */
+  NodeView view(
+      String node, SessionStatus status, Interruptions interruptions, CoreContext context) {
+    Lease lease = status.lease();
+    long length = lease == null ? context.timing().lease().toNanos() : lease.last().lengthNanos();
+    long left = lease == null ? 0 : lease.remainingNanos();
+    boolean isOpen = status.state() == SessionView.State.OPEN && left > 0;
+    long age = TimeUnit.NANOSECONDS.toMillis(Math.max(0, length - left));
+    return new NodeView(
+        node,
+        status.incarnation() > 0,
+        0,
+        status.incarnation(),
+        isOpen,
+        Duration.ofNanos(length),
+        isOpen ? OptionalLong.of(context.time().wallMillis() - age) : OptionalLong.empty(),
+        application.get(),
+        name.isEmpty() ? Optional.empty() : Optional.of(name),
+        refusedWrites.most(),
+        interruptions);
+  }
+}

@@ -1,0 +1,483 @@
+package io.primacy.election.core.session;
+
+import static java.util.Objects.requireNonNull;
+
+import io.primacy.election.EndReason;
+import io.primacy.election.Interruptions;
+import io.primacy.election.NodeView;
+import io.primacy.election.SessionView;
+import io.primacy.election.core.loop.Timer;
+import io.primacy.election.core.record.SessionRecord;
+import io.primacy.election.core.safety.Lease;
+import io.primacy.election.core.safety.Lease.Moment;
+import io.primacy.election.core.safety.Peer;
+import io.primacy.election.core.session.SessionRules.Decision;
+import io.primacy.election.core.session.SessionRules.Finding;
+import io.primacy.election.core.session.SessionRules.OpenSession;
+import io.primacy.election.core.session.SessionRules.Wish;
+import io.primacy.election.core.store.Attempt;
+import io.primacy.election.core.store.CoreContext;
+import io.primacy.election.core.store.RecordClient;
+import io.primacy.election.core.store.StoreClient;
+import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.WritePurpose;
+import java.lang.System.Logger;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The session of this node, which proves to other nodes that this process is alive. This class
+ * executes the decisions of {@link SessionRules}: it reads and writes the session record, and acts
+ * on the answers. Confined to the event loop, unless a method says otherwise.
+ *
+ * <p>A node opens a session if its record is closed, or if an earlier process of the same node has
+ * not renewed it for a whole lease. In both cases, the write is conditional on the version that was
+ * read. While another process keeps renewing the record, this one waits for that process to exit,
+ * or takes another name if none is configured.
+ *
+ * <p>{@link SentWrites} knows when each write was sent, {@link SessionLease} turns a confirmed
+ * write into a lease, and {@link RenewalPace} sets the length of the next lease.
+ *
+ * <p>If a renewal gets no answer in time, {@link RecordClient#renew} reports an unknown outcome,
+ * and the session sends another one that expects the same version, so at most one of them takes
+ * effect. Either the late answer or the conflict of the retry then reaches {@link #recordSeen}, and
+ * the sequence number in the record shows which write it was. The lease counts from when that write
+ * was sent. If the lease has expired by then, the session is lost even though the write succeeded.
+ */
+public final class Session implements RecordClient.Listener<SessionRecord> {
+
+  public interface Listener {
+
+    void opened();
+
+    /** The session is lost, see {@link #whyLost}. A new one follows unless the node is closing. */
+    void lost();
+
+    /** The session is closed for good, as far as this process can ensure it. */
+    void done();
+  }
+
+  private static final Logger LOG = System.getLogger(Session.class.getName());
+
+  private final ProcessInfo process;
+  private final CoreContext context;
+  private final Listener listener;
+  private final Optional<NodeNames> names; // Only if this node has no configured name.
+  private final Timer timer;
+  private final SentWrites writes;
+  private final SessionLease current;
+  private final RenewalPace pace;
+  private final RenewalBeforeStop beforeStop;
+  private final SessionLog log;
+  private RecordClient<SessionRecord> record;
+
+  // The input of the next decision, see SessionRules.State.
+  private Wish wish = Wish.NOTHING;
+  private Peer seen = Peer.UNSEEN;
+  private Optional<OtherProcess> other = Optional.empty();
+  private boolean reading;
+  private boolean mustRead;
+  private long renewDue;
+  private long readDue;
+
+  private boolean ended;
+  private EndReason whyLost = EndReason.LEASE_EXPIRED;
+
+  // Written by the event loop, read by all threads.
+  private volatile String node;
+  private volatile SessionStatus status = SessionStatus.NONE;
+
+  /**
+   * Does not access the store yet.
+   *
+   * @param node the name of the node, or of its application if the node takes a free name
+   * @param takesFreeName whether the node has no configured name
+   */
+  public Session(
+      String node,
+      boolean takesFreeName,
+      ProcessInfo process,
+      RenewalPace pace,
+      CoreContext context,
+      Listener listener) {
+    this.node = node;
+    this.process = process;
+    this.pace = pace;
+    this.context = context;
+    this.listener = listener;
+    this.names =
+        takesFreeName ? Optional.of(new NodeNames(node, context, this::rename)) : Optional.empty();
+    this.record = recordOf(node);
+    this.timer = context.timer(this::timerFired);
+    this.writes = new SentWrites(context.timing().lease());
+    this.current = new SessionLease(context, writes);
+    this.beforeStop = new RenewalBeforeStop(context, this::renewSoon);
+    this.log = new SessionLog(LOG, context);
+  }
+
+  private RecordClient<SessionRecord> recordOf(String name) {
+    return new RecordClient<>(
+        new RecordKey(RecordKinds.SESSIONS, name),
+        SessionRecord.FORMAT.refusingBlocked(),
+        context,
+        true,
+        this);
+  }
+
+  // ---- For all threads
+
+  /** The name of this node. */
+  public String node() {
+    return node;
+  }
+
+  public SessionView view() {
+    StoreClient store = context.store();
+    return status.view(
+        store.failures().latest(context.timing().lease()), store.failures().refusal());
+  }
+
+  /** How long the renewals of this node have been interrupted. */
+  public Interruptions interruptions() {
+    return pace.history().interruptions();
+  }
+
+  /** This node as other nodes see it. */
+  public NodeView asNode() {
+    return process.view(node, status, interruptions(), context);
+  }
+
+  // ---- For the elections of this node
+
+  /** Opens a session if there is none. */
+  public void want() {
+    if (wish == Wish.NOTHING) {
+      wish = Wish.SESSION;
+    }
+    advance();
+  }
+
+  public void close() {
+    wish = Wish.END;
+    advance();
+  }
+
+  /** This node, if its session is open and its lease is valid. */
+  public Optional<Self> self() {
+    return current.self(node);
+  }
+
+  /** The lease of the open session. Call this only if {@link #self} is present. */
+  public Lease lease() {
+    return requireNonNull(current.lease(), "no session is open");
+  }
+
+  /** The version of the session record that was seen last. */
+  public long recordVersion() {
+    return seen.version();
+  }
+
+  /** Why the last session was lost. */
+  public EndReason whyLost() {
+    return whyLost;
+  }
+
+  /**
+   * Keeps the interruptions that another node has measured, when this node stops watching it. If
+   * nodes copied them from each other all the time, no interruption would ever be forgotten.
+   */
+  public void inherit(SessionRecord ofOther) {
+    pace.remember(ofOther);
+  }
+
+  /** Renews the session once more before a leader stops its work, see {@link RenewalBeforeStop}. */
+  public void renewBefore(Runnable stop) {
+    beforeStop.add(stop);
+  }
+
+  // ---- Decisions
+
+  private void timerFired() {
+    log.timerFired(context.now() - timer.at());
+    advance();
+  }
+
+  private void renewNow() {
+    renewDue = context.now();
+    advance();
+  }
+
+  /** Renews in a separate task, unless a write is already in flight. */
+  private void renewSoon() {
+    renewDue = record.isWriting() ? renewDue : context.now();
+    context.loop().execute(this::advance);
+  }
+
+  private void advance() {
+    while (!ended && step()) {
+      // Each step changes the input of the next decision.
+    }
+    publish();
+  }
+
+  /** Call this before the listener, which reads the status. */
+  private void publish() {
+    status =
+        wish == Wish.END || ended
+            ? new SessionStatus(SessionView.State.CLOSED, current.incarnation(), null, "")
+            : SessionStatus.of(
+                current.incarnation(),
+                isOpen(),
+                wish != Wish.NOTHING,
+                current.lease(),
+                other,
+                searchesName());
+  }
+
+  /** Executes the next decision. Returns whether another one is due immediately. */
+  private boolean step() {
+    pace.chooseAgain();
+    Decision decision = rules().next(state());
+    if (decision instanceof Decision.Wait wait) {
+      timer.set(wait.until());
+      return false;
+    }
+    if (decision instanceof Decision.Expire) {
+      lose(EndReason.LEASE_EXPIRED, log.whyExpired(lease()));
+    } else if (decision instanceof Decision.End) {
+      end();
+    } else if (decision instanceof Decision.Read) {
+      read();
+    } else if (decision instanceof Decision.FindName) {
+      names.orElseThrow().search();
+    } else if (decision instanceof Decision.Create) {
+      record.write(0, SessionRecord.fresh(context.leaseMillis()), WritePurpose.OPEN_SESSION);
+    } else if (decision instanceof Decision.Open opening) {
+      current.opening(seen.session());
+      seen.session().ifPresent(pace::remember);
+      write(opening.session(), true, opening.leaseMillis());
+    } else if (decision instanceof Decision.Renew renewal) {
+      write(renewal.session(), true, renewal.leaseMillis());
+    } else if (decision instanceof Decision.Close closing) {
+      write(closing.session(), false, closing.leaseMillis());
+    }
+    return true;
+  }
+
+  private SessionRules rules() {
+    return new SessionRules(
+        context.timing(),
+        context.safety(),
+        process.run(),
+        names.isPresent(),
+        context.outageNanos(),
+        context.now());
+  }
+
+  private SessionRules.State state() {
+    OptionalLong promisedUntil = writes.promisedUntil();
+    return new SessionRules.State(
+        wish,
+        current.openSession(),
+        current.remainingNanos(),
+        current.lostIncarnation(),
+        seen,
+        other,
+        mustRead,
+        reading || record.isWriting() || searchesName(),
+        !record.isReadable(),
+        renewDue,
+        readDue,
+        record.readyAt(),
+        pace.choice().leaseMillis(),
+        promisedUntil.isPresent() ? promisedUntil.getAsLong() - context.now() : 0);
+  }
+
+  private boolean isOpen() {
+    return current.openSession().isPresent();
+  }
+
+  private boolean searchesName() {
+    return names.filter(NodeNames::isSearching).isPresent();
+  }
+
+  /**
+   * Switches to the session record of a free name. If an earlier attempt to open a session under
+   * the old name takes effect late, that session is never used and simply expires.
+   */
+  private void rename(String free, Peer session) {
+    record.close();
+    record = recordOf(free);
+    record.ignoreBefore(session.version());
+    node = free;
+    seen = session;
+    other = Optional.empty();
+    mustRead = false;
+    current.forgetEarlierSessions();
+    advance();
+  }
+
+  private void end() {
+    ended = true;
+    publish();
+    record.close();
+    names.ifPresent(NodeNames::close);
+    timer.set(Timer.NEVER);
+    listener.done();
+  }
+
+  private void read() {
+    reading = true;
+    record.readAgain(
+        () -> {
+          reading = false;
+          mustRead = false;
+          readDue = context.now() + readPause();
+          advance();
+        });
+  }
+
+  /** Reads often until it is clear whether a second process is alive, to report it quickly. */
+  private long readPause() {
+    boolean mayBeAlive = other.filter(found -> !found.renewed()).isPresent();
+    return mayBeAlive
+        ? context.retryNanos()
+        : Math.min(context.renewNanos(), SessionLog.REPORT_EVERY_NANOS);
+  }
+
+  private void write(OpenSession session, boolean staysOpen, long leaseMillis) {
+    renewDue = context.now() + pace.startInterval();
+    Moment sentAt = Moment.now(context.time());
+    writes.add(sentAt, leaseMillis);
+    log.leaseChosen(pace.choice());
+    SessionRecord next = nextRecord(session, staysOpen, leaseMillis);
+    if (staysOpen && isOpen()) {
+      record.renew(attempt(sentAt, leaseMillis), seen.version(), next);
+    } else {
+      record.write(
+          seen.version(), next, staysOpen ? WritePurpose.OPEN_SESSION : WritePurpose.CLOSE_SESSION);
+    }
+  }
+
+  private SessionRecord nextRecord(OpenSession session, boolean staysOpen, long leaseMillis) {
+    Optional<SessionRecord> before = seen.session();
+    SessionRecord plain =
+        new SessionRecord(
+            session.incarnation(),
+            session.firstIncarnation(),
+            process.run(),
+            writes.latestSequence(),
+            leaseMillis,
+            staysOpen,
+            before.map(SessionRecord::notes).orElse(Map.of()),
+            before.map(SessionRecord::others).orElse(List.of()));
+    SessionRecord next =
+        process
+            .addTo(plain, current.previousLastWrite())
+            .withInterruptions(pace.history())
+            .withNote(SessionRecord.AT, Long.toString(context.time().wallMillis()));
+    return context.store().canBeRecovered() ? next.knowingRecovery() : next;
+  }
+
+  private Attempt attempt(Moment sentAt, long leaseMillis) {
+    long sinceFirstAttempt = writes.addRenewalAttempt(sentAt);
+    long atStake =
+        Math.min(TimeUnit.MILLISECONDS.toNanos(leaseMillis), lease().last().lengthNanos());
+    return rules().attempt(atStake, sinceFirstAttempt);
+  }
+
+  // ---- Answers from the store
+
+  @Override
+  public void recordSeen(long version, Optional<SessionRecord> content) {
+    boolean changed = !seen.seen() || version != seen.version();
+    seen = seen.after(version, content, context.now());
+    if (changed) {
+      writes.versionChanged();
+    }
+    if (content.filter(rules()::showsBreak).isPresent()) {
+      current.markBroken();
+    }
+    Finding finding = rules().find(state(), content, changed, writes.sequences());
+    if (finding instanceof Finding.Confirmed confirmed) {
+      if (isOpen()) {
+        renewed(confirmed.session());
+      } else {
+        opened(confirmed.session());
+      }
+    } else if (finding instanceof Finding.Closed) {
+      current.abandon();
+    } else if (finding instanceof Finding.Replaced) {
+      lose(EndReason.FENCED, SessionLog.whyReplaced(content));
+    } else if (finding instanceof Finding.NoSession none) {
+      other = none.other();
+      log.otherProcess(node, other);
+    }
+  }
+
+  @Override
+  public void outcomeUnknown(long expectedVersion) {
+    mustRead = true; // Matters only without an open session. An open one retries without a read.
+    renewDue = record.readyAt();
+  }
+
+  @Override
+  public void unreadable() {} // The record cannot be renewed, so the lease expires.
+
+  @Override
+  public void decide() {
+    advance();
+  }
+
+  private void opened(SessionRecord confirmed) {
+    boolean afterOtherProcess = other.filter(OtherProcess::renewed).isPresent();
+    other = Optional.empty();
+    whyLost = EndReason.LEASE_EXPIRED;
+    Lease lease = current.start(confirmed, () -> context.loop().execute(this::renewNow));
+    pace.confirmed(writes.sentAt(confirmed), Moment.now(context.time()));
+    if (lease.holds()) {
+      publish();
+      listener.opened();
+    }
+    log.opened(node, afterOtherProcess, names.isPresent());
+  }
+
+  private void renewed(SessionRecord confirmed) {
+    current.extend(confirmed);
+    pace.confirmed(writes.sentAt(confirmed), Moment.now(context.time()));
+    log.renewed();
+    writes.forgetBefore(confirmed);
+    beforeStop.runWaiting();
+    if (confirmed.sequence() != writes.latestSequence()) {
+      renewDue = context.now(); // An earlier write took effect late, so the later ones failed.
+    }
+  }
+
+  private void lose(EndReason reason, String cause) {
+    current.abandon();
+    mustRead = true;
+    whyLost = reason;
+    try {
+      log.lost(node, cause);
+    } finally {
+      publish();
+      listener.lost();
+    }
+  }
+
+  // ---- After an error on the event loop
+
+  /** Ends the lease and nothing else. Allocates no memory. */
+  public void fail() {
+    ended = true;
+    current.endLease();
+  }
+
+  public void publishFailure(String why) {
+    status = new SessionStatus(SessionView.State.CLOSED, current.incarnation(), null, why);
+  }
+}

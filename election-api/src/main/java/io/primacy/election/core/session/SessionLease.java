@@ -1,0 +1,139 @@
+package io.primacy.election.core.session;
+
+import static java.util.Objects.requireNonNull;
+
+import io.primacy.election.core.record.SessionRecord;
+import io.primacy.election.core.safety.Lease;
+import io.primacy.election.core.safety.Lease.Moment;
+import io.primacy.election.core.session.SessionRules.OpenSession;
+import io.primacy.election.core.store.CoreContext;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which session this process has open, and how long it may rely on it. Only a confirmed write
+ * starts or extends the {@link Lease}. Confined to the event loop.
+ */
+final class SessionLease {
+
+  private final CoreContext context;
+  private final SentWrites writes;
+  private Optional<OpenSession> open = Optional.empty();
+  private @Nullable Lease lease;
+  private long openedAt;
+  private long lostIncarnation;
+  private long unbrokenSince = Long.MAX_VALUE; // See Self. The next session lowers it.
+  private OptionalLong previousLastWrite = OptionalLong.empty();
+
+  SessionLease(CoreContext context, SentWrites writes) {
+    this.context = context;
+    this.writes = writes;
+  }
+
+  /** The open session. It remains here after its lease has expired, until {@link #abandon}. */
+  Optional<OpenSession> openSession() {
+    return open;
+  }
+
+  /** The lease of the latest session, or null before the first one. */
+  @Nullable Lease lease() {
+    return lease;
+  }
+
+  long remainingNanos() {
+    return lease == null ? 0 : lease.remainingNanos();
+  }
+
+  /** The incarnation of the open session, otherwise of the last lost one, otherwise 0. */
+  long incarnation() {
+    return open.map(OpenSession::incarnation).orElse(lostIncarnation);
+  }
+
+  long lostIncarnation() {
+    return lostIncarnation;
+  }
+
+  /** The wall-clock time of the last write of the session before this one, if it is known. */
+  OptionalLong previousLastWrite() {
+    return previousLastWrite;
+  }
+
+  /** This node as the election rules see it, if its session is open and its lease is valid. */
+  Optional<Self> self(String node) {
+    if (lease == null || !lease.holds()) {
+      return Optional.empty();
+    }
+    return open.map(
+        session ->
+            new Self(
+                node,
+                session.incarnation(),
+                session.firstIncarnation(),
+                openedAt,
+                context.safety().recordedMillis(context.leaseMillis(), writes.latestLeaseMillis()),
+                previousLastWrite,
+                unbrokenSince));
+  }
+
+  /** This process is about to replace the given record with a new session. */
+  void opening(Optional<SessionRecord> previous) {
+    previousLastWrite = previous.map(SessionRecord::writtenAt).orElse(OptionalLong.empty());
+  }
+
+  /**
+   * Starts the lease of a new session. It has already expired if the confirmation came too late.
+   *
+   * @param whenClocksDiffer see {@link Lease#Lease}
+   */
+  Lease start(SessionRecord confirmed, Runnable whenClocksDiffer) {
+    open = Optional.of(new OpenSession(confirmed.incarnation(), confirmed.firstIncarnation()));
+    openedAt = context.now();
+    unbrokenSince = Math.min(unbrokenSince, confirmed.incarnation());
+    lease = new Lease(context.time(), lengthNanos(confirmed), startOf(confirmed), whenClocksDiffer);
+    return lease;
+  }
+
+  /** Extends the lease, counted from when the renewal was sent. An expired lease stays expired. */
+  void extend(SessionRecord confirmed) {
+    requireNonNull(lease, "no session is open").extend(startOf(confirmed), lengthNanos(confirmed));
+  }
+
+  private Moment startOf(SessionRecord confirmed) {
+    return context.safety().leaseStart(writes.sentAt(confirmed), Moment.now(context.time()));
+  }
+
+  private long lengthNanos(SessionRecord confirmed) {
+    long millis =
+        context
+            .safety()
+            .confirmedMillis(confirmed, context.leaseMillis(), writes.latestLeaseMillis());
+    return TimeUnit.MILLISECONDS.toNanos(millis);
+  }
+
+  /** Gives up the open session. It is never used again. */
+  void abandon() {
+    lostIncarnation = incarnation();
+    open = Optional.empty();
+    endLease();
+  }
+
+  /** Allocates no memory, so that it also works after an {@link OutOfMemoryError}. */
+  void endLease() {
+    if (lease != null) {
+      lease.end();
+    }
+  }
+
+  /** An operator has fenced this process, or another process has used its name. */
+  void markBroken() {
+    unbrokenSince = Long.MAX_VALUE;
+  }
+
+  /** The node has taken another name, so its earlier sessions no longer count. */
+  void forgetEarlierSessions() {
+    lostIncarnation = 0;
+    unbrokenSince = Long.MAX_VALUE;
+  }
+}

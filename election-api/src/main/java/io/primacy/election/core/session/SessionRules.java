@@ -1,0 +1,268 @@
+package io.primacy.election.core.session;
+
+import io.primacy.election.Timing;
+import io.primacy.election.core.loop.Timer;
+import io.primacy.election.core.record.SessionRecord;
+import io.primacy.election.core.safety.Peer;
+import io.primacy.election.core.safety.Safety;
+import io.primacy.election.core.store.Attempt;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides when a process opens, renews and closes the session of its node, and what the session
+ * record proves. A pure function: it changes nothing, and its result depends only on its input.
+ *
+ * @param timing with the longest lease of this process
+ * @param safety the checks that the safety proof relies on
+ * @param run identifies this process
+ * @param takesFreeName whether the node has no configured name, so that it can take another one
+ * @param outage the time between two reads that proves an outage of the store
+ * @param now on the monotonic clock
+ */
+record SessionRules(
+    Timing timing, Safety safety, String run, boolean takesFreeName, long outage, long now) {
+
+  /** What the node wants. The wish only ever moves forward through this list. */
+  enum Wish {
+    NOTHING,
+    SESSION,
+    END
+  }
+
+  record OpenSession(long incarnation, long firstIncarnation) {}
+
+  /**
+   * What one decision depends on.
+   *
+   * @param open the open session of this process
+   * @param leaseLeft the remaining time of its lease; 0 when it is over
+   * @param lostIncarnation the last session of this process that is over; 0 if none
+   * @param seen the session record
+   * @param other another process that has written the record
+   * @param mustRead whether the record must be read before a session is opened, because the last
+   *     one was lost or the outcome of a write is unknown. An open session ignores this, and
+   *     repeats its renewal
+   * @param answerPending whether a call to the store is in flight; its answer triggers the next
+   *     decision
+   * @param unreadable whether the record cannot be read
+   * @param renewDue when the session is to be renewed
+   * @param readDue when the record is to be read again, if another process may use it
+   * @param accessibleFrom when the back-off after a failed call ends
+   * @param wantedMillis the lease that the next write should contain
+   * @param promised the time until the last lease that an earlier write promised ends; not positive
+   *     if there is none
+   */
+  record State(
+      Wish wish,
+      Optional<OpenSession> open,
+      long leaseLeft,
+      long lostIncarnation,
+      Peer seen,
+      Optional<OtherProcess> other,
+      boolean mustRead,
+      boolean answerPending,
+      boolean unreadable,
+      long renewDue,
+      long readDue,
+      long accessibleFrom,
+      long wantedMillis,
+      long promised) {}
+
+  /** What to do next. */
+  sealed interface Decision {
+
+    /** Wait until that time, unless something changes first. */
+    record Wait(long until) implements Decision {}
+
+    record Read() implements Decision {}
+
+    /** Find a name that no running process uses. */
+    record FindName() implements Decision {}
+
+    /** Create the record, to learn a version above all earlier ones. */
+    record Create() implements Decision {}
+
+    /** Open a session if the record has not changed. */
+    record Open(OpenSession session, long leaseMillis) implements Decision {}
+
+    record Renew(OpenSession session, long leaseMillis) implements Decision {}
+
+    /** Write the session as closed, after everything else has ended. */
+    record Close(OpenSession session, long leaseMillis) implements Decision {}
+
+    /** The lease has expired: the session is lost. */
+    record Expire() implements Decision {}
+
+    /** The session is closed, as far as this process can ensure it. */
+    record End() implements Decision {}
+  }
+
+  /** What the session record proves. */
+  sealed interface Finding {
+
+    /** A write of this process took effect: its session is open. */
+    record Confirmed(SessionRecord session) implements Finding {}
+
+    /** This process has closed its session, as it wanted. */
+    record Closed() implements Finding {}
+
+    /** Something else has closed or replaced the session of this process. */
+    record Replaced() implements Finding {}
+
+    /** This process has no session. Another one may use the record. */
+    record NoSession(Optional<OtherProcess> other) implements Finding {}
+  }
+
+  Decision next(State state) {
+    if (state.open().isPresent() && state.leaseLeft() <= 0) {
+      return new Decision.Expire();
+    }
+    if (state.open().isEmpty() && state.wish() == Wish.END) {
+      return new Decision.End();
+    }
+    Decision wanted = state.answerPending() ? new Decision.Wait(Timer.NEVER) : wanted(state);
+    if (!(wanted instanceof Decision.Wait) && now - state.accessibleFrom() < 0) {
+      wanted = new Decision.Wait(state.accessibleFrom());
+    }
+    return state.open().isPresent() && wanted instanceof Decision.Wait wait
+        ? new Decision.Wait(Timer.earlier(wait.until(), now + state.leaseLeft()))
+        : wanted;
+  }
+
+  private Decision wanted(State state) {
+    if (state.open().isPresent()) {
+      return whileOpen(state, state.open().get());
+    }
+    if (state.wish() == Wish.NOTHING) {
+      return new Decision.Wait(Timer.NEVER);
+    }
+    if (state.unreadable()) {
+      return readWhenDue(state, Timer.NEVER); // It may have been repaired.
+    }
+    if (state.mustRead()) {
+      return new Decision.Read();
+    }
+    if (!state.seen().seen()) {
+      return takesFreeName ? new Decision.FindName() : new Decision.Read();
+    }
+    long until = usedUntil(state);
+    if (now - until < 0) {
+      return takesFreeName ? new Decision.FindName() : readWhenDue(state, until);
+    }
+    return state.seen().session().isPresent()
+        ? openAfter(state.seen().version(), state.seen().session().get(), leaseMillis(state))
+        : new Decision.Create();
+  }
+
+  private Decision whileOpen(State state, OpenSession session) {
+    if (state.wish() == Wish.END) {
+      return new Decision.Close(session, leaseMillis(state));
+    }
+    return now - state.renewDue() >= 0
+        ? new Decision.Renew(session, leaseMillis(state))
+        : new Decision.Wait(state.renewDue());
+  }
+
+  /**
+   * The first attempt gets more than a third of the lease, so that a slow store is not loaded with
+   * retries. After that, the request was probably lost, and retries follow quickly.
+   *
+   * @param leaseNanos the lease that is at stake, which can be much shorter than the configured one
+   * @param sinceFirstAttempt how long ago the first attempt to replace this version was sent
+   */
+  Attempt attempt(long leaseNanos, long sinceFirstAttempt) {
+    return new Attempt(
+        Math.max(leaseNanos / 8, leaseNanos / 8 * 3 - sinceFirstAttempt),
+        Math.min(timing.renewEvery().toNanos() / 8, leaseNanos / 32));
+  }
+
+  private Decision readWhenDue(State state, long until) {
+    return now - state.readDue() >= 0
+        ? new Decision.Read()
+        : new Decision.Wait(Timer.earlier(until, state.readDue()));
+  }
+
+  /**
+   * Until when another process may use the record; a time that is not in the future if no other
+   * process uses it.
+   */
+  private long usedUntil(State state) {
+    Peer record = state.seen();
+    if (record.session().filter(found -> found.run().equals(run)).isPresent()) {
+      return now;
+    }
+    Optional<OtherProcess> alive = state.other().filter(OtherProcess::isAlive);
+    if (alive.isPresent()) {
+      return alive.get().hasLeft(record)
+          ? record.versionSince()
+          : expiresAt(alive.get().silentSince(record), alive.get().last());
+    }
+    return record
+        .session()
+        .filter(SessionRecord::open)
+        .map(found -> expiresAt(record.versionSince(), found))
+        .orElse(now);
+  }
+
+  private long expiresAt(long unchangedSince, SessionRecord session) {
+    return safety.expiresAt(unchangedSince, session.leaseMillis(), timing);
+  }
+
+  private Decision openAfter(long version, SessionRecord session, long leaseMillis) {
+    boolean first = session.incarnation() == 0;
+    long incarnation = safety.nextIncarnation(session, version);
+    long firstIncarnation = first ? incarnation : session.firstIncarnation();
+    return new Decision.Open(new OpenSession(incarnation, firstIncarnation), leaseMillis);
+  }
+
+  private long leaseMillis(State state) {
+    return safety.leaseMillis(state.wantedMillis(), state.promised());
+  }
+
+  /**
+   * What the session record proves after a read or a write.
+   *
+   * @param content of the record now
+   * @param changed whether it has changed since {@code before}
+   * @param sent the sequence numbers of this process's writes that can still be confirmed
+   */
+  Finding find(State before, Optional<SessionRecord> content, boolean changed, Set<Long> sent) {
+    Optional<SessionRecord> own =
+        content.filter(session -> session.run().equals(run) && session.open());
+    Optional<SessionRecord> confirmed = own.filter(s -> sent.contains(s.sequence()));
+    if (before.open().isPresent()) {
+      long incarnation = before.open().get().incarnation();
+      return confirmed
+          .filter(session -> session.incarnation() == incarnation)
+          .<Finding>map(Finding.Confirmed::new)
+          .orElseGet(() -> closedAsWanted(before, content));
+    }
+    return confirmed
+        .filter(session -> session.incarnation() > before.lostIncarnation())
+        .<Finding>map(Finding.Confirmed::new)
+        .orElseGet(
+            () ->
+                new Finding.NoSession(
+                    OtherProcess.after(before.other(), content, run, changed, outage, now)));
+  }
+
+  /**
+   * Whether the record shows that this process has lost its identity, and not just its lease: an
+   * operator has fenced it, or another process has used its name. It cannot miss either, because it
+   * opens each session on the condition of the version that it has seen.
+   */
+  boolean showsBreak(SessionRecord session) {
+    boolean ofOtherProcess =
+        !session.run().equals(run) && !session.run().equals(SessionRecord.NO_RUN);
+    return ofOtherProcess || session.fencedBy().isPresent();
+  }
+
+  private Finding closedAsWanted(State before, Optional<SessionRecord> content) {
+    boolean closedByThisProcess =
+        content.filter(session -> session.run().equals(run) && !session.open()).isPresent();
+    return closedByThisProcess && before.wish() == Wish.END
+        ? new Finding.Closed()
+        : new Finding.Replaced();
+  }
+}

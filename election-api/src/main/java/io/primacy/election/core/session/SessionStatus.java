@@ -1,0 +1,87 @@
+package io.primacy.election.core.session;
+
+import io.primacy.election.Interruptions;
+import io.primacy.election.Renewals;
+import io.primacy.election.SessionView;
+import io.primacy.election.core.record.SessionRecord;
+import io.primacy.election.core.safety.Lease;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of a session for callers on any thread. Immutable, except for the remaining time of the
+ * lease.
+ */
+public record SessionStatus(
+    SessionView.State state, long incarnation, @Nullable Lease lease, String detail) {
+
+  public static final SessionStatus NONE = new SessionStatus(SessionView.State.NONE, 0, null, "");
+
+  static SessionStatus of(
+      long incarnation,
+      boolean open,
+      boolean wanted,
+      @Nullable Lease lease,
+      Optional<OtherProcess> other,
+      boolean searchesName) {
+    if (open) {
+      return new SessionStatus(SessionView.State.OPEN, incarnation, lease, "");
+    }
+    if (!wanted) {
+      return NONE;
+    }
+    if (other.filter(OtherProcess::renewed).isPresent()) {
+      return new SessionStatus(
+          SessionView.State.REFUSED, incarnation, null, duplicateProcessMessage(other));
+    }
+    if (searchesName) {
+      return new SessionStatus(
+          SessionView.State.OPENING, incarnation, null, "looking for a free node name");
+    }
+    String waitingFor =
+        other.isPresent()
+            ? "waiting until an earlier process of this node is proven gone"
+            : "waiting for the store";
+    return new SessionStatus(SessionView.State.OPENING, incarnation, null, waitingFor);
+  }
+
+  static String duplicateProcessMessage(Optional<OtherProcess> other) {
+    SessionRecord last = other.orElseThrow().last();
+    return "another process runs as this node ("
+        + last.process().map(process -> process + ", ").orElse("")
+        + "incarnation "
+        + last.incarnation()
+        + "); this one takes over when that one ends. If both should run, give one of them"
+        + " another election.node";
+  }
+
+  /**
+   * The status for callers.
+   *
+   * @param failure why a record cannot be read at present
+   * @param refusal why the store rejects this process
+   */
+  public SessionView view(Optional<String> failure, Optional<String> refusal) {
+    boolean needsStore = state == SessionView.State.OPEN || state == SessionView.State.OPENING;
+    String details =
+        Stream.concat(Stream.of(detail), failure.filter(why -> needsStore).stream())
+            .filter(part -> !part.isEmpty())
+            .collect(Collectors.joining(". "));
+    Lease valid = state == SessionView.State.OPEN ? lease : null;
+    // Read before the remaining time, so that a concurrent renewal cannot overstate the time since
+    // the last one.
+    long length = valid == null ? 0 : valid.last().lengthNanos();
+    return new SessionView(
+        state,
+        incarnation,
+        valid == null ? Duration.ZERO : Duration.ofNanos(valid.remainingNanos()),
+        valid == null ? Renewals.NONE : valid.renewals(),
+        details,
+        needsStore ? refusal : Optional.empty(),
+        Interruptions.NONE,
+        Duration.ofNanos(length));
+  }
+}

@@ -1,0 +1,135 @@
+package io.primacy.election.core.session;
+
+import io.primacy.election.ElectionException;
+import io.primacy.election.core.loop.Timer;
+import io.primacy.election.core.store.CoreContext;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.SharedSessions;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Closes expired sessions in all namespaces of the store, because each would hold up the next
+ * recovery. It scans once per lease, and {@link Sweep} decides. Confined to the event loop.
+ */
+public final class SessionSweeper {
+
+  private static final Logger LOG = System.getLogger(SessionSweeper.class.getName());
+
+  /**
+   * The session reports an outage, so a failure is news only if it persists while renewals work.
+   */
+  private static final int FAILURES_BEFORE_WARNING = 6;
+
+  private final Supplier<Optional<SharedSessions>> store;
+  private final Supplier<Optional<String>> node;
+  private final CoreContext context;
+  private final Timer timer;
+  private Sweep sweep = Sweep.START;
+  private boolean isRunning;
+  private boolean isWorking;
+  private int failures;
+
+  /**
+   * @param store can change with a move
+   * @param node the name of this node while it has a valid session
+   */
+  public SessionSweeper(
+      Supplier<Optional<SharedSessions>> store,
+      Supplier<Optional<String>> node,
+      CoreContext context) {
+    this.store = store;
+    this.node = node;
+    this.context = context;
+    this.timer = context.timer(this::scan);
+  }
+
+  /**
+   * Watching starts afresh: whatever has ended the last session may have kept others from renewing.
+   */
+  public void sessionOpened() {
+    sweep = Sweep.START;
+    failures = 0;
+    if (!isRunning) {
+      isRunning = true;
+      timer.set(context.now() + context.renewNanos() / 2);
+    }
+  }
+
+  /** Whether other nodes can leave the sessions after this node's to it. */
+  public boolean isWorking() {
+    return isWorking;
+  }
+
+  private void scan() {
+    Optional<SharedSessions> sessions = store.get();
+    Optional<String> self = node.get();
+    if (self.isEmpty()) {
+      isRunning = false;
+    } else if (sessions.isEmpty()) {
+      startOver();
+    } else {
+      context
+          .store()
+          .ask(
+              "for open sessions",
+              any -> sessions.get().after(self.get(), sweep.limit()),
+              ring -> scanned(sessions.get(), ring),
+              this::failed);
+    }
+  }
+
+  private void scanned(SharedSessions sessions, Map<String, StoredRecord> ring) {
+    sweep = sweep.after(ring, context.safety(), context.timing(), context.now());
+    closeNext(sessions, sweep.expired().iterator());
+  }
+
+  /* One at a time, so that a renewal never waits behind hundreds of these writes. */
+  private void closeNext(SharedSessions sessions, Iterator<Sweep.Watched> expired) {
+    if (!expired.hasNext() || node.get().isEmpty()) {
+      isWorking = true;
+      failures = 0;
+      scanLater();
+      return;
+    }
+    Sweep.Watched next = expired.next();
+    context
+        .store()
+        .ask(
+            "to close " + next.path(),
+            any -> sessions.close(next.path(), next.stored(), next.closed()),
+            isClosed -> {
+              context.loop().execute(() -> closeNext(sessions, expired));
+              if (isClosed) {
+                LOG.log(
+                    Level.INFO,
+                    "Closed the expired session "
+                        + next.path()
+                        + ", so that a recovery of the store will not wait for it");
+              }
+            },
+            this::failed);
+  }
+
+  private void failed(ElectionException failure) {
+    startOver();
+    LOG.log(
+        ++failures == FAILURES_BEFORE_WARNING ? Level.WARNING : Level.DEBUG,
+        "Cannot close expired sessions, so a dead node may hold up the next recovery. "
+            + failure.getMessage());
+  }
+
+  private void startOver() {
+    sweep = Sweep.START;
+    isWorking = false;
+    scanLater();
+  }
+
+  private void scanLater() {
+    timer.set(context.now() + context.timing().patience(context.timing().lease()).toNanos());
+  }
+}

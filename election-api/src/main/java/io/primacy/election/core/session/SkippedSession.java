@@ -1,0 +1,102 @@
+package io.primacy.election.core.session;
+
+import io.primacy.election.core.loop.Timer;
+import io.primacy.election.core.record.SessionRecord;
+import io.primacy.election.core.safety.Peer;
+import io.primacy.election.core.store.CoreContext;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import io.primacy.election.spi.WritePurpose;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+
+/**
+ * An open session that {@link NodeNames} has passed over. If it stays unchanged for its lease, it
+ * is closed, so that the next process can take the name at once. Confined to the event loop.
+ */
+final class SkippedSession {
+
+  private static final Logger LOG = System.getLogger(SkippedSession.class.getName());
+
+  /** After that, the session is left to the next process that skips it. */
+  private static final int MOST_LOOKS = 10;
+
+  private final RecordKey key;
+  private final CoreContext context;
+  private final Timer timer;
+  private Peer seen;
+  private int looks;
+  private boolean isStopped;
+
+  /** Begins to watch the session. */
+  SkippedSession(RecordKey key, Peer seen, CoreContext context) {
+    this.key = key;
+    this.seen = seen;
+    this.context = context;
+    this.timer =
+        context.timer(
+            () ->
+                context
+                    .store()
+                    .read(
+                        key,
+                        false,
+                        answer -> {
+                          if (answer == null) {
+                            lookAfterALease(context.now());
+                          } else {
+                            answer.ifPresent(this::found);
+                          }
+                        }));
+    lookAfterALease(seen.versionSince());
+  }
+
+  void stop() {
+    isStopped = true;
+    timer.set(Timer.NEVER);
+  }
+
+  private void lookAfterALease(long since) {
+    if (!isStopped && looks++ < MOST_LOOKS) {
+      seen.session()
+          .filter(SessionRecord::open)
+          .ifPresent(open -> timer.set(context.expiresAt(since, open.leaseMillis())));
+    }
+  }
+
+  private void found(StoredRecord record) {
+    if (record.version() == seen.version()) {
+      close();
+      return;
+    }
+    seen =
+        seen.after(
+            record.version(),
+            SessionRecord.FORMAT.decoder().tryDecode(record.value()),
+            context.now());
+    if (!context.safety().isAliveAfter(seen.renewals())) {
+      lookAfterALease(seen.versionSince());
+    }
+  }
+
+  private void close() {
+    if (!isStopped) {
+      SessionRecord expired = seen.session().orElseThrow();
+      byte[] closed = expired.closedFor(expired.incarnation()).encode();
+      context
+          .store()
+          .write(key, seen.version(), closed, WritePurpose.SWEEP_SESSION, false, this::written);
+    }
+  }
+
+  private void written(WriteOutcome outcome) {
+    if (outcome instanceof WriteOutcome.Committed) {
+      LOG.log(
+          Level.INFO,
+          "Closed the expired session of node " + key.name() + ", so its name is free again");
+    } else {
+      lookAfterALease(context.now());
+    }
+  }
+}

@@ -1,0 +1,43 @@
+package io.primacy.election.core.shards;
+
+import io.primacy.election.spi.Registration;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a task of a group at the earliest of the requested times. Confined to its executor. */
+final class Alarm {
+
+  private final GroupContext context;
+  private final Runnable task;
+  private @Nullable Registration pending;
+  private long at;
+
+  Alarm(GroupContext context, Runnable task) {
+    this.context = context;
+    this.task = task;
+  }
+
+  void atLatest(long nanos) {
+    if (pending != null) {
+      if (at - nanos <= 0) {
+        return;
+      }
+      pending.close();
+    }
+    at = nanos;
+    Duration delay = Duration.ofNanos(Math.max(0, nanos - context.time().nanoTime()));
+    pending = context.schedule(delay, this::run);
+  }
+
+  void cancel() {
+    if (pending != null) {
+      pending.close();
+      pending = null;
+    }
+  }
+
+  private void run() {
+    pending = null;
+    task.run();
+  }
+}

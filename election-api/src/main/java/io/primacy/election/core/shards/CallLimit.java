@@ -1,0 +1,61 @@
+package io.primacy.election.core.shards;
+
+import java.util.ArrayDeque;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Limits how many calls of a shard group wait for the store at the same time. Otherwise the calls
+ * for many shards could delay the renewals of all sessions for longer than a lease. Confined to the
+ * serial executor of the group.
+ */
+final class CallLimit {
+
+  private static final int MAX_WEIGHT = 4;
+
+  /**
+   * A takeover counts double: the shard has no owner in the meantime, so it should not queue behind
+   * many other calls.
+   */
+  private static final int TAKEOVER_WEIGHT = 2;
+
+  private final Executor serial;
+  private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+  private int running;
+
+  private record Waiting(BooleanSupplier takesOver, Consumer<Runnable> call) {}
+
+  CallLimit(Executor serial) {
+    this.serial = serial;
+  }
+
+  /**
+   * Runs a call now or later.
+   *
+   * @param takesOver whether another node still owns the shard when the call begins
+   * @param call receives a callback, which it must run once when the store has answered
+   */
+  void run(BooleanSupplier takesOver, Consumer<Runnable> call) {
+    waiting.add(new Waiting(takesOver, call));
+    runWaiting();
+  }
+
+  /** Call this when the result of {@code takesOver} may have changed. */
+  void runWaiting() {
+    while (!waiting.isEmpty()) {
+      int weight = waiting.element().takesOver().getAsBoolean() ? TAKEOVER_WEIGHT : 1;
+      if (running + weight > MAX_WEIGHT) {
+        return;
+      }
+      running += weight;
+      Consumer<Runnable> next = waiting.remove().call();
+      serial.execute(() -> next.accept(() -> answered(weight)));
+    }
+  }
+
+  private void answered(int weight) {
+    running -= weight;
+    runWaiting();
+  }
+}

@@ -1,0 +1,117 @@
+package io.primacy.election.core.shards;
+
+import static java.util.Objects.requireNonNull;
+
+import io.primacy.election.ShardGroup;
+import io.primacy.election.core.shards.Assignment.Place;
+import io.primacy.election.core.shards.GroupContext.PlanListener;
+import io.primacy.election.core.shards.GroupContext.PlanRecord;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The plan that is in force on this node, and the record that stores it. If the record is deleted,
+ * damaged or written for another group, the last valid plan stays in force. Confined to the group's
+ * serial executor, except {@link #get} and {@link #places}.
+ */
+final class CurrentPlan {
+
+  private static final Logger LOG = System.getLogger(GroupContext.LOGGER_NAME);
+
+  private final ShardGroup group;
+  private final GroupContext context;
+  private volatile Optional<Plan> plan = Optional.empty();
+  private @Nullable PlanRecord record;
+  private long version = -1; // Until the store first answers. 0 means that there is no record.
+  private long changedAt;
+  private boolean unreadable;
+
+  CurrentPlan(ShardGroup group, GroupContext context) {
+    this.group = group;
+    this.context = context;
+  }
+
+  /** Starts to follow the record. The listener must pass each answer to {@link #update}. */
+  void follow(PlanListener listener) {
+    record = context.follow(group.name(), listener);
+  }
+
+  void close() {
+    if (record != null) {
+      record.close();
+    }
+  }
+
+  Optional<Plan> get() {
+    return plan;
+  }
+
+  /** The planned owner and standby of each shard. Empty until there is a plan. */
+  Map<String, Place> places() {
+    return plan.map(Plan::places).orElse(Map.of());
+  }
+
+  Optional<Place> place(String shard) {
+    return plan.map(current -> current.places().get(shard));
+  }
+
+  /** When this node first saw the current version, on the monotonic clock. */
+  long changedAt() {
+    return changedAt;
+  }
+
+  boolean hasBeenRead() {
+    return version >= 0;
+  }
+
+  boolean existsInStore() {
+    return version > 0;
+  }
+
+  /** An unreadable record is never overwritten. */
+  boolean isWritable() {
+    return record != null && hasBeenRead() && !unreadable;
+  }
+
+  /** Replaces the version that was read last. Call this only if {@link #isWritable}. */
+  void write(Plan next) {
+    requireNonNull(record).write(version, next.encode());
+  }
+
+  void update(long foundVersion, Optional<byte[]> content) {
+    if (foundVersion != version) {
+      version = foundVersion;
+      changedAt = context.time().nanoTime();
+      unreadable = false;
+      content.ifPresent(this::decode);
+    }
+  }
+
+  private void decode(byte[] content) {
+    try {
+      Plan found = Plan.decode(content);
+      if (plan.isPresent() && !found.isFor(group)) {
+        reject("it distributes " + found.count() + " shards");
+      } else {
+        plan = Optional.of(found);
+      }
+    } catch (Plan.UnreadablePlanException e) {
+      reject(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void reject(String why) {
+    unreadable = true;
+    LOG.log(
+        Level.ERROR,
+        "The record plans/"
+            + group.name()
+            + " is not a plan of this group: "
+            + why
+            + ". All shards stay where they are. Upgrade this node if a newer release wrote the"
+            + " record; otherwise delete it, and the planner writes it again.");
+  }
+}

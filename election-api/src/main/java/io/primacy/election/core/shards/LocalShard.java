@@ -1,0 +1,269 @@
+package io.primacy.election.core.shards;
+
+import io.primacy.election.Candidacy;
+import io.primacy.election.ElectionView;
+import io.primacy.election.ElectionView.Candidate;
+import io.primacy.election.LeaderElection;
+import io.primacy.election.core.shards.ShardRules.Situation;
+import io.primacy.election.core.shards.ShardRules.Step;
+import io.primacy.election.spi.Registration;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Executes the decisions of {@link ShardRules} for one shard that this node owns, is about to own,
+ * or is the standby of. Confined to the group's serial executor, except {@link #leader}.
+ */
+final class LocalShard implements DrainQueue.Waiter {
+
+  private static final Logger LOG = System.getLogger(GroupContext.LOGGER_NAME);
+
+  /** If a takeover lasts longer, its owner is still draining, and the next takeover may start. */
+  private static final Duration LONGEST_TAKEOVER = Duration.ofMillis(50);
+
+  /** The time from becoming a candidate to owning the shard. It counts as a store call. */
+  private record Takeover(Runnable releaseCall, Registration timeout) {}
+
+  private final String name;
+  private final LocalGroup group;
+  private final GroupContext context;
+  private final LeaderElection election;
+  private final ShardContender contender;
+  private final Registration observer;
+  private final Registration firstReadTimeout;
+  private final Runnable afterFirstRead;
+  private final Runnable afterForgotten;
+  private final Alarm alarm;
+  private Optional<Integer> priority = Optional.empty(); // Present while this node campaigns.
+  private Optional<Long> watchedSince = Optional.empty(); // The session of the planned owner.
+  private Optional<Takeover> takeover = Optional.empty();
+  private boolean firstReadEnded;
+  private boolean recorded; // The store has shown this node as a candidate.
+  private boolean withdrawing;
+  private boolean forgotten;
+  private boolean warned;
+
+  /**
+   * Starts to follow the shard's election.
+   *
+   * @param afterFirstRead runs once, when the record has been read or that has timed out
+   * @param afterForgotten runs when this node no longer has anything to do with the shard
+   */
+  LocalShard(String name, LocalGroup group, Runnable afterFirstRead, Runnable afterForgotten) {
+    this.name = name;
+    this.group = group;
+    this.context = group.context();
+    this.afterFirstRead = afterFirstRead;
+    this.afterForgotten = afterForgotten;
+    this.alarm = new Alarm(context, this::advance);
+    this.contender = new ShardContender(name, group, this::workerStarted);
+    this.election = context.followShard(group.config().name() + "." + name);
+    this.observer = election.observe(view -> context.serial().execute(this::electionChanged));
+    this.firstReadTimeout = context.schedule(context.timing().renewEvery(), this::endFirstRead);
+  }
+
+  /** The node that the shard's record names as its owner. Any thread may call this. */
+  Optional<String> leader() {
+    return election.view().flatMap(ElectionView::leader).map(ElectionView.Holder::node);
+  }
+
+  private void electionChanged() {
+    endFirstRead();
+    if (recorded && !withdrawing && group.isAssignedHere(name) && !isCandidate()) {
+      recorded = false;
+      priority.ifPresent(this::campaign); // An operator may have withdrawn this node.
+    }
+    advance();
+  }
+
+  private void workerStarted() {
+    endTakeover();
+    advance();
+  }
+
+  /** Also runs after a timeout, so that an unreadable record does not hold up other shards. */
+  private void endFirstRead() {
+    if (!firstReadEnded) {
+      firstReadEnded = true;
+      firstReadTimeout.close();
+      afterFirstRead.run();
+    }
+  }
+
+  private boolean isCandidate() {
+    String self = context.node();
+    return election.view().flatMap(view -> view.candidate(self)).isPresent();
+  }
+
+  // ---- Decisions
+
+  @Override
+  public void advance() {
+    if (withdrawing || forgotten) {
+      return;
+    }
+    long now = context.time().nanoTime();
+    boolean owns = election.leadership().isPresent();
+    Step step = group.rules().next(situation(owns, now));
+    if (step instanceof Step.WaitUntil wait) {
+      alarm.atLatest(wait.nanos());
+    } else if (step instanceof Step.Campaign campaign) {
+      campaign(campaign.priority());
+    } else if (step instanceof Step.Withdraw) {
+      if (owns && !group.drains().hasRoom(now)) {
+        group.drains().enqueue(this);
+      } else {
+        withdraw(owns);
+      }
+    } else if (step instanceof Step.Forget) {
+      forget();
+    }
+  }
+
+  private Situation situation(boolean owns, long now) {
+    Optional<Candidate> next = situation(owns, Optional.empty(), now).readyOwner();
+    watchedSince =
+        next.map(owner -> group.membership().watchedSince(owner).orElse(watchedSince.orElse(now)));
+    return situation(owns, watchedSince, now);
+  }
+
+  private Situation situation(boolean owns, Optional<Long> since, long now) {
+    Membership membership = group.membership();
+    return new Situation(
+        context.node(),
+        group.plan().place(name),
+        election.view(),
+        priority,
+        owns,
+        since,
+        group.plan().changedAt(),
+        membership.leavingSince(),
+        membership.isLeaving() && !membership.hasSuccessors(),
+        election.view().filter(this::isPaused).isPresent(),
+        context.timing().lease().toNanos(),
+        context.timing().renewEvery().toNanos(),
+        now);
+  }
+
+  private boolean isPaused(ElectionView view) {
+    long now = context.time().wallMillis();
+    return view.directives().pausesOf(context.node()).stream()
+        .anyMatch(pause -> pause.until().orElseThrow() > now);
+  }
+
+  // ---- Becoming a candidate
+
+  private void campaign(int wanted) {
+    priority = Optional.of(wanted);
+    group
+        .storeCalls()
+        .run(
+            () -> wanted == ShardRules.OWNER && isOwnedByStayingMember(),
+            releaseCall -> campaignNow(wanted, releaseCall));
+  }
+
+  private void campaignNow(int wanted, Runnable releaseCall) {
+    if (!stillWants(wanted)) {
+      releaseCall.run();
+      return;
+    }
+    Membership.campaign(election, Candidacy.plain().withPriority(wanted), contender)
+        .whenCompleteAsync(
+            (result, failure) -> {
+              recorded |= failure == null;
+              if (failure == null && wanted == ShardRules.OWNER) {
+                startTakeover(releaseCall);
+              } else {
+                releaseCall.run();
+              }
+              if (failure != null && stillWants(wanted)) {
+                retryCampaign(failure);
+              }
+            },
+            context.serial());
+  }
+
+  /** While a call waits, this node can withdraw or choose another priority. */
+  private boolean stillWants(int wanted) {
+    return !withdrawing && priority.equals(Optional.of(wanted));
+  }
+
+  private void retryCampaign(Throwable failure) {
+    if (!warned) { // Retries follow quickly, so only the first failure is logged.
+      warned = true;
+      LOG.log(
+          Level.WARNING,
+          "This node cannot become a candidate for shard "
+              + election.name()
+              + " and will retry: "
+              + failure.getMessage());
+    }
+    priority = Optional.empty();
+    alarm.atLatest(context.time().nanoTime() + context.timing().renewEvery().toNanos());
+  }
+
+  /** An owner that is not leaving keeps working until this node is a candidate. */
+  private boolean isOwnedByStayingMember() {
+    String self = context.node();
+    return leader()
+        .filter(owner -> !owner.equals(self) && group.membership().isStaying(owner))
+        .isPresent();
+  }
+
+  private void startTakeover(Runnable releaseCall) {
+    if (takeover.isPresent() || forgotten || group.owned().contains(name)) {
+      releaseCall.run();
+    } else {
+      Registration timeout = context.schedule(LONGEST_TAKEOVER, this::endTakeover);
+      takeover = Optional.of(new Takeover(releaseCall, timeout));
+    }
+  }
+
+  private void endTakeover() {
+    if (takeover.isPresent()) {
+      Takeover ended = takeover.get();
+      takeover = Optional.empty();
+      ended.timeout().close();
+      ended.releaseCall().run();
+    }
+  }
+
+  // ---- Giving up the shard
+
+  private void withdraw(boolean owns) {
+    withdrawing = true;
+    if (owns) {
+      group.drains().drainStarted();
+    }
+    priority = Optional.empty();
+    recorded = false;
+    election
+        .withdraw()
+        .whenCompleteAsync(
+            (done, failure) -> {
+              withdrawing = false;
+              if (owns) {
+                group.drains().drainFinished();
+              }
+              if (failure == null) {
+                advance();
+              } else {
+                forget(); // The elections are closed.
+              }
+              group.drains().advanceWaiting();
+            },
+            context.serial());
+  }
+
+  private void forget() {
+    forgotten = true;
+    endTakeover();
+    endFirstRead();
+    observer.close();
+    alarm.cancel();
+    context.releaseShard(election.name());
+    afterForgotten.run();
+  }
+}

@@ -1,0 +1,197 @@
+package io.primacy.election.core.shards;
+
+import io.primacy.election.Candidacy;
+import io.primacy.election.Contender;
+import io.primacy.election.ElectionException;
+import io.primacy.election.ElectionView;
+import io.primacy.election.ElectionView.Candidate;
+import io.primacy.election.LeaderElection;
+import io.primacy.election.ShardGroup;
+import io.primacy.election.spi.Registration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This node's membership in a shard group, and what it knows about the other members. The members
+ * are the candidates of the group's own election. Confined to the group's serial executor, except
+ * {@link #view} and {@link #joined}.
+ */
+final class Membership {
+
+  /** In a larger group, a member does not watch the sessions of all the others. */
+  private static final int MAX_WATCHED_MEMBERS = 16;
+
+  /**
+   * A member whose session this node watches.
+   *
+   * @param since when this node first saw this incarnation
+   */
+  private record WatchedMember(long incarnation, long since) {}
+
+  private final ShardGroup group;
+  private final GroupContext context;
+  private final LeaderElection election;
+  private final Map<String, WatchedMember> watched = new HashMap<>(); // By node.
+  private final CompletableFuture<Void> joined = new CompletableFuture<>();
+  private @Nullable Registration observer;
+  private boolean refused; // This node never became a candidate.
+  private Optional<Long> leavingSince = Optional.empty();
+  private boolean withdrawn;
+
+  Membership(ShardGroup group, GroupContext context) {
+    this.group = group;
+    this.context = context;
+    this.election = context.members(group.name());
+  }
+
+  Optional<ElectionView> view() {
+    return election.view();
+  }
+
+  CompletionStage<Void> joined() {
+    return joined.minimalCompletionStage();
+  }
+
+  // ---- Joining and leaving
+
+  /**
+   * Becomes a member, unless this node is already leaving.
+   *
+   * @param planner is called when this node starts or stops leading the group's election
+   * @param membersChanged runs on the serial executor after each change of that election
+   */
+  void join(Contender planner, Runnable membersChanged) {
+    if (isLeaving()) {
+      return;
+    }
+    observer = election.observe(view -> context.serial().execute(membersChanged));
+    Map<String, String> attributes =
+        Map.of(
+            Planner.CAPACITY, String.valueOf(group.capacity()),
+            Planner.ZONE, group.zone(),
+            Planner.SHARDS, String.valueOf(group.weights().size()));
+    CompletionStage<Void> recorded =
+        campaign(election, Candidacy.plain().withAttributes(attributes), planner);
+    refused = recorded.toCompletableFuture().isCompletedExceptionally();
+    recorded.whenComplete(
+        (done, failure) -> {
+          if (failure == null) {
+            joined.complete(null);
+          } else {
+            joined.completeExceptionally(failure);
+          }
+        });
+  }
+
+  /** The result fails if the application itself is already a candidate in this election. */
+  static CompletionStage<Void> campaign(
+      LeaderElection election, Candidacy candidacy, Contender contender) {
+    try {
+      return election.campaign(candidacy, contender);
+    } catch (IllegalStateException e) {
+      return CompletableFuture.failedFuture(new ElectionException(String.valueOf(e.getMessage())));
+    }
+  }
+
+  /**
+   * Fails {@link #joined}, because this node does not fit into the group.
+   *
+   * @param leave runs if this node has already joined
+   */
+  void refuse(ElectionException why, Runnable leave) {
+    joined.completeExceptionally(why);
+    if (observer == null) {
+      refused = true;
+    } else {
+      leave.run();
+    }
+  }
+
+  /** Whether this node may take on shards: it was not refused and is not leaving. */
+  boolean isActive() {
+    return !refused && !isLeaving();
+  }
+
+  boolean isLeaving() {
+    return leavingSince.isPresent();
+  }
+
+  Optional<Long> leavingSince() {
+    return leavingSince;
+  }
+
+  /** Becomes ineligible, which asks the planner to find new owners for this node's shards. */
+  void startLeaving() {
+    leavingSince = Optional.of(context.time().nanoTime());
+    joined.completeExceptionally(
+        new ElectionException("This node left the group before it had joined."));
+    if (!refused) {
+      election.eligible(false);
+    }
+  }
+
+  boolean isWithdrawn() {
+    return withdrawn;
+  }
+
+  /** The last step of leaving, once this node has given up all its shards. */
+  void withdraw() {
+    withdrawn = true;
+    if (!refused) {
+      election.withdraw(); // No shard depends on the result, so nothing waits for it.
+    }
+    if (observer != null) {
+      observer.close();
+    }
+  }
+
+  // ---- The other members
+
+  /** Call this after each change of the members. */
+  void updateWatched() {
+    List<Candidate> candidates = view().map(ElectionView::candidates).orElse(List.of());
+    boolean watches =
+        candidates.size() <= MAX_WATCHED_MEMBERS + 1
+            && candidates.stream().anyMatch(c -> c.node().equals(context.node()));
+    watched
+        .keySet()
+        .retainAll(watches ? candidates.stream().map(Candidate::node).toList() : List.of());
+    if (watches) {
+      long now = context.time().nanoTime();
+      for (Candidate each : candidates) {
+        WatchedMember before = watched.get(each.node());
+        if (before == null || before.incarnation() != each.incarnation()) {
+          watched.put(each.node(), new WatchedMember(each.incarnation(), now));
+        }
+      }
+    }
+  }
+
+  /** Since when this node has watched this incarnation of a member. Empty if it does not. */
+  Optional<Long> watchedSince(Candidate member) {
+    return Optional.ofNullable(watched.get(member.node()))
+        .filter(found -> found.incarnation() == member.incarnation())
+        .map(WatchedMember::since);
+  }
+
+  /** Whether another member can own shards. */
+  boolean hasSuccessors() {
+    String self = context.node();
+    return view()
+        .filter(
+            view ->
+                view.candidates().stream()
+                    .anyMatch(other -> !other.node().equals(self) && view.mayLead(other)))
+        .isPresent();
+  }
+
+  /** Whether a node is a member that is not leaving. */
+  boolean isStaying(String node) {
+    return view().flatMap(view -> view.candidate(node)).filter(Candidate::eligible).isPresent();
+  }
+}

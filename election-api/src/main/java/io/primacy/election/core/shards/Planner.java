@@ -1,0 +1,169 @@
+package io.primacy.election.core.shards;
+
+import io.primacy.election.ElectionView;
+import io.primacy.election.ElectionView.Candidate;
+import io.primacy.election.Leadership;
+import io.primacy.election.ShardGroup;
+import io.primacy.election.core.shards.Assignment.Member;
+import io.primacy.election.core.shards.Assignment.Place;
+import io.primacy.election.core.shards.ShardRules.PlanChange;
+import io.primacy.election.core.shards.ShardRules.PlanStep;
+import io.primacy.election.core.shards.ShardRules.Planning;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the plan of a group while this node leads the election of the group. The candidates of
+ * that election are the members; its leader removes the dead ones. Confined to the serial executor
+ * of the group.
+ */
+final class Planner {
+
+  static final String CAPACITY = "capacity";
+  static final String ZONE = "zone";
+  static final String SHARDS = "shards";
+
+  private static final Logger LOG = System.getLogger(Planner.class.getName());
+
+  private final ShardGroup group;
+  private final GroupContext context;
+  private final ShardRules rules;
+  private final Alarm alarm;
+  private @Nullable Leadership leadership;
+  private Map<String, Member> members = Map.of();
+  private long membersSince;
+  private boolean tooLarge;
+
+  /**
+   * @param planAgain runs when a deadline passes at which the plan may change
+   */
+  Planner(ShardGroup group, GroupContext context, ShardRules rules, Runnable planAgain) {
+    this.group = group;
+    this.context = context;
+    this.rules = rules;
+    this.alarm = new Alarm(context, planAgain);
+  }
+
+  /** Starts planning with this leadership, or stops if it is null. */
+  void leads(@Nullable Leadership granted) {
+    leadership = granted;
+    members = Map.of();
+    alarm.cancel();
+  }
+
+  /**
+   * The next plan to write, if there is one.
+   *
+   * @param view of the election of the group
+   * @param present the last known plan
+   * @param exists whether the store contains it; false after a deletion
+   */
+  Optional<Plan> next(ElectionView view, Optional<Plan> present, boolean exists) {
+    Leadership leads = leadership;
+    if (leads == null || !leads.isHeld()) {
+      return Optional.empty();
+    }
+    long now = context.time().nanoTime();
+    Map<String, Member> found = members(view);
+    if (!found.equals(members)) {
+      members = found;
+      membersSince = now;
+    }
+    long epoch = leads.token().value();
+    if (members.isEmpty()
+        || present.filter(plan -> !plan.isFor(group)).isPresent()
+        || (exists && present.isPresent() && !rules.mayReplace(present.get().epoch(), epoch))) {
+      return Optional.empty();
+    }
+    Map<String, Place> before = present.map(Plan::places).orElse(Map.of());
+    Set<String> names = view.candidates().stream().map(Candidate::node).collect(Collectors.toSet());
+    Set<String> failed = new TreeSet<>();
+    before.values().stream()
+        .map(Place::owner)
+        .filter(owner -> !names.contains(owner))
+        .forEach(failed::add);
+    PlanStep step =
+        rules.next(
+            new Planning(
+                present.map(Plan::places),
+                group.weights().keySet(),
+                members.keySet(),
+                failed,
+                group.rebalanceAfter(),
+                context.timing().lease(),
+                Duration.ofNanos(now - membersSince)));
+    step.nextAfter().ifPresent(time -> alarm.atLatest(membersSince + time.toNanos()));
+    Map<String, Place> places =
+        switch (step.change()) {
+          case NONE -> before;
+          case PREPARE -> Assignment.prepare(members, group.weights(), before, failed);
+          case COMPLETE -> Assignment.assign(members, group.weights(), before, failed, false);
+          case REBALANCE -> Assignment.assign(members, group.weights(), before, failed, true);
+        };
+    if (step.change() == PlanChange.NONE || (exists && places.equals(before))) {
+      return Optional.empty();
+    }
+    return fitting(
+        new Plan(
+            epoch,
+            group.numbered() ? group.weights().size() : 0,
+            places,
+            present.map(Plan::others).orElse(List.of())));
+  }
+
+  private Optional<Plan> fitting(Plan plan) {
+    int size = plan.encode().length;
+    if (size <= StoredRecord.MAX_BYTES) {
+      tooLarge = false;
+      return Optional.of(plan);
+    }
+    if (!tooLarge) {
+      tooLarge = true;
+      LOG.log(
+          Level.ERROR,
+          "The plan of shard group "
+              + group.name()
+              + " has "
+              + size
+              + " bytes; a store accepts at most "
+              + StoredRecord.MAX_BYTES
+              + ". The previous plan remains in force. Use fewer shards or shorter names.");
+    }
+    return Optional.empty();
+  }
+
+  private Map<String, Member> members(ElectionView view) {
+    Map<String, Member> result = new TreeMap<>();
+    for (Candidate candidate : view.candidates()) {
+      if (view.mayLead(candidate) && hasSameShards(candidate)) {
+        result.put(
+            candidate.node(),
+            new Member(capacity(candidate), candidate.attributes().getOrDefault(ZONE, "")));
+      }
+    }
+    return result;
+  }
+
+  private boolean hasSameShards(Candidate candidate) {
+    return !group.numbered()
+        || String.valueOf(group.weights().size()).equals(candidate.attributes().get(SHARDS));
+  }
+
+  private static int capacity(Candidate candidate) {
+    try {
+      return Math.max(1, Integer.parseInt(candidate.attributes().getOrDefault(CAPACITY, "1")));
+    } catch (NumberFormatException e) {
+      return 1; // Written by a newer release.
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package io.primacy.election.core.shards;
+
+import static java.util.Objects.requireNonNull;
+
+import io.primacy.election.Contender;
+import io.primacy.election.EndReason;
+import io.primacy.election.Leadership;
+import io.primacy.election.ShardWorker;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Starts and stops the application's worker when this node gains and loses a shard. Confined to the
+ * callbacks of the shard's election.
+ */
+final class ShardContender implements Contender {
+
+  private final String shard;
+  private final LocalGroup group;
+  private final Runnable started;
+  private @Nullable ShardWorker worker;
+  private @Nullable HeldShard held;
+
+  /**
+   * @param started runs on the group's serial executor each time the worker has started
+   */
+  ShardContender(String shard, LocalGroup group, Runnable started) {
+    this.shard = shard;
+    this.group = group;
+    this.started = started;
+  }
+
+  @Override
+  public void granted(Leadership leadership) throws Exception {
+    LockTable locks =
+        new LockTable(shard, group::shardOf, leadership, group.context().timing().lease());
+    HeldShard granted = new HeldShard(shard, leadership, locks);
+    held = granted;
+    if (worker == null) {
+      worker = requireNonNull(group.workers().apply(shard), "worker");
+    }
+    worker.granted(granted);
+    group.owned().add(granted);
+    group.context().serial().execute(started);
+  }
+
+  @Override
+  public void revoked(Leadership leadership, EndReason reason) throws Exception {
+    group.owned().remove(shard);
+    if (worker != null && held != null) {
+      worker.revoked(held, reason);
+    }
+  }
+}

@@ -1,0 +1,188 @@
+package io.primacy.election.core.shards;
+
+import io.primacy.election.LeaderElection;
+import io.primacy.election.Timing;
+import io.primacy.election.core.loop.Serial;
+import io.primacy.election.core.loop.Timer;
+import io.primacy.election.core.record.RecordFormat;
+import io.primacy.election.core.store.CoreContext;
+import io.primacy.election.core.store.RecordClient;
+import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.Registration;
+import io.primacy.election.spi.TimeSource;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/** Gives a shard group access to its node and to the record of its plan. */
+public final class ShardGroupContext implements GroupContext {
+
+  /** The content is text that only the group interprets. */
+  public static final RecordFormat<byte[]> PLAN =
+      new RecordFormat<>(bytes -> bytes, bytes -> bytes, bytes -> false);
+
+  /** What a shard group needs from its node. {@link GroupContext} explains the methods. */
+  public interface Host {
+
+    String node();
+
+    LeaderElection members(String group);
+
+    LeaderElection follow(String election);
+
+    void release(String election);
+
+    void hasLeft(String group);
+
+    void awaitLeft(CompletionStage<Void> left);
+  }
+
+  private final Host node;
+  private final CoreContext context;
+  private final Serial serial;
+  private final Serial listeners;
+
+  public ShardGroupContext(Host node, CoreContext context) {
+    this.node = node;
+    this.context = context;
+    this.serial = new Serial(context.callbacks());
+    this.listeners = new Serial(context.callbacks());
+  }
+
+  public static RecordKey planKey(String group) {
+    return new RecordKey(RecordKinds.PLANS, group);
+  }
+
+  @Override
+  public String node() {
+    return node.node();
+  }
+
+  @Override
+  public Timing timing() {
+    return context.timing();
+  }
+
+  @Override
+  public LeaderElection members(String group) {
+    return node.members(group);
+  }
+
+  @Override
+  public LeaderElection followShard(String election) {
+    return node.follow(election);
+  }
+
+  @Override
+  public void releaseShard(String election) {
+    node.release(election);
+  }
+
+  @Override
+  public void hasLeft(String group) {
+    node.hasLeft(group);
+  }
+
+  @Override
+  public TimeSource time() {
+    return context.time();
+  }
+
+  @Override
+  public Executor serial() {
+    return serial;
+  }
+
+  @Override
+  public Executor listeners() {
+    return listeners;
+  }
+
+  @Override
+  public Registration schedule(Duration delay, Runnable task) {
+    return context.loop().schedule(delay, () -> serial.execute(task));
+  }
+
+  @Override
+  public void await(CompletionStage<Void> left) {
+    node.awaitLeft(left);
+  }
+
+  @Override
+  public PlanRecord follow(String group, PlanListener listener) {
+    FollowedPlan plan = new FollowedPlan(planKey(group), listener);
+    context.loop().execute(plan.record::follow);
+    return plan;
+  }
+
+  /** The record of a plan. Confined to the event loop, except the methods of the interface. */
+  private final class FollowedPlan implements PlanRecord, RecordClient.Listener<byte[]> {
+
+    private final PlanListener listener;
+    private final RecordClient<byte[]> record;
+    private final Timer retry = context.timer(this::decide);
+    private long version;
+    private Optional<byte[]> content = Optional.empty();
+
+    FollowedPlan(RecordKey key, PlanListener listener) {
+      this.listener = listener;
+      this.record = new RecordClient<>(key, PLAN, context, false, this);
+    }
+
+    @Override
+    public void write(long expectedVersion, byte[] wanted) {
+      context
+          .loop()
+          .execute(
+              () -> {
+                if (record.isWriting()) {
+                  return; // The listener is called when the pending write finishes.
+                }
+                if (context.now() - record.readyAt() < 0) {
+                  retry.set(record.readyAt());
+                } else {
+                  record.write(expectedVersion, wanted);
+                }
+              });
+    }
+
+    @Override
+    public void close() {
+      context
+          .loop()
+          .execute(
+              () -> {
+                record.close();
+                retry.set(Timer.NEVER);
+              });
+    }
+
+    @Override
+    public void recordSeen(long newVersion, Optional<byte[]> found) {
+      version = newVersion;
+      content = found;
+    }
+
+    @Override
+    public void outcomeUnknown(long expectedVersion) {
+      record.read();
+    }
+
+    @Override
+    public void unreadable() {} // The format accepts all bytes.
+
+    /*
+     * The first read can be outdated, and there is no hint for a change before it. So the record is
+     * read once per lease.
+     */
+    @Override
+    public void decide() {
+      record.readWithin(context.timing().lease().toNanos());
+      long seenVersion = version;
+      Optional<byte[]> seen = content;
+      serial.execute(() -> listener.found(seenVersion, seen));
+    }
+  }
+}

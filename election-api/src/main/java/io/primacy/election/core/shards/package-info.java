@@ -1,0 +1,12 @@
+/**
+ * Distributes many elections over the members of a group. It reaches them only through the public
+ * API, so it cannot weaken their guarantees.
+ *
+ * <p>Start at {@code Assignment}, the rule that decides which node owns which shard.
+ *
+ * <p>Internal. May use {@code loop}, {@code record} and {@code store}.
+ */
+@NullMarked
+package io.primacy.election.core.shards;
+
+import org.jspecify.annotations.NullMarked;
