@@ -18,7 +18,7 @@ import java.util.function.Function;
 
 /** The one store that the core sees, wherever the records are at present. */
 public sealed interface MoveAwareBackend extends ElectionBackend
-    permits SettledBackend, MovingBackend {
+    permits SingleStoreBackend, MovingBackend {
 
   /**
    * Opens the stores of a configuration.
@@ -37,7 +37,7 @@ public sealed interface MoveAwareBackend extends ElectionBackend
     TrackedStore store = open(config, context, opener);
     try {
       return config.moveFrom().isEmpty()
-          ? new SettledBackend(store, context)
+          ? new SingleStoreBackend(store, context)
           : new MovingBackend(open(config.moveFrom().get(), context, opener), store, context);
     } catch (RuntimeException | Error e) {
       store.close();

@@ -107,11 +107,12 @@ public final class MoveRules {
    */
   public static boolean needsOperatorForRecovery(Map<String, StoreState> states, String namespace) {
     return states.getOrDefault(namespace, StoreState.NONE).phase() != Phase.HOME
-        || states.values().stream().anyMatch(state -> holdsUpOthers(state, states.values()));
+        || states.values().stream()
+            .anyMatch(state -> blocksOtherNamespaces(state, states.values()));
   }
 
   /* Within one store, the same loss can also erase the old namespace's proof that the move began. */
-  private static boolean holdsUpOthers(StoreState state, Collection<StoreState> all) {
+  private static boolean blocksOtherNamespaces(StoreState state, Collection<StoreState> all) {
     return switch (state.phase()) {
       case ARRIVING ->
           !state.isGuarded() || all.stream().anyMatch(other -> other.id().equals(state.from()));

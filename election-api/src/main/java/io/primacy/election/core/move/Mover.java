@@ -64,23 +64,24 @@ public final class Mover {
                 stage ->
                     switch (stage) {
                       case UNPAIRED, PAIRED ->
-                          survey(false).thenApply(found -> view(StoreMove.Phase.PREPARING, found));
+                          scan(false).thenApply(found -> view(StoreMove.Phase.PREPARING, found));
                       case UNDER_WAY ->
-                          survey(false).thenApply(found -> view(StoreMove.Phase.MOVING, found));
+                          scan(false).thenApply(found -> view(StoreMove.Phase.MOVING, found));
                       case ARRIVED ->
-                          completedFuture(view(StoreMove.Phase.MOVED, new Survey(Map.of(), "")));
+                          completedFuture(
+                              view(StoreMove.Phase.MOVED, new SourceScan(Map.of(), "")));
                       default -> failedFuture(stores.refusal(stage));
                     }));
   }
 
-  private StoreMove view(StoreMove.Phase phase, Survey survey) {
+  private StoreMove view(StoreMove.Phase phase, SourceScan scan) {
     return new StoreMove(
         phase,
         stores.oldStore(),
         stores.nextStore(),
-        survey.records().size(),
-        survey.readyNodes(),
-        survey.unreadyNodes());
+        scan.records().size(),
+        scan.readyNodes(),
+        scan.unreadyNodes());
   }
 
   /** See {@link Operations#move}. The progress is reported on the loop. */
@@ -125,12 +126,12 @@ public final class Mover {
   /* Placeholders take a while, so the decision to leave is based on a second look. */
   private CompletableFuture<Void> leave(Request request) {
     boolean force = request.force;
-    return survey(true)
-        .thenCompose(first -> reservePlaces(checked(first, force), force))
+    return scan(true)
+        .thenCompose(first -> createPlaceholders(checked(first, force), force))
         .thenCompose(reserved -> attempt(this::probe))
         .thenCompose(
             probe ->
-                survey(true)
+                scan(true)
                     .thenApply(
                         second -> Math.max(probe, checked(second, force).highest(old.base()))))
         .thenCompose(
@@ -144,20 +145,20 @@ public final class Mover {
         .exceptionallyCompose(this::unlessAnotherProcessHasLeft);
   }
 
-  private Survey checked(Survey survey, boolean force) {
-    if (!force && !survey.unreadyNodes().isEmpty()) {
-      throw BackendException.refused(MoveMessages.unreadyNodes(survey.unreadyNodes()));
+  private SourceScan checked(SourceScan scan, boolean force) {
+    if (!force && !scan.unreadyNodes().isEmpty()) {
+      throw BackendException.refused(MoveMessages.unreadyNodes(scan.unreadyNodes()));
     }
-    if (survey.tooLarge().isPresent()) {
-      throw BackendException.refused(MoveMessages.tooLarge(survey.tooLarge().get()));
+    if (scan.tooLarge().isPresent()) {
+      throw BackendException.refused(MoveMessages.tooLarge(scan.tooLarge().get()));
     }
-    return survey;
+    return scan;
   }
 
   /** Shows that the new store has room for all records, and contains none of them. */
-  private CompletableFuture<?> reservePlaces(Survey survey, boolean force) {
+  private CompletableFuture<?> createPlaceholders(SourceScan scan, boolean force) {
     return walk(
-        survey.records().keySet(),
+        scan.records().keySet(),
         count -> {},
         (call, key) ->
             stores
@@ -184,7 +185,7 @@ public final class Mover {
 
   /*
    * The write fails if a node has raised the ceiling since, so the base is above it. Then only this
-   * write is repeated: busy nodes can raise the ceiling again during every new survey.
+   * write is repeated: busy nodes can raise the ceiling again during every new scan.
    */
   private CompletableFuture<Void> passPointOfNoReturn(Call call, long highest, Request request) {
     StoreState state = old.state();
@@ -309,14 +310,14 @@ public final class Mover {
   /**
    * @param latest whether no answer may be stale, which needs the permission to write
    */
-  private CompletableFuture<Survey> survey(boolean latest) {
+  private CompletableFuture<SourceScan> scan(boolean latest) {
     Step<Optional<StoredRecord>> read = latest ? old.raw()::readLatest : old.raw()::read;
     return listedKeys((call, list) -> read.apply(call, list).thenApply(KeyList::decode))
         .thenCompose(this::withAllOthers)
         .thenCompose(
             all ->
                 walk(all, count -> {}, (call, key) -> read.apply(call, key).thenApply(Mover::last)))
-        .thenApply(records -> new Survey(records, next.state().id()));
+        .thenApply(records -> new SourceScan(records, next.state().id()));
   }
 
   /** What the record contained last in the old store. */

@@ -51,12 +51,12 @@ final class MovingBackend implements MoveAwareBackend {
   private final MoveContext context;
   private final Readiness readiness;
   private final Optional<StoreRecovery> recovery;
-  private final Map<RecordKey, KeyLister> listers = new ConcurrentHashMap<>();
+  private final Map<RecordKey, KeyListWriter> listers = new ConcurrentHashMap<>();
   private final Set<RecordKey> arrived = ConcurrentHashMap.newKeySet();
   private final Watchers watchers = new Watchers();
-  private final SharedWork starting = new SharedWork();
-  private final SharedWork raisingCeiling = new SharedWork();
-  private final SharedWork confirming = new SharedWork();
+  private final SingleFlight starting = new SingleFlight();
+  private final SingleFlight raisingCeiling = new SingleFlight();
+  private final SingleFlight confirming = new SingleFlight();
   private final AtomicBoolean isComplete = new AtomicBoolean();
   private volatile boolean isStarted;
 
@@ -66,7 +66,7 @@ final class MovingBackend implements MoveAwareBackend {
     this.next = next;
     this.context = context;
     this.readiness = new Readiness(stores);
-    this.recovery = RecoveryOfBoth.of(stores, isComplete::get);
+    this.recovery = CompositeRecovery.of(stores, isComplete::get);
     old.onAnswer(this::statesChanged);
     next.onAnswer(this::statesChanged);
   }
@@ -79,8 +79,8 @@ final class MovingBackend implements MoveAwareBackend {
   }
 
   private CompletableFuture<Optional<StoredRecord>> read(Call call, RecordKey key) {
-    if (isInNext(key)) {
-      return readInNext(call, key);
+    if (isInNewStore(key)) {
+      return readInNewStore(call, key);
     }
     return old.raw()
         .read(call, key)
@@ -89,14 +89,14 @@ final class MovingBackend implements MoveAwareBackend {
                 examine(call, key, found)
                     .thenCompose(
                         examined ->
-                            isInNext(key)
-                                ? readInNext(call, key)
+                            isInNewStore(key)
+                                ? readInNewStore(call, key)
                                 : completedFuture(old.translate(found))));
   }
 
   /* If the first read there were stale, a record of the old store would seem to be deleted. */
-  private CompletableFuture<Optional<StoredRecord>> readInNext(Call call, RecordKey key) {
-    requireNextInUse();
+  private CompletableFuture<Optional<StoredRecord>> readInNewStore(Call call, RecordKey key) {
+    requireNewStoreInUse();
     return next.raw()
         .read(call, key)
         .thenCompose(
@@ -122,39 +122,39 @@ final class MovingBackend implements MoveAwareBackend {
                     .thenCompose(started -> admit(call, key, Optional.empty()))
                     .thenCompose(
                         admitted ->
-                            isInNext(key)
-                                ? writeInNext(call, key, expectedVersion, value, purpose)
-                                : writeInOld(call, key, expectedVersion, value, purpose)));
+                            isInNewStore(key)
+                                ? writeInNewStore(call, key, expectedVersion, value, purpose)
+                                : writeInOldStore(call, key, expectedVersion, value, purpose)));
   }
 
-  private CompletableFuture<WriteOutcome> writeInNext(
+  private CompletableFuture<WriteOutcome> writeInNewStore(
       Call call, RecordKey key, long expected, byte[] value, WritePurpose purpose) {
-    requireNextInUse();
+    requireNewStoreInUse();
     return (expected == 0 ? stores.reservation().requireIntact(call) : Call.DONE)
         .thenCompose(checked -> next.write(call, key, expected, value, purpose))
         .thenApply(next::translate);
   }
 
   /* The write is sent a second time only after a conflict, which proves that it had no effect. */
-  private CompletableFuture<WriteOutcome> writeInOld(
+  private CompletableFuture<WriteOutcome> writeInOldStore(
       Call call, RecordKey key, long expected, byte[] value, WritePurpose purpose) {
     return old.write(call, key, expected, value, purpose)
         .thenCompose(
             outcome -> {
               if (outcome instanceof WriteOutcome.Committed committed) {
-                return committedInOld(call, key, new StoredRecord(committed.version(), value));
+                return committedInOldStore(call, key, new StoredRecord(committed.version(), value));
               }
               return examine(call, key, ((WriteOutcome.Conflict) outcome).current())
                   .thenCompose(
                       examined ->
-                          isInNext(key)
-                              ? writeInNext(call, key, expected, value, purpose)
+                          isInNewStore(key)
+                              ? writeInNewStore(call, key, expected, value, purpose)
                               : completedFuture(old.translate(outcome)));
             });
   }
 
   /* The write took effect, so whatever fails here must not look like a refusal. */
-  private CompletableFuture<WriteOutcome> committedInOld(
+  private CompletableFuture<WriteOutcome> committedInOldStore(
       Call call, RecordKey key, StoredRecord written) {
     WriteOutcome outcome = old.translate(new WriteOutcome.Committed(written.version()));
     if (mayShow(written)) {
@@ -170,11 +170,11 @@ final class MovingBackend implements MoveAwareBackend {
             });
   }
 
-  private boolean isInNext(RecordKey key) {
+  private boolean isInNewStore(RecordKey key) {
     return isComplete.get() || arrived.contains(key);
   }
 
-  private void requireNextInUse() {
+  private void requireNewStoreInUse() {
     if (next.state().isAbandoned()) {
       throw BackendException.refused(MoveMessages.movedAway(next.state()));
     }
@@ -201,11 +201,12 @@ final class MovingBackend implements MoveAwareBackend {
    * @param found the record that the core is about to see, if there is one
    */
   private CompletableFuture<Void> admit(Call call, RecordKey key, Optional<StoredRecord> found) {
-    if (isInNext(key)) {
+    if (isInNewStore(key)) {
       return Call.DONE;
     }
-    KeyLister lister =
-        listers.computeIfAbsent(KeyList.of(key), list -> new KeyLister(list, old.raw(), context));
+    KeyListWriter lister =
+        listers.computeIfAbsent(
+            KeyList.of(key), list -> new KeyListWriter(list, old.raw(), context));
     if (old.state().isAbandoned() || lister.known().closed()) {
       return found.isPresent()
           ? move(call, key, found)
@@ -343,15 +344,15 @@ final class MovingBackend implements MoveAwareBackend {
                 key,
                 version ->
                     hint.mayHaveChanged(
-                        isInNext(key) ? next.translateHint(version) : Hint.UNKNOWN));
+                        isInNewStore(key) ? next.translateHint(version) : Hint.UNKNOWN));
     Registration inOld =
-        isInNext(key)
+        isInNewStore(key)
             ? () -> {}
             : backendOf(old)
                 .watch(
                     key,
                     version -> {
-                      if (!isInNext(key)) {
+                      if (!isInNewStore(key)) {
                         long seen = old.translateHint(version);
                         hint.mayHaveChanged(seen < old.state().ceiling() ? seen : Hint.UNKNOWN);
                       }
@@ -420,7 +421,7 @@ final class MovingBackend implements MoveAwareBackend {
     return storeInUse().status();
   }
 
-  /* Nodes with the old and with the new database run beside this one, and are no strangers. */
+  /* Nodes that use the old or the new database belong to the same application. */
   @Override
   public Set<String> applicationSchemas() {
     return Set.of();
@@ -428,7 +429,7 @@ final class MovingBackend implements MoveAwareBackend {
 
   @Override
   public CompletionStage<Map<String, Set<String>>> authors(RecordKey key) {
-    return backendOf(isInNext(key) ? next : old).authors(key);
+    return backendOf(isInNewStore(key) ? next : old).authors(key);
   }
 
   @Override

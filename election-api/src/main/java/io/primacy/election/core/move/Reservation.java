@@ -83,11 +83,11 @@ record Reservation(TrackedStore old, TrackedStore next, MoveContext context) {
             found ->
                 found.isEmpty()
                     ? completedFuture(Optional.empty())
-                    : recoveryInOld(call).thenApply(inOld -> unattended(found.get(), inOld)));
+                    : recoveryInOldStore(call).thenApply(inOld -> unattended(found.get(), inOld)));
   }
 
   /* A stale answer would cause a false alarm, but an operator may only be allowed to read. */
-  private CompletableFuture<Optional<StoredRecord>> recoveryInOld(Call call) {
+  private CompletableFuture<Optional<StoredRecord>> recoveryInOldStore(Call call) {
     return old.raw()
         .readLatest(call, RecoveryRecord.KEY)
         .exceptionallyCompose(

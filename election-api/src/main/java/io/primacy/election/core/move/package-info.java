@@ -1,6 +1,6 @@
 /**
  * Moves the elections of a namespace to another store while they run. The rest of the core sees one
- * ordinary store throughout: {@code SettledBackend} without the setting {@code move-from}, and
+ * ordinary store throughout: {@code SingleStoreBackend} without the setting {@code move-from}, and
  * {@code MovingBackend} with it.
  *
  * <p>Start at {@code Mover}, the procedure behind {@code primacy move}, and {@code MoveRules}.

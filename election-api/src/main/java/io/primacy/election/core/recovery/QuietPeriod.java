@@ -29,7 +29,7 @@ final class QuietPeriod {
         rules
             .progress()
             .filter(progress -> progress.evidence().isPresent())
-            .filter(progress -> !rules.safety().hasRival(rules.found().servers()))
+            .filter(progress -> !rules.safety().hasOtherPrimary(rules.found().servers()))
             .map(RecoveryProgress::id);
     Map<String, String> latest = rules.records().renewals();
     if (found.isEmpty() || !found.equals(recovery)) {

@@ -67,7 +67,7 @@ final class RecoveryMessages {
   private static String obstacle(String store, RecoveryRules rules, Decision.Blocked blocked) {
     String forCopy = COPY + ", or set election." + store + ".recovery = always for its nodes.";
     return switch (blocked.obstacle()) {
-      case RIVALS ->
+      case OTHER_PRIMARIES ->
           "That cannot happen while another server accepts writes: stop "
               + String.join(", ", blocked.names())
               + " or make it read-only. If it is an unrelated server, remove it from the URL.";

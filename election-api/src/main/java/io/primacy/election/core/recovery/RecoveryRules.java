@@ -84,7 +84,7 @@ record RecoveryRules(
   /** What blocks a recovery. */
   enum Obstacle {
     /** The named servers accept writes. */
-    RIVALS,
+    OTHER_PRIMARIES,
     /** Nothing shows that this server was promoted. */
     MAY_BE_REPLICA,
     /** The settings ask for an operator. */
@@ -126,7 +126,7 @@ record RecoveryRules(
    *
    * @param cause why the store must be recovered; empty if it need not be
    * @param quiet how long the same evidence had been in the store before this inspection, with no
-   *     rival and no renewal of a session
+   *     other primary and no renewal of a session
    * @param newId for a recovery that begins now
    */
   Decision next(Optional<String> cause, Duration quiet, String newId) {
@@ -134,7 +134,7 @@ record RecoveryRules(
       return new Decision.Done();
     }
     return progress()
-        .filter(progress -> !safety.hasRival(found.servers()))
+        .filter(progress -> !safety.hasOtherPrimary(found.servers()))
         .map(progress -> checkIn(progress).orElseGet(() -> proceed(progress, quiet)))
         .orElseGet(() -> begin(cause.get(), newId, false));
   }
@@ -147,8 +147,8 @@ record RecoveryRules(
    */
   Decision begin(String cause, String id, boolean isForced) {
     Servers servers = found.servers();
-    if (safety.hasRival(servers)) {
-      return new Decision.Blocked(Obstacle.RIVALS, servers.writable());
+    if (safety.hasOtherPrimary(servers)) {
+      return new Decision.Blocked(Obstacle.OTHER_PRIMARIES, servers.writable());
     }
     Set<String> previous = new HashSet<>(RecoveryProgress.storedNames(servers.previous()));
     if (found.progress().isPresent() && stored().isEmpty()) {

@@ -22,7 +22,7 @@ public class RecoverySafety {
   private static final long GAP_MILLIS = 1000;
 
   /** Whether another server could be confirming leases right now. */
-  public boolean hasRival(Servers servers) {
+  public boolean hasOtherPrimary(Servers servers) {
     return !servers.writable().isEmpty();
   }
 

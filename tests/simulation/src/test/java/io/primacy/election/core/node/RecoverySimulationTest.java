@@ -81,7 +81,7 @@ class RecoverySimulationTest {
             "ignores a server that accepts writes",
             new RecoverySafety() {
               @Override
-              public boolean hasRival(Servers servers) {
+              public boolean hasOtherPrimary(Servers servers) {
                 return false;
               }
             }),

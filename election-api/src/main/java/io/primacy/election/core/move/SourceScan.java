@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * @param records with the versions of the store
  * @param destination the id of the new store; empty if it has none yet
  */
-record Survey(Map<RecordKey, StoredRecord> records, String destination) {
+record SourceScan(Map<RecordKey, StoredRecord> records, String destination) {
 
   List<String> readyNodes() {
     return nodes(session -> session.open() && session.isReadyFor(destination));

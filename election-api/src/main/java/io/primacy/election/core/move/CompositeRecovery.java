@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** The recovery of whichever store of a move has lost writes. */
-final class RecoveryOfBoth implements StoreRecovery {
+final class CompositeRecovery implements StoreRecovery {
 
   private final StorePair stores;
   private final BooleanSupplier isComplete;
@@ -18,7 +18,7 @@ final class RecoveryOfBoth implements StoreRecovery {
   private final Optional<StoreRecovery> ofNext;
   private volatile Optional<StoreRecovery> current = Optional.empty(); // Until it is released.
 
-  private RecoveryOfBoth(StorePair stores, BooleanSupplier isComplete) {
+  private CompositeRecovery(StorePair stores, BooleanSupplier isComplete) {
     this.stores = stores;
     this.isComplete = isComplete;
     this.ofOld = stores.old().raw().backend().recovery();
@@ -27,7 +27,7 @@ final class RecoveryOfBoth implements StoreRecovery {
 
   /** Empty if neither store has a recovery. */
   static Optional<StoreRecovery> of(StorePair stores, BooleanSupplier isComplete) {
-    RecoveryOfBoth both = new RecoveryOfBoth(stores, isComplete);
+    CompositeRecovery both = new CompositeRecovery(stores, isComplete);
     return both.all().isEmpty() ? Optional.empty() : Optional.of(both);
   }
 

@@ -28,14 +28,14 @@ import java.util.function.Supplier;
  * versions, and refuses a store that does not have all records. That costs one request before the
  * first call, and one watch.
  */
-final class SettledBackend implements MoveAwareBackend {
+final class SingleStoreBackend implements MoveAwareBackend {
 
   private final TrackedStore store;
   private final ElectionBackend backend;
   private final MoveContext context;
-  private final SharedWork loading = new SharedWork();
+  private final SingleFlight loading = new SingleFlight();
 
-  SettledBackend(TrackedStore store, MoveContext context) {
+  SingleStoreBackend(TrackedStore store, MoveContext context) {
     this.store = store;
     this.backend = store.raw().backend();
     this.context = context;

@@ -8,16 +8,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Adds the keys of this process to one {@link KeyList}, many with one write. Thread-safe. */
-final class KeyLister {
+final class KeyListWriter {
 
   private final RecordKey listKey;
   private final RawStore store;
   private final MoveContext context;
   private final Set<String> wanted = ConcurrentHashMap.newKeySet();
-  private final SharedWork writing = new SharedWork();
+  private final SingleFlight writing = new SingleFlight();
   private volatile KeyList known = KeyList.EMPTY;
 
-  KeyLister(RecordKey listKey, RawStore store, MoveContext context) {
+  KeyListWriter(RecordKey listKey, RawStore store, MoveContext context) {
     this.listKey = listKey;
     this.store = store;
     this.context = context;

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
  * Work that many calls need, and that runs once at a time: a node with thousands of elections sends
  * one request instead of thousands. Thread-safe.
  */
-final class SharedWork {
+final class SingleFlight {
 
   private final AtomicReference<CompletableFuture<Void>> latest = new AtomicReference<>(Call.DONE);
 
