@@ -4,6 +4,8 @@ import io.primacy.election.jdbc.RecoverySql;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.StoreRecovery.Rewrite;
 import io.primacy.election.spi.StoreRecovery.VersionClock;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,6 +20,8 @@ import java.util.function.Supplier;
  * auto-increment value, and they count their changes in {@code writes}.
  */
 final class MysqlRecoverySql implements RecoverySql {
+
+  private static final Logger LOG = System.getLogger(MysqlRecoverySql.class.getName());
 
   /** Replaces the server's name during a recovery. Earlier releases print it in their errors. */
   static final String MARK = "a recovery that is under way";
@@ -156,15 +160,26 @@ final class MysqlRecoverySql implements RecoverySql {
    */
   boolean raiseCounter(String path, long expectedVersion, long floor) throws SQLException {
     long origin = (floor + 1) / Origins.PER_ORIGIN + 1;
-    update(
-        "UPDATE primacy_record SET origin = GREATEST(origin, ?) WHERE path = ? AND writes = ?",
-        List.of(origin, path, expectedVersion));
+    int updated =
+        update(
+            "UPDATE primacy_record SET origin = GREATEST(origin, ?) WHERE path = ? AND writes = ?",
+            List.of(origin, path, expectedVersion));
     boolean isRaised = Origins.counter(database) > origin;
     if (!isRaised && row(path).version() == expectedVersion) {
       throw new SQLException(
           "The auto-increment counter of primacy_record did not increase. Execute: ALTER"
               + " TABLE primacy_record"
               + (" AUTO_INCREMENT = " + (origin + 1)));
+    }
+    if (isRaised && updated > 0) {
+      // Nothing in the tables shows whether this applies: the earlier raise may itself be lost.
+      LOG.log(
+          Level.WARNING,
+          "MySQL: fencing tokens continue above "
+              + floor
+              + ". If commits were lost within hours of an earlier recovery or change of server,"
+              + " as when a backup is restored twice, higher tokens may already have been granted."
+              + " In that case, check the highest token that your resources have seen.");
     }
     return isRaised;
   }
