@@ -125,7 +125,11 @@ final class Succession {
             .raising()
             .orElseThrow()
             .missingGrant()
-            .map(grant -> "To allow that next time, run this in the database:\n" + grant);
+            .map(
+                grant ->
+                    "Raising them needs a grant, and so does 'accept'."
+                        + " First ask an administrator to run this in the database:\n"
+                        + grant);
     Optional<Map<String, Long>> versions = permission.isEmpty() ? allVersions() : Optional.empty();
     if (versions.isEmpty()) {
       LOG.log(
