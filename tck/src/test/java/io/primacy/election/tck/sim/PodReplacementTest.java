@@ -9,7 +9,9 @@ import io.primacy.election.ElectionsConfig;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -21,8 +23,10 @@ class PodReplacementTest {
 
   private static final int REPLICAS = 3;
   private static final int REPLACEMENTS = 1_000;
-  private static final int MAX_AT_ONCE =
-      REPLICAS + 1; // The next pod starts before the old one ends.
+
+  /** A crashed pod keeps its name until the others have watched it for a lease of 10 s. */
+  private static final int NAME_HELD_MILLIS = 11_000;
+
   private static final Duration SOON = Duration.ofMinutes(1);
 
   private record Pod(Machine machine, Elections elections) {}
@@ -33,7 +37,10 @@ class PodReplacementTest {
 
   @Test
   @Tag("slow")
-  void aThousandReplacementsLeaveNoMoreRecordsThanPodsThatRanAtOnce() {
+  void aThousandReplacementsLeaveNoMoreRecordsThanNamesThatWereHeldAtOnce() {
+    List<Long> crashes = new ArrayList<>();
+    long millis = 0;
+    int mostHeld = 0;
     ArrayDeque<Pod> pods = new ArrayDeque<>();
     for (int i = 0; i < REPLICAS; i++) {
       pods.add(start());
@@ -42,20 +49,26 @@ class PodReplacementTest {
       boolean crash = random.nextInt(4) == 0;
       if (crash) {
         pods.remove().machine().freeze(Duration.ofDays(10_000)); // It never runs again.
+        crashes.add(millis);
       }
       pods.add(start());
+      long freedBefore = millis - NAME_HELD_MILLIS;
+      crashes.removeIf(at -> at < freedBefore);
+      mostHeld = Math.max(mostHeld, pods.size() + crashes.size());
       requireDifferentNames(pods);
       if (!crash) {
         Elections ended = pods.remove().elections();
         ended.closeAsync();
       }
-      time.advance(Duration.ofMillis(random.nextInt(30_000)));
+      int pause = random.nextInt(30_000);
+      time.advance(Duration.ofMillis(pause));
+      millis += pause;
     }
     long records =
         IntStream.rangeClosed(1, REPLACEMENTS + REPLICAS)
             .filter(number -> store.read("default", session(number)).isPresent())
             .count();
-    assertThat(records).as(() -> records + " session records").isLessThanOrEqualTo(MAX_AT_ONCE);
+    assertThat(records).as(() -> records + " session records").isLessThanOrEqualTo(mostHeld);
   }
 
   private static RecordKey session(int number) {
