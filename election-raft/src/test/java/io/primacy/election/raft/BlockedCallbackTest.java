@@ -3,6 +3,7 @@ package io.primacy.election.raft;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.primacy.testing.OwnThread;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +31,8 @@ final class BlockedCallbackTest {
       change.start();
       assertTrue(begun.await(120, TimeUnit.SECONDS));
 
-      CompletableFuture<Boolean> asked = CompletableFuture.supplyAsync(raft::isLeader);
+      CompletableFuture<Boolean> asked =
+          CompletableFuture.supplyAsync(raft::isLeader, OwnThread::start);
 
       assertThrows(TimeoutException.class, () -> asked.get(500, TimeUnit.MILLISECONDS));
       end.countDown();
@@ -61,7 +63,7 @@ final class BlockedCallbackTest {
       TestVoters.commitAtOnce(voters.voter(other), "x", version, "second");
 
       CompletableFuture<Boolean> asked =
-          CompletableFuture.supplyAsync(voters.raft(leader)::isLeader);
+          CompletableFuture.supplyAsync(voters.raft(leader)::isLeader, OwnThread::start);
       assertTrue(asked.get(120, TimeUnit.SECONDS));
     } finally {
       end.countDown();

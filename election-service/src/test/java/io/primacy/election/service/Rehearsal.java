@@ -6,6 +6,7 @@ import io.primacy.election.Timing;
 import io.primacy.election.service.LifecycleSettings.WhenStuck;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
+import io.primacy.testing.OwnThread;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -102,7 +103,8 @@ final class Rehearsal implements AutoCloseable {
           } catch (Exception e) {
             throw new IllegalStateException(e);
           }
-        });
+        },
+        OwnThread::start);
   }
 
   /** Makes a node a candidate, as {@link ElectionService#start} does. */

@@ -14,6 +14,7 @@ import io.primacy.election.NotLeadingException;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.testing.LogCapture;
+import io.primacy.testing.OwnThread;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -170,10 +171,10 @@ final class LeaderOnlyTest {
       Trace trace = first.bean(Trace.class);
       Pool pool = first.bean(Pool.class);
       await("methods run").until(() -> trace.ticks.get() > 0);
-      CompletableFuture<Void> job = CompletableFuture.runAsync(jobs::longJob);
+      CompletableFuture<Void> job = CompletableFuture.runAsync(jobs::longJob, OwnThread::start);
       assertTrue(trace.begun.await(120, TimeUnit.SECONDS));
       try (Instance second = Instance.start(store, "n2", Application.class)) {
-        CompletableFuture<Void> closed = CompletableFuture.runAsync(first::close);
+        CompletableFuture<Void> closed = CompletableFuture.runAsync(first::close, OwnThread::start);
         int ticks = awaitStandstill(trace);
         assertFalse(second.leads());
         assertFalse(pool.closed);
@@ -220,7 +221,8 @@ final class LeaderOnlyTest {
               () -> {
                 assertThrows(NotLeadingException.class, jobs::longJob);
                 return Thread.currentThread().isInterrupted();
-              });
+              },
+              OwnThread::start);
       assertTrue(trace.begun.await(120, TimeUnit.SECONDS));
 
       store.loseLeadershipNow("n1");

@@ -7,6 +7,7 @@ import io.primacy.election.Leadership;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
+import io.primacy.testing.OwnThread;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,7 +94,8 @@ abstract class ListenerTests {
     Application leader = startBusyLeader(style);
     start("n2", style);
 
-    CompletableFuture<Void> closed = CompletableFuture.runAsync(leader.context()::close);
+    CompletableFuture<Void> closed =
+        CompletableFuture.runAsync(leader.context()::close, OwnThread::start);
     leader.awaitStopping();
     gate.open();
     closed.get(2, TimeUnit.MINUTES);

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.testing.OwnThread;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -53,7 +54,8 @@ class ScaleTest {
 
   @Test
   void idleElectionsCauseNoCalls() {
-    CompletableFuture<Long> alone = CompletableFuture.supplyAsync(() -> callsInThreeSeconds(1));
+    CompletableFuture<Long> alone =
+        CompletableFuture.supplyAsync(() -> callsInThreeSeconds(1), OwnThread::start);
     long many = callsInThreeSeconds(500);
     // 10 renewals a second, 2 nodes, each of which reads the other's session: 120.
     assertTrue(get(alone) <= 140, get(alone) + " calls with 1 election");

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.tck.sim.ManualStore;
+import io.primacy.testing.OwnThread;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -149,7 +150,7 @@ class ShardLocksTest {
       endOwnership.accept(first);
       await().atMost(PATIENCE).until(second::owned, owned -> owned.size() == 1);
       CompletableFuture<Boolean> next =
-          CompletableFuture.supplyAsync(() -> tryHold(second, "new", COIN));
+          CompletableFuture.supplyAsync(() -> tryHold(second, "new", COIN), OwnThread::start);
       RecordingContender.pause(50);
       assertFalse(next.isDone(), "a new flow waits until the locks are restored");
       restores.get().countDown();

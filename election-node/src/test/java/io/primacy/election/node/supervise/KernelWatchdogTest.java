@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
+import io.primacy.testing.OwnThread;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -52,7 +53,8 @@ class KernelWatchdogTest {
               } catch (IOException e) {
                 throw new IllegalStateException(e);
               }
-            });
+            },
+            OwnThread::start);
     KernelWatchdog watchdog = KernelWatchdog.arm(pipe);
     watchdog.pet();
     watchdog.disarm();

@@ -9,6 +9,7 @@ import io.primacy.election.EndReason;
 import io.primacy.election.FencingToken;
 import io.primacy.election.Leadership;
 import io.primacy.election.tck.history.Event.Kind;
+import io.primacy.testing.OwnThread;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -155,7 +156,7 @@ class HistoryFileTest {
     Bounds bounds = Bounds.ofLease(Duration.ofSeconds(1));
 
     CompletableFuture<List<Violation>> judged =
-        CompletableFuture.supplyAsync(() -> HistoryChecker.check(events, bounds));
+        CompletableFuture.supplyAsync(() -> HistoryChecker.check(events, bounds), OwnThread::start);
 
     assertEquals(List.of(), judged.orTimeout(60, java.util.concurrent.TimeUnit.SECONDS).join());
   }

@@ -19,6 +19,7 @@ import io.primacy.spring.Instance;
 import io.primacy.spring.LeaderOnly;
 import io.primacy.spring.PrimacyAutoConfiguration;
 import io.primacy.spring.internal.lifecycle.PrimacyLifecycle;
+import io.primacy.testing.OwnThread;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -202,7 +203,7 @@ public final class LeaderJobsTest {
         Instance second = Instance.start(store, "n2", WithPayments.class)) {
       Payments payments = first.bean(Payments.class);
       assertTrue(payments.awaitBegin());
-      CompletableFuture<Void> closed = CompletableFuture.runAsync(first::close);
+      CompletableFuture<Void> closed = CompletableFuture.runAsync(first::close, OwnThread::start);
       await("it stops").until(() -> first.bean(LeaderElection.class).view().isPresent());
       Thread.sleep(200); // The job ends while the instance waits for it, also if that begins later.
       payments.end();

@@ -12,6 +12,7 @@ import io.primacy.spring.Instance;
 import io.primacy.spring.LeaderOnly;
 import io.primacy.spring.LeadershipEvent;
 import io.primacy.spring.PrimacyAutoConfiguration;
+import io.primacy.testing.OwnThread;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -200,7 +201,7 @@ final class JmsListenerTest {
       trace.received.get();
       try (Instance second = start("n2", application)) {
         assertThat(container(second).isRunning()).isFalse();
-        CompletableFuture<Void> stopped = CompletableFuture.runAsync(first::stop);
+        CompletableFuture<Void> stopped = CompletableFuture.runAsync(first::stop, OwnThread::start);
         await("the container stops").until(() -> !container.isRunning());
         trace.mayBook.complete(null);
         stopped.get();

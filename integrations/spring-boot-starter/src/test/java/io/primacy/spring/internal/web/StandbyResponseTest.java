@@ -13,6 +13,7 @@ import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.spring.Instance;
 import io.primacy.spring.LeaderOnly;
 import io.primacy.spring.PrimacyAutoConfiguration;
+import io.primacy.testing.OwnThread;
 import jakarta.servlet.ServletException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -261,7 +262,8 @@ final class StandbyResponseTest {
 
                       // Without a request, as from a scheduler: no exception.
                       Payments payments = context.getBean(Payments.class);
-                      CompletableFuture.runAsync(payments::pay).get(120, TimeUnit.SECONDS);
+                      CompletableFuture.runAsync(payments::pay, OwnThread::start)
+                          .get(120, TimeUnit.SECONDS);
                       assertEquals(0, payments.paid());
                     }));
   }
