@@ -16,7 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** Two instances of the example application. */
 final class Cluster implements AutoCloseable {
 
-  static final Duration LEASE = Duration.ofSeconds(5);
+  static final Duration LEASE = Duration.ofSeconds(Long.getLong("ledger.lease", 5));
 
   private final List<Instance> instances = new CopyOnWriteArrayList<>();
   private final Queue<Instance> held = new ArrayDeque<>();
@@ -85,7 +85,7 @@ final class Cluster implements AutoCloseable {
         .orElseThrow();
   }
 
-  private Optional<Instance> leader() throws IOException, InterruptedException {
+  Optional<Instance> leader() throws IOException, InterruptedException {
     for (Instance instance : instances()) {
       if (instance.leads()) {
         return Optional.of(instance);

@@ -30,7 +30,11 @@ final class Launcher {
     for (String entry : classPath.split(File.pathSeparator, -1)) {
       Path path = Path.of(entry);
       if (path.startsWith(ROOT)) {
-        Path built = primacy.resolve(ROOT.relativize(path));
+        Path module = ROOT.relativize(path);
+        // Older clones have the integrations at their top level.
+        boolean isFlat =
+            module.startsWith("integrations") && !Files.exists(primacy.resolve(module));
+        Path built = primacy.resolve(isFlat ? module.subpath(1, module.getNameCount()) : module);
         assertThat(built).as("a built module of Primacy").exists();
         ownCode.add(built.toString());
       } else {

@@ -17,9 +17,13 @@ import org.junit.jupiter.api.io.TempDir;
  */
 final class LedgerTest {
 
-  private static final long FIRST_SEED = Long.getLong("ledger.first", 1);
+  static final long FIRST_SEED = Long.getLong("ledger.first", 1);
+  static final String EVERY_SECOND = "* * * * * *";
+
+  /** Without a delay, a database outage alone can use up a message's ten deliveries. */
+  static final Duration REDELIVERY_DELAY = Duration.ofMillis(500);
+
   private static final int STARTS_PER_SEED = 3;
-  private static final String EVERY_SECOND = "* * * * * *";
 
   @AutoClose private PostgresServer server;
   @AutoClose private Database database;
@@ -29,8 +33,7 @@ final class LedgerTest {
   void startServers(@TempDir Path directory) throws Exception {
     server = PostgresServer.start();
     database = new Database(server.url());
-    // Without a delay, a database outage alone can use up a message's ten deliveries.
-    broker = new JmsBroker(directory, Duration.ofMillis(500));
+    broker = new JmsBroker(directory, REDELIVERY_DELAY);
   }
 
   @Test
@@ -47,6 +50,18 @@ final class LedgerTest {
                   Fault.leaderCrashes(),
                   Fault.leaderFreezes(),
                   Fault.databaseRestarts(server)));
+    }
+  }
+
+  /* There are four clients for each pooled connection, also when an instance has just started. */
+  @Test
+  @Tag("soak")
+  void aDeploymentFailsNoRequestOfFortyClients() throws Exception {
+    try (Cluster cluster = new Cluster(database.url(), broker.url(), EVERY_SECOND)) {
+      cluster.prepare(4);
+      cluster.replenish();
+      new Scenario(cluster, database, broker, 40)
+          .run(FIRST_SEED, List.of(Fault.rollingDeployment()));
     }
   }
 

@@ -17,9 +17,13 @@ final class Scenario {
   private final List<Workload> workloads;
 
   Scenario(Cluster cluster, Database database, JmsBroker broker) {
+    this(cluster, database, broker, Integer.getInteger("ledger.clients", 4));
+  }
+
+  Scenario(Cluster cluster, Database database, JmsBroker broker, int transferClients) {
     this.cluster = cluster;
     this.database = database;
-    transfers = new TransferWorkload(database, cluster);
+    transfers = new TransferWorkload(database, cluster, transferClients);
     workloads =
         List.of(new InvoiceWorkload(database), new ReceiptWorkload(database, broker), transfers);
   }

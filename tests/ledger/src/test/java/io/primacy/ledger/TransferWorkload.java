@@ -16,23 +16,25 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Every confirmed transfer is stored, the balances add up, and a deployment fails no request. */
 final class TransferWorkload implements Workload {
 
-  private static final int CLIENTS = Integer.getInteger("ledger.clients", 4);
-  private static final int ACCOUNTS = 2 * CLIENTS; // So few that requests often wait for a lock.
   private static final int OPENING_BALANCE = 1_000_000;
 
   private final Database database;
   private final Cluster cluster;
+  private final int clients;
+  private final int accounts;
   private final AtomicLong ids = new AtomicLong();
   private final Set<String> confirmed = ConcurrentHashMap.newKeySet();
   private final Map<Instance, Long> latestConfirmed = new ConcurrentHashMap<>();
   private final Queue<String> failed = new ConcurrentLinkedQueue<>();
   private volatile long excusedUpTo;
 
-  TransferWorkload(Database database, Cluster cluster) {
+  TransferWorkload(Database database, Cluster cluster, int clients) {
     this.database = database;
     this.cluster = cluster;
+    this.clients = clients;
+    accounts = 2 * clients; // So few that requests often wait for a lock.
     database.update(
-        "insert into account select generate_series(0, ?), ?", ACCOUNTS - 1, OPENING_BALANCE);
+        "insert into account select generate_series(0, ?), ?", accounts - 1, OPENING_BALANCE);
   }
 
   /** Lets requests fail until {@link #requireSuccess}, including those in flight. */
@@ -47,15 +49,15 @@ final class TransferWorkload implements Workload {
 
   @Override
   public int clients() {
-    return CLIENTS;
+    return clients;
   }
 
   /* Like a load balancer, tries the other instance if one that is stopping takes no more requests. */
   @Override
   public void submit(Random random) throws InterruptedException {
     long id = ids.incrementAndGet();
-    int from = random.nextInt(ACCOUNTS);
-    int to = (from + random.nextInt(1, ACCOUNTS)) % ACCOUNTS;
+    int from = random.nextInt(accounts);
+    int to = (from + random.nextInt(1, accounts)) % accounts;
     String path =
         "/transfers/%d?from=%d&to=%d&cents=%d".formatted(id, from, to, random.nextInt(1, 100));
     List<String> answers = new ArrayList<>();
