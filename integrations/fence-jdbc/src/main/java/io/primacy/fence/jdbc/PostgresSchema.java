@@ -171,8 +171,9 @@ final class PostgresSchema {
         return 0;
       }
     }
+    // The first script creates this table, but a schema-only dump leaves it empty.
     try (ResultSet rows =
-        statement.executeQuery("select coalesce(max(version), 0) from primacy_fence_version")) {
+        statement.executeQuery("select coalesce(max(version), 1) from primacy_fence_version")) {
       return rows.next() ? rows.getInt(1) : 0;
     }
   }

@@ -88,6 +88,19 @@ class MigrationTest {
   }
 
   @Test
+  void theEmptyTablesOfASchemaOnlyDumpWork() throws Exception {
+    Ledger ledger = Ledger.on(server);
+    ledger.run("truncate primacy_fence, primacy_fence_version, primacy_fence_slot");
+
+    try (Connection connection = ledger.open()) {
+      assertEquals(1, JdbcFence.migrate(connection));
+    }
+
+    FenceEntry entry = ledger.fence().enter(Ledger.token(7), "n1");
+    assertEquals("written", entry.transact(connection -> "written"));
+  }
+
+  @Test
   void anotherDatabaseIsRefused() {
     DatabaseMetaData data = proxy(DatabaseMetaData.class, "H2");
     SQLException refused =
