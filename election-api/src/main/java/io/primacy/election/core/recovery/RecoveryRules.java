@@ -231,14 +231,15 @@ record RecoveryRules(
     if (progress.floor().isPresent()) {
       return raise(progress, progress.floor().get());
     }
-    Duration wait = safety.waitFor(records.longestLeaseMillis(timing), timing);
-    if (quiet.compareTo(wait) < 0) {
-      return new Decision.Wait(wait);
-    }
+    // Checked before the wait, which a command that only shows the state never gets past.
     long floor = floor(progress);
-    return floor + records.highestBase() < LIMIT
-        ? new Decision.Save(progress.withFloor(new Floor(floor, now())))
-        : new Decision.Blocked(Obstacle.NO_TOKENS_LEFT, List.of());
+    if (floor + records.highestBase() >= LIMIT) {
+      return new Decision.Blocked(Obstacle.NO_TOKENS_LEFT, List.of());
+    }
+    Duration wait = safety.waitFor(records.longestLeaseMillis(timing), timing);
+    return quiet.compareTo(wait) < 0
+        ? new Decision.Wait(wait)
+        : new Decision.Save(progress.withFloor(new Floor(floor, now())));
   }
 
   private Decision findEvidence(RecoveryProgress progress) {

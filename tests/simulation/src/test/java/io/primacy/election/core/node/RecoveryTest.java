@@ -19,6 +19,7 @@ import io.primacy.election.core.node.ReplicatedDatabase.Server;
 import io.primacy.election.core.safety.RecoverySafety;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.StoreRecovery.Policy;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -154,6 +155,20 @@ class RecoveryTest {
     assertEquals(
         "admin accepted the server: failover",
         ask(Operations::lastRecovery).orElseThrow().evidence());
+  }
+
+  @Test
+  void aClockThatWouldUseUpAllTokensIsReportedUntilItIsCorrected() {
+    startTwoNodes();
+    cluster.servers.clockError = Duration.ofMillis(1L << 50);
+    failOver();
+    cluster.run(3 * LEASE);
+    assertPending("would exceed 2^53", "Check the clock");
+
+    cluster.servers.clockError = Duration.ZERO;
+    cluster.run(2 * LEASE);
+
+    assertThat(cluster.leader()).isPresent();
   }
 
   @Test

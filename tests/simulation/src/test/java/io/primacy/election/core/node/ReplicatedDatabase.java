@@ -13,6 +13,7 @@ import io.primacy.election.spi.SharedSessions;
 import io.primacy.election.spi.StoreRecovery;
 import io.primacy.election.tck.sim.FaultyMachine;
 import io.primacy.election.tck.sim.SeededScheduler;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -87,6 +88,7 @@ final class ReplicatedDatabase {
   }
 
   final List<Server> all = new ArrayList<>();
+  Duration clockError = Duration.ZERO;
 
   /** Whether the tables say that commits wait for a standby. Any replica can still be promoted. */
   boolean hasSynchronousStandby;
@@ -114,7 +116,8 @@ final class ReplicatedDatabase {
 
   private StoreRecovery.VersionClock clock() {
     Instant zero = Instant.ofEpochMilli(scheduler.wallMillis() - scheduler.now() / 1_000_000);
-    return new StoreRecovery.VersionClock(zero.plusNanos(scheduler.now()), zero, 10);
+    return new StoreRecovery.VersionClock(
+        zero.plusNanos(scheduler.now()).plus(clockError), zero, 10);
   }
 
   private RaiseRules raiseRules(Data data) {
