@@ -59,7 +59,7 @@ public final class AcceptCommand implements Callable<Integer> {
       options.printProgress("Waiting until the longest lease has run out ...");
       operator.awaitRecovery(operator.operations().accept(actor, force));
       options.print(
-          "The store is recovered. Elections continue, with tokens above all earlier ones.",
+          "The store is recovered. Elections continue, with raised tokens.",
           Json.object().put("what", "accept").put("done", true));
       return ExitCode.OK;
     }
