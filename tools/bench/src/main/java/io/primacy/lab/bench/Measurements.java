@@ -25,6 +25,7 @@ final class Measurements {
         new FailoverOfMany(),
         new ManyShards(),
         new LockThroughput(),
+        new LockCost(),
         new ApplicationStart(),
         new Jobs(),
         new CostOfCalls(),

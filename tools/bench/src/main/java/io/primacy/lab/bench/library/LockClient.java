@@ -7,7 +7,9 @@ import io.primacy.election.Locks;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
 import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import org.apache.curator.framework.CuratorFramework;
@@ -25,10 +27,16 @@ public final class LockClient implements AutoCloseable {
     void run(List<String> keys, Runnable action) throws Exception;
   }
 
+  private interface Holding {
+    void hold(List<String> keys) throws Exception;
+  }
+
   private final Recipe recipe;
+  private final Holding holding;
   private final Runnable closing;
 
-  private LockClient(Recipe recipe, Runnable closing) {
+  private LockClient(Recipe recipe, Holding holding, Runnable closing) {
+    this.holding = holding;
     this.recipe = recipe;
     this.closing = closing;
   }
@@ -36,6 +44,11 @@ public final class LockClient implements AutoCloseable {
   /** Locks the keys, runs the action, and returns when the store has confirmed the release. */
   public void whileLocked(List<String> keys, Runnable action) throws Exception {
     recipe.run(keys, action);
+  }
+
+  /** Takes a separate lock on each key, and keeps it as long as this client is open. */
+  public void hold(List<String> keys) throws Exception {
+    holding.hold(keys);
   }
 
   @Override
@@ -46,6 +59,7 @@ public final class LockClient implements AutoCloseable {
   public static LockClient primacy(Backend backend, String service, String node, Duration lease) {
     Elections elections = Elections.open(PrimacyLibrary.config(backend, service, node, lease));
     Locks locks = elections.locks("coins");
+    Queue<HeldLock> held = new ConcurrentLinkedQueue<>();
     return new LockClient(
         (keys, action) -> {
           HeldLock lock =
@@ -56,7 +70,17 @@ public final class LockClient implements AutoCloseable {
             lock.release().toCompletableFuture().get();
           }
         },
-        elections::close);
+        keys -> {
+          var requests =
+              keys.stream().map(key -> locks.tryLockAsync(Set.of(key), "flow", WAIT)).toList();
+          for (var request : requests) {
+            held.add(request.toCompletableFuture().get().orElseThrow());
+          }
+        },
+        () -> {
+          held.forEach(HeldLock::close);
+          elections.close();
+        });
   }
 
   public static LockClient curator(String service, Duration session) throws InterruptedException {
@@ -77,6 +101,14 @@ public final class LockClient implements AutoCloseable {
             lock.release();
           }
         },
+        keys -> {
+          for (String key : keys) {
+            if (!new InterProcessMutex(curator, "/mutex/" + key)
+                .acquire(WAIT.toSeconds(), TimeUnit.SECONDS)) {
+              throw late(List.of(key));
+            }
+          }
+        },
         curator::close);
   }
 
@@ -86,6 +118,11 @@ public final class LockClient implements AutoCloseable {
     JdbcLockRegistry registry = LockTableLibrary.registry(pool, timeToLive);
     return new LockClient(
         (keys, action) -> lockInOrder(registry, keys.stream().sorted().toList(), action),
+        keys -> {
+          for (String key : keys) {
+            acquire(registry, key);
+          }
+        },
         pool::close);
   }
 
@@ -95,15 +132,20 @@ public final class LockClient implements AutoCloseable {
       action.run();
       return;
     }
-    Lock lock = registry.obtain(keys.get(0));
-    if (!lock.tryLock(WAIT.toSeconds(), TimeUnit.SECONDS)) {
-      throw late(keys);
-    }
+    Lock lock = acquire(registry, keys.get(0));
     try {
       lockInOrder(registry, keys.subList(1, keys.size()), action);
     } finally {
       lock.unlock();
     }
+  }
+
+  private static Lock acquire(JdbcLockRegistry registry, String key) throws InterruptedException {
+    Lock lock = registry.obtain(key);
+    if (!lock.tryLock(WAIT.toSeconds(), TimeUnit.SECONDS)) {
+      throw late(List.of(key));
+    }
+    return lock;
   }
 
   private static IllegalStateException late(List<String> keys) {
