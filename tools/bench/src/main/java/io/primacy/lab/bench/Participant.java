@@ -4,6 +4,7 @@ import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.election.service.health.ProcessTree;
 import io.primacy.lab.cluster.Threads;
 import io.primacy.testing.JavaCommand;
+import io.primacy.testing.Processes;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -177,20 +178,13 @@ abstract class Participant implements AutoCloseable {
   /** Sends SIGSTOP. */
   final void freeze() throws IOException, InterruptedException {
     Runtime.getRuntime().addShutdownHook(killAtExit); // A frozen process cannot notice our exit.
-    signal("STOP");
+    Processes.signal("STOP", process.pid());
   }
 
   /** Sends SIGCONT. */
   final void thaw() throws IOException, InterruptedException {
-    signal("CONT");
+    Processes.signal("CONT", process.pid());
     Runtime.getRuntime().removeShutdownHook(killAtExit);
-  }
-
-  private void signal(String name) throws IOException, InterruptedException {
-    int code = new ProcessBuilder("kill", "-" + name, "" + process().pid()).start().waitFor();
-    if (code != 0) {
-      throw new IOException("kill -" + name + " " + process().pid() + " exited with code " + code);
-    }
   }
 
   /** Lets the process end by itself and reads its remaining output. */
