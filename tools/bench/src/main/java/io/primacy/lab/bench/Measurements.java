@@ -19,6 +19,7 @@ final class Measurements {
         new TwoLeaders(),
         new LateWrites(),
         new PostgresElections(),
+        new AdvisoryLockFailover(),
         new MysqlElections(),
         new KubernetesElections(),
         new ManyElections(),

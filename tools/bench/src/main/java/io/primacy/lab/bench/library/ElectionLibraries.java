@@ -38,9 +38,22 @@ public final class ElectionLibraries {
         .toList();
   }
 
+  /** Primacy on PostgreSQL, and the home-made elections with an advisory lock. */
+  public static List<ElectionLibrary> withAdvisoryLocks() {
+    return List.of(
+        new PrimacyLibrary(Backend.POSTGRES),
+        AdvisoryLockLibrary.PLAIN,
+        AdvisoryLockLibrary.WITH_TIMEOUTS);
+  }
+
   /** The library on a backend with a name. */
   public static ElectionLibrary named(Backend backend, String name) {
-    return Stream.of(on(backend), withFence(), withAllRecipes(), AdaptiveLibrary.on(backend))
+    return Stream.of(
+            on(backend),
+            withFence(),
+            withAllRecipes(),
+            withAdvisoryLocks(),
+            AdaptiveLibrary.on(backend))
         .flatMap(List::stream)
         .filter(library -> library.backend() == backend && library.name().equals(name))
         .findFirst()
