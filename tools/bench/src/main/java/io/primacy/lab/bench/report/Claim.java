@@ -23,21 +23,24 @@ record Claim(String title, String measurement, String quantity) {
       new Claim("Planned handover, PostgreSQL", "postgres", "close");
   private static final Claim TWO_LEADERS =
       new Claim("Two leaders after a frozen one resumes, ZooKeeper", "belief", "frozen");
-  private static final Claim START =
-      new Claim("Start of a Spring Boot application", "start", "start");
+  private static final Claim ZOOKEEPER_FAILOVER =
+      new Claim("Failover after a crash, ZooKeeper", "crash", "kill -9");
+  private static final Claim MARIADB_HANDOVER =
+      new Claim("Planned handover, MariaDB", "mysql", "close");
 
   /**
    * The few rows of the project's README. They show what Primacy costs as well as what it gains.
    */
-  static final List<Claim> HEADLINES = List.of(FAILOVER, HANDOVER, TWO_LEADERS, START);
+  static final List<Claim> HEADLINES =
+      List.of(FAILOVER, ZOOKEEPER_FAILOVER, HANDOVER, MARIADB_HANDOVER, TWO_LEADERS);
 
   /** All rows in their order. */
   static final List<Claim> ALL =
       List.of(
           FAILOVER,
-          new Claim("Failover after a crash, ZooKeeper", "crash", "kill -9"),
+          ZOOKEEPER_FAILOVER,
           HANDOVER,
-          new Claim("Planned handover, MariaDB", "mysql", "close"),
+          MARIADB_HANDOVER,
           new Claim("Planned handover, ZooKeeper", "handover", "close"),
           new Claim("The same, first one in a new JVM", "handover", "first handover"),
           TWO_LEADERS,
@@ -46,8 +49,7 @@ record Claim(String title, String measurement, String quantity) {
           new Claim(
               "Acquiring 1,000 new elections, per election", "elections", "acquire each of 1,000"),
           new Claim("Heap per election", "elections", "heap of each of 1,000"),
-          new Claim("Asking \"am I the leader?\"", "calls", "time of a call"),
-          START);
+          new Claim("Asking \"am I the leader?\"", "calls", "time of a call"));
 
   /** The cells of the row; empty if one side was not measured. */
   Optional<List<String>> row(List<Section> sections) {
