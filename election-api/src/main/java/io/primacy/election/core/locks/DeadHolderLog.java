@@ -28,21 +28,21 @@ final class DeadHolderLog {
   private record Notice(Holder holder, long silentVersion) {}
 
   private final String set;
-  private final LockHost host;
+  private final LockScope scope;
   private final CoreContext context;
   private final Set<Notice> logged = new LinkedHashSet<>();
 
   DeadHolderLog(String set, LockScope scope) {
     this.set = set;
-    this.host = scope.host();
+    this.scope = scope;
     this.context = scope.context();
   }
 
   /** Logs nothing about a session that is known to be alive, and nothing twice. */
   void refusedBy(Holder holder) {
-    Peer peer = host.peer(holder.node());
+    Peer peer = scope.node().peers().peer(holder.node());
     if (!peer.seen()
-        || !(host.status(holder) instanceof Peer.Status.PossiblyLeading unexpired)
+        || !(scope.host().status(holder) instanceof Peer.Status.PossiblyLeading unexpired)
         || unexpired.until() == Timer.NEVER) {
       return;
     }

@@ -88,7 +88,7 @@ final class GrantedLock implements HeldLock {
     }
     // The call fails if the event loop stops, and the lock has ended then, too.
     scope
-        .host()
+        .node()
         .<End>callUntilClosed(
             call -> endOnLoop.thenAcceptAsync(call::complete, context.callbacks()))
         .whenComplete((how, failure) -> result.complete(endAs(End.LOST)));
@@ -118,7 +118,7 @@ final class GrantedLock implements HeldLock {
   CompletionStage<Void> release(Executor delivery) {
     endAs(End.RELEASED);
     return scope
-        .host()
+        .node()
         .<Optional<ElectionException>>callUntilClosed(result -> confirmRelease(result, delivery))
         .exceptionally(closed -> Optional.empty())
         .thenAccept(

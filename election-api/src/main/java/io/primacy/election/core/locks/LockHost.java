@@ -1,61 +1,76 @@
 package io.primacy.election.core.locks;
 
-import io.primacy.election.ElectionException;
-import io.primacy.election.SessionView;
+import io.primacy.election.core.election.ElectionRules;
+import io.primacy.election.core.election.NodeScope;
 import io.primacy.election.core.record.ElectionRecord.Holder;
 import io.primacy.election.core.safety.Lease;
-import io.primacy.election.core.safety.Peer;
+import io.primacy.election.core.safety.Peer.Status;
+import io.primacy.election.core.session.Decider;
+import io.primacy.election.core.session.Session;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
+import java.util.TreeSet;
 
-/** What locks need of their node. Only for the event loop, unless a method says otherwise. */
-public interface LockHost {
+/** The sessions of this node and of others, as locks see them. Confined to the event loop. */
+final class LockHost {
 
   /** This node while its session is open and its lease is valid. */
   record OwnSession(Holder holder, Lease lease, long recordVersion) {}
 
-  /** Watches the sessions of other nodes for one bucket. */
-  interface SessionWatch {
+  private final NodeScope node;
 
-    /** Replaces the watched nodes. */
-    void watch(Set<String> nodes);
+  LockHost(NodeScope node) {
+    this.node = node;
   }
 
-  /** Opens a session if there is none, now and after each loss. */
-  void wantSession();
+  Optional<OwnSession> ownSession() {
+    Session session = node.ownSession();
+    return session
+        .self()
+        .map(self -> new Holder(self.node(), self.incarnation(), self.leaseMillis()))
+        .map(holder -> new OwnSession(holder, session.lease(), session.recordVersion()));
+  }
 
-  Optional<OwnSession> ownSession();
+  /** Calls back when the {@link #status} of a watched node may have changed. */
+  SessionWatch newWatch(Runnable changed) {
+    return new SessionWatch(changed);
+  }
 
-  SessionView sessionView();
+  /** Watches the sessions of other nodes for one bucket. */
+  final class SessionWatch implements Decider {
 
-  /**
-   * Creates a watch of no node.
-   *
-   * @param changed called when the {@link #status} of a watched node may have changed
-   */
-  SessionWatch newWatch(Runnable changed);
+    private final Runnable changed;
+    private Set<String> watched = Set.of();
+
+    private SessionWatch(Runnable changed) {
+      this.changed = changed;
+    }
+
+    /** Replaces the watched nodes. */
+    void watch(Set<String> nodes) {
+      Set<String> others = new TreeSet<>(nodes);
+      others.remove(node.node());
+      watched = node.peers().follow(this, watched, others);
+    }
+
+    @Override
+    public void decide() {
+      changed.run();
+    }
+  }
 
   /** What is known about a session. Only while there is an {@link #ownSession}. */
-  Peer.Status status(Holder holder);
-
-  /** What this process has observed of a watched node. */
-  Peer peer(String node);
+  Status status(Holder holder) {
+    ElectionRules rules = node.rules();
+    return rules.self().map(self -> rules.status(holder, self)).orElseGet(Status.Unseen::new);
+  }
 
   /** Closes a watched session that has expired, or arranges to look again when it will have. */
-  void closeIfExpired(Holder holder, Peer.Status status);
-
-  /** No request is left. */
-  void becameIdle();
-
-  /** Why no call can succeed any more, if that is so. From any thread. */
-  Optional<ElectionException> whyEnded();
-
-  /**
-   * Runs a task on the event loop, which completes the result. The result fails if the node is
-   * closed or fails first. From any thread.
-   */
-  <T> CompletionStage<T> callUntilClosed(Consumer<CompletableFuture<T>> task);
+  void closeIfExpired(Holder holder, Status status) {
+    if (status instanceof Status.Expired expired) {
+      node.peers().closeSession(holder.node(), expired);
+    } else if (status instanceof Status.PossiblyLeading alive && alive.renewalPostpones()) {
+      node.peers().decideAt(holder.node(), alive.until());
+    }
+  }
 }

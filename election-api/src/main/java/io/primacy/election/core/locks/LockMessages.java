@@ -34,7 +34,7 @@ final class LockMessages {
 
   private static Optional<String> cause(LockScope scope) {
     if (scope.host().ownSession().isEmpty()) {
-      String detail = scope.host().sessionView().detail();
+      String detail = scope.node().session().detail();
       return Optional.of("This node has no session" + (detail.isEmpty() ? "" : ": " + detail));
     }
     if (scope.window().yieldsToRenewals()) {

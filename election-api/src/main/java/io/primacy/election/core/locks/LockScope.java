@@ -1,10 +1,21 @@
 package io.primacy.election.core.locks;
 
+import io.primacy.election.core.election.NodeScope;
 import io.primacy.election.core.safety.LockSafety;
 import io.primacy.election.core.store.CoreContext;
 
-/** What all sets of locks of one node share. */
-record LockScope(LockHost host, CoreContext context, LockSession session, WriteWindow window) {
+/**
+ * What all sets of locks of one node share.
+ *
+ * @param onIdle called when a set has no request left
+ */
+record LockScope(
+    NodeScope node,
+    LockHost host,
+    CoreContext context,
+    LockSession session,
+    WriteWindow window,
+    Runnable onIdle) {
 
   LockSafety safety() {
     return context.safety().locks();

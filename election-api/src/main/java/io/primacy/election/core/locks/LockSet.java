@@ -121,11 +121,11 @@ final class LockSet implements Locks {
    *     do that itself
    */
   CompletionStage<Optional<HeldLock>> submit(LockRequest request, Executor delivery) {
-    Optional<ElectionException> refusal = scope.host().whyEnded().or(this::takeRoom);
+    Optional<ElectionException> refusal = scope.node().whyEnded().or(this::takeRoom);
     if (refusal.isPresent()) {
       return CompletableFuture.failedStage(refusal.get());
     }
-    return scope.host().callUntilClosed(result -> start(request, new Reply(result, delivery)));
+    return scope.node().callUntilClosed(result -> start(request, new Reply(result, delivery)));
   }
 
   private Optional<ElectionException> takeRoom() {
@@ -141,7 +141,7 @@ final class LockSet implements Locks {
   // ---- For the event loop
 
   private void start(LockRequest request, Reply reply) {
-    Optional<ElectionException> ended = scope.host().whyEnded();
+    Optional<ElectionException> ended = scope.node().whyEnded();
     if (ended.isPresent()) {
       reply.fail(ended.get());
       return;
@@ -149,7 +149,7 @@ final class LockSet implements Locks {
     requests.add(request);
     request.start(reply);
     if (scope.host().ownSession().isEmpty()) {
-      scope.host().wantSession();
+      scope.node().ownSession().want();
     }
     turns.follow();
   }
@@ -171,7 +171,7 @@ final class LockSet implements Locks {
     if (requests.remove(request)) {
       room.release();
       if (requests.isEmpty()) {
-        scope.host().becameIdle();
+        scope.onIdle().run();
       }
     }
   }

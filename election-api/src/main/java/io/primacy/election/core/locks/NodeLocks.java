@@ -3,6 +3,7 @@ package io.primacy.election.core.locks;
 import io.primacy.election.ElectionException;
 import io.primacy.election.LockUsage;
 import io.primacy.election.Locks;
+import io.primacy.election.core.election.NodeScope;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.spi.Registration;
 import java.lang.System.Logger;
@@ -15,7 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** All sets of locks of one node. Confined to the event loop, except where it says otherwise. */
-public final class NodeLocks {
+public final class NodeLocks implements NodeScope.Part {
 
   private static final Logger LOG = System.getLogger(NodeLocks.class.getName());
 
@@ -27,7 +28,8 @@ public final class NodeLocks {
   private final List<Consumer<LockUsage>> observers = new ArrayList<>(); // Guarded by sets.
 
   /** Does not access the store before the first request. */
-  public NodeLocks(Supplier<String> namespace, LockHost host, CoreContext context) {
+  public NodeLocks(Supplier<String> namespace, NodeScope node, CoreContext context) {
+    LockHost host = new LockHost(node);
     WriteWindow window = new WriteWindow(host, context);
     LockSession session =
         new LockSession(
@@ -37,7 +39,7 @@ public final class NodeLocks {
             window,
             this::decideSoon,
             () -> each(LockSet::restartWaiting));
-    this.scope = new LockScope(host, context, session, window);
+    this.scope = new LockScope(node, host, context, session, window, () -> node.settled(this));
   }
 
   /** From any thread. */
@@ -105,8 +107,15 @@ public final class NodeLocks {
   }
 
   /** Whether no lock is held or requested, and the store has all releases. */
+  @Override
   public boolean isIdle() {
     return all().stream().allMatch(LockSet::isIdle);
+  }
+
+  /** Holding a lock does not shorten an adaptive lease. */
+  @Override
+  public boolean leads() {
+    return false;
   }
 
   /**

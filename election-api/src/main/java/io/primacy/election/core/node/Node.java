@@ -28,7 +28,6 @@ import io.primacy.election.core.election.OtherApplications;
 import io.primacy.election.core.election.OwnDirectives;
 import io.primacy.election.core.election.Participation;
 import io.primacy.election.core.election.PausedElections;
-import io.primacy.election.core.locks.NodeLockHost;
 import io.primacy.election.core.locks.NodeLocks;
 import io.primacy.election.core.loop.CallbackExecutor;
 import io.primacy.election.core.loop.NodeLifecycle;
@@ -150,12 +149,11 @@ public final class Node implements Elections, NodeScope {
     recovery.ifPresent(Recovery::watch);
     this.operator = new Operator(this, context, environment::nonce, recovery, backend);
     this.list = new ElectionList(context);
-    NodeLockHost lockHost = new NodeLockHost(backend::originalNamespace, this, context);
-    this.locks = lockHost.locks();
+    this.locks = new NodeLocks(backend::originalNamespace, this, context);
     NodeShutdown.Resources resources =
         new NodeShutdown.Resources(list, recovery, backend, callbacks);
     this.shutdown =
-        new NodeShutdown(lifecycle, calls, elections, lockHost, session, resources, context);
+        new NodeShutdown(lifecycle, calls, elections, locks, session, resources, context);
     this.failure = new NodeFailure(lifecycle, calls, elections, session, shutdown, callbacks);
     Timer decisions = context.timer(this::decideAgain);
     loop.afterException(() -> decisions.atLatest(context.now() + context.renewNanos()));

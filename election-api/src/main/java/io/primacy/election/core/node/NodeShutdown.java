@@ -6,7 +6,7 @@ import io.primacy.election.core.election.LocalElection;
 import io.primacy.election.core.election.LocalElections;
 import io.primacy.election.core.election.NodeScope;
 import io.primacy.election.core.election.Participation;
-import io.primacy.election.core.locks.NodeLockHost;
+import io.primacy.election.core.locks.NodeLocks;
 import io.primacy.election.core.loop.CallbackExecutor;
 import io.primacy.election.core.loop.NodeLifecycle;
 import io.primacy.election.core.loop.Serial;
@@ -49,7 +49,7 @@ final class NodeShutdown {
   private final NodeLifecycle lifecycle;
   private final NodeCalls calls;
   private final LocalElections elections;
-  private final NodeLockHost lockHost;
+  private final NodeLocks locks;
   private final Session session;
   private final Resources resources;
   private final CoreContext context;
@@ -67,14 +67,14 @@ final class NodeShutdown {
       NodeLifecycle lifecycle,
       NodeCalls calls,
       LocalElections elections,
-      NodeLockHost lockHost,
+      NodeLocks locks,
       Session session,
       Resources resources,
       CoreContext context) {
     this.lifecycle = lifecycle;
     this.calls = calls;
     this.elections = elections;
-    this.lockHost = lockHost;
+    this.locks = locks;
     this.session = session;
     this.resources = resources;
     this.context = context;
@@ -143,9 +143,9 @@ final class NodeShutdown {
     }
     lifecycle.markClosing();
     resources.list().close();
-    lockHost.locks().beginClosing(lifecycle.closedException());
-    if (!lockHost.isIdle()) {
-      notYetLeft.add(lockHost);
+    locks.beginClosing(lifecycle.closedException());
+    if (!locks.isIdle()) {
+      notYetLeft.add(locks);
     }
     awaitParts();
   }
@@ -176,7 +176,7 @@ final class NodeShutdown {
     if (lifecycle.isClosing()) {
       sessionClosing = true;
       stepTimeout.set(context.now() + context.timing().callTimeout().multipliedBy(2).toNanos());
-      lockHost.locks().close();
+      locks.close();
       session.close();
       awaitsStoreAnswer = true;
     } else if (!left.isDone()) {
@@ -201,7 +201,7 @@ final class NodeShutdown {
       closeResources();
       return;
     }
-    notYetLeft.remove(lockHost); // The locks report themselves.
+    notYetLeft.remove(locks); // The locks report themselves.
     if (!notYetLeft.isEmpty()) {
       LOG.log(Level.WARNING, notYetLeft.size() + " elections did not end within the time limit");
     }
