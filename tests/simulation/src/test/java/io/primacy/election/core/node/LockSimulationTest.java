@@ -95,21 +95,21 @@ class LockSimulationTest {
 
   static Stream<Mutant> eachWrongPremiseIsFound() {
     return Stream.of(
-        mutant("ignores the lease", 3, new IgnoresTheLease(), TWO_HOLDERS),
-        mutant("does not close an expired session", 6, new ExpiredIsGone(), TWO_HOLDERS),
-        mutant("closes the session before its locks", 37, new SessionClosesFirst(), TWO_HOLDERS),
-        mutant("continues in a new session", 24, new NeverStartsOver(), TWO_HOLDERS, TOKEN),
-        mutant("reuses the number of an attempt", 111, new ReusesAttempts(), TWO_HOLDERS, TOKEN),
+        mutant("ignores the lease", 8, new IgnoresTheLease(), TWO_HOLDERS),
+        mutant("does not close an expired session", 9, new ExpiredIsGone(), TWO_HOLDERS),
+        mutant("closes the session before its locks", 78, new SessionClosesFirst(), TWO_HOLDERS),
+        mutant("continues in a new session", 43, new NeverStartsOver(), TWO_HOLDERS, TOKEN),
+        mutant("reuses the number of an attempt", 136, new ReusesAttempts(), TWO_HOLDERS, TOKEN),
         mutant("passes the buckets in any order", 13, new AnyOrder(), NO_PROGRESS),
         mutant("forgets writes with an unknown outcome", 1, new ForgetsWrites(), ORPHAN),
-        mutant("forgets lost sessions", 3, new ForgetsLostSessions(), LATE_COMMIT),
-        mutant("releases after an unknown commit", 13, new TrustsEveryRelease(), LATE_COMMIT),
+        mutant("forgets lost sessions", 8, new ForgetsLostSessions(), LATE_COMMIT),
+        mutant("releases after an unknown commit", 14, new TrustsEveryRelease(), LATE_COMMIT),
         mutant("releases inside a transaction", 1, new IgnoresPins(), LATE_COMMIT),
-        mutant("counts generations freely", 19, new AnyGeneration(), GENERATION),
+        mutant("counts generations freely", 53, new AnyGeneration(), GENERATION),
         new Mutant(
             "ignores a recovery",
             World.RECOVERIES,
-            30,
+            65,
             Set.of(LATE_COMMIT),
             new IgnoresTheFloor()));
   }
