@@ -363,7 +363,7 @@ class LocksTest {
           .singleElement()
           .asString()
           .contains(
-              "'coins'", "node n1", "probably crashed", "a wait of 7 s", "13 s in a new process");
+              "'coins'", "node n1", "probably crashed", "a wait of 7 s", "21 s in a new process");
     }
     assertThat(result(request(n2, ofSeconds(7), "a"))).isPresent();
   }

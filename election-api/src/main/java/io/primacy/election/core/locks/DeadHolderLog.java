@@ -67,11 +67,8 @@ final class DeadHolderLog {
                         .formatted(Math.round(silent / 1000.0))
                     : "If it has crashed, its keys are free",
                 secondsAbove(unexpired.until() - now),
-                // A new process spends the beginning of its wait on opening its own session.
-                secondsAbove(
-                    context.expiresAt(now, lease)
-                        - now
-                        + context.timing().callTimeout().toNanos())));
+                // A cold JVM on a busy machine needs seconds to open its own session.
+                secondsAbove(2 * (context.expiresAt(now, lease) - now))));
   }
 
   /** Until this node has seen a renewal, only the wall clock can tell. That is enough for a log. */
