@@ -12,8 +12,10 @@ import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLTransientException;
 import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
+import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.PessimisticLockingFailureException;
 import org.springframework.jdbc.UncategorizedSQLException;
@@ -42,6 +44,8 @@ public final class LockGuard {
 
   private static final Logger LOG = System.getLogger(LockGuard.class.getName());
 
+  private static final int MARIADB_SNAPSHOT_CONFLICT = 1020;
+
   private final FencedDatabase database;
   private final @Nullable LockEntries entries; // Null if the database has no fence.
 
@@ -52,15 +56,17 @@ public final class LockGuard {
 
   /**
    * Guards the current transaction. It then either ends before the next holder of the lock begins
-   * its own, or it cannot commit. Call this before the transaction reads what the lock protects. A
-   * transaction with {@code REQUIRES_NEW} needs a call of its own.
+   * its own, or it cannot commit. Call this before the transaction reads what the lock protects; at
+   * REPEATABLE READ and above, before its first statement. A transaction with {@code REQUIRES_NEW}
+   * needs a call of its own.
    *
    * <p>After a node has started or lost a lock, this briefly needs a second connection. It is
    * opened outside the pool if the pool's URL and credentials lead to the same fence table.
    *
-   * @throws PessimisticLockingFailureException if the lock has ended, or its holder has been shut
-   *     out. The commit can throw it, too. The transaction cannot commit after any exception of
-   *     this method
+   * @throws PessimisticLockingFailureException if the lock has ended, its holder has been shut out,
+   *     or the database asks for a retry. The commit can throw it, too. The transaction cannot
+   *     commit after any exception of this method, unless a {@code beforeCommit} callback calls it
+   *     and catches the exception
    * @throws IllegalTransactionStateException if there is no transaction in the fence's database
    */
   public void guard(HeldLock lock) {
@@ -101,6 +107,11 @@ public final class LockGuard {
     }
 
     private void guardWith(LockEntry entry) throws SQLException, StaleTokenException {
+      if (connection.getAutoCommit()) {
+        throw new IllegalStateException(
+            "LockGuard.guard found its connection in autocommit mode, so the transaction is over."
+                + " In a callback after the commit, begin another one with REQUIRES_NEW.");
+      }
       isUnguardedReader = isReadOnlyInPostgres();
       if (!isUnguardedReader) {
         transaction = entry.guard(connection);
@@ -169,6 +180,13 @@ public final class LockGuard {
     }
   }
 
+  /* Class 40 has the serialization failures and deadlocks. */
+  private static boolean isTransient(SQLException e) {
+    return e instanceof SQLTransientException
+        || String.valueOf(e.getSQLState()).startsWith("40")
+        || e.getErrorCode() == MARIADB_SNAPSHOT_CONFLICT;
+  }
+
   private interface Step {
     void run() throws SQLException, StaleTokenException;
   }
@@ -179,6 +197,9 @@ public final class LockGuard {
     } catch (StaleTokenException e) {
       throw new PessimisticLockingFailureException(String.valueOf(e.getMessage()), e);
     } catch (SQLException e) {
+      if (isTransient(e)) {
+        throw new CannotAcquireLockException(String.valueOf(e.getMessage()), e);
+      }
       throw new UncategorizedSQLException("Guarding a transaction with a lock", null, e);
     }
   }

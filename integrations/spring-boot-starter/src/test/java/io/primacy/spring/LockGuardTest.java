@@ -209,6 +209,24 @@ final class LockGuardTest {
     }
 
     @Test
+    void aSnapshotFromBeforeTheFirstGuardFailsInAWayThatIsRetried() {
+      start(plain());
+      transactions.setIsolationLevel(TransactionDefinition.ISOLATION_REPEATABLE_READ);
+      Runnable request =
+          () ->
+              transactions.executeWithoutResult(
+                  status -> {
+                    new JdbcTemplate(instance.bean(DataSource.class)).execute("select 1");
+                    guardAndRelease();
+                  });
+
+      assertThatThrownBy(request::run)
+          .isInstanceOf(PessimisticLockingFailureException.class)
+          .hasMessageContaining("snapshot");
+      request.run();
+    }
+
+    @Test
     void theSchemaOfThePoolIsUsed() {
       new JdbcTemplate(plain()).execute("create schema north");
       HikariDataSource pool = poolOfOne();

@@ -47,10 +47,19 @@ interface FenceTable {
     }
 
     SQLException missing(String election) {
-      return new SQLException(
+      return new MissingRowException(
           ("The row of election %s is missing in primacy_fence, although token %d has entered. End this"
                   + " leadership, and find out why the row was deleted.")
               .formatted(election, token));
+    }
+  }
+
+  /** A transaction cannot see the row of an entry. */
+  final class MissingRowException extends SQLException {
+    private static final long serialVersionUID = 1;
+
+    MissingRowException(String message) {
+      super(message);
     }
   }
 

@@ -7,6 +7,7 @@ import io.primacy.election.HeldLock;
 import io.primacy.election.LockHolder;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,7 +100,24 @@ public final class LockEntry {
         lastChecked = entry.guarded(FenceTables.of(connection), connection);
       } catch (StaleTokenException e) {
         throw abandon(pin, e);
+      } catch (FenceTable.MissingRowException e) {
+        throw lastChecked == null && readsFromSnapshot() ? olderSnapshot() : e;
       }
+    }
+
+    /* MySQL's locking reads see the latest row at every isolation level. */
+    private boolean readsFromSnapshot() throws SQLException {
+      return "PostgreSQL".equals(connection.getMetaData().getDatabaseProductName())
+          && connection.getTransactionIsolation() >= Connection.TRANSACTION_REPEATABLE_READ;
+    }
+
+    private SQLException olderSnapshot() {
+      return new SQLTransactionRollbackException(
+          ("The row %s of primacy_fence is newer than this transaction's snapshot, or was deleted."
+                  + " Roll back and try again. At REPEATABLE READ and above, guard a transaction before"
+                  + " its first statement.")
+              .formatted(rowOf(lock)),
+          "40001");
     }
 
     /** Declares that the database has confirmed the commit. */
@@ -168,8 +186,8 @@ public final class LockEntry {
     StaleTokenException refused =
         new StaleTokenException(
             ("The database refuses the %s: generation %d of node %s has been shut out. Lock the keys"
-                    + " again. If that never helps because the store was wiped, stop all nodes and"
-                    + " delete the rows of primacy_fence that begin with '%s'.")
+                    + " again. If that never helps because the store was wiped or left out of a copy,"
+                    + " stop all nodes and delete the rows of primacy_fence that begin with '%s'.")
                 .formatted(
                     lock,
                     holder.generation(),
