@@ -9,7 +9,11 @@ import java.util.List;
 /**
  * Names the proxy that the JVM chooses for a connection. It can come from JAVA_TOOL_OPTIONS or the
  * operating system, and a client's error then blames a server that it never tried to reach.
+ *
+ * @hidden Internal: it is in this package because a store's class loader sees only the API and the
+ *     SPI.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that types can be hidden.
 public final class JvmProxy {
 
   private JvmProxy() {}

@@ -3,7 +3,13 @@ package io.primacy.election.spi;
 import java.net.URL;
 import java.util.regex.Pattern;
 
-/** Hides the passwords in URLs and settings. If in doubt, it hides too much. */
+/**
+ * Hides the passwords in URLs and settings. If in doubt, it hides too much.
+ *
+ * @hidden Internal: it is in this package because a store's class loader sees only the API and the
+ *     SPI.
+ */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that types can be hidden.
 public final class Secrets {
 
   private static final String KEY = "((?:password\\d?|passwd|pwd|secret|\\bauth)=)";

@@ -86,6 +86,16 @@ class ExecOnceTest {
     assertThat(answer.err()).contains("Check the user and the password");
   }
 
+@Test
+@Tag("soak")
+void commandsStillFindTheNamespaceOfAnApplication() throws Exception {
+ assertThat(Commands.answerOf(exec("ledger -n shop", "true")).code()).isZero();
+ assertThat(Commands.answerOf(exec("billing", "true")).code()).isZero();
+ for (String election : List.of("ledger", "billing")) {
+  assertThat(Commands.run("history", election, "--url", url).out()).contains("exec-" + election + "-1");
+ }
+}
+
   private Process exec(String options, String script) throws IOException {
     ProcessBuilder builder =
         Commands.process()

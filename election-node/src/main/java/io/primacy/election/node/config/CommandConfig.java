@@ -22,6 +22,9 @@ import java.util.stream.Collectors;
  */
 public final class CommandConfig {
 
+/** Begins the names that {@link #asNodeOf} gives. */
+public static final String EXEC_PREFIX = "exec-";
+
   static final String NODE = "election.node";
   static final String APPLICATION = "election.application";
 
@@ -96,7 +99,7 @@ public final class CommandConfig {
   public NodeConfig asNodeOf(String election) {
     Map<String, String> named = new TreeMap<>(keys);
     named.put(
-        APPLICATION, "exec-" + election.substring(0, Math.min(election.length(), LONGEST_PREFIX)));
+        APPLICATION, EXEC_PREFIX + election.substring(0, Math.min(election.length(), LONGEST_PREFIX)));
     named.put("election.shared", "true"); // The prefix does not identify an application.
     return NodeConfigReader.withDefaults(ElectionsConfig.parse(named, providers), election);
   }

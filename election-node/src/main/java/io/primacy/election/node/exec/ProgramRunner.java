@@ -385,18 +385,20 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
      */
     private void watch(Process running) {
       boolean failed = false;
+long lastAlive = System.nanoTime();
       Optional<Duration> restart = Optional.empty();
       try {
         while (running.isAlive() || !group.isEmpty() || !(failed || stopping)) {
-          if (!running.isAlive() && !stopping) {
-            group.kill();
-            if (!failed) {
-              failed = true;
-              restart = endedByItself(running.exitValue());
-            }
-          } else if (!mayRun()) {
+boolean hasExited = !running.isAlive() && !stopping;
+if (!hasExited) { lastAlive = System.nanoTime(); }
+else if (!options.waitsForChildren()) { killChildren(); }
+if (!mayRun() && (!hasExited || (options.waitsForChildren() && group.isRunning()))) {
             kill("the lease could not be renewed, or the leadership has ended");
           }
+if (hasExited && !failed && !awaitsChildren(lastAlive)) {
+ failed = true;
+ restart = endedByItself(running.exitValue());
+}
           if (running.waitFor(untilCheck().toNanos(), TimeUnit.NANOSECONDS)) {
             group.awaitEmpty(untilCheck());
           }
@@ -409,6 +411,16 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
         group.kill();
       }
     }
+
+private void killChildren() {
+ if (isDone() && !group.isEmpty()) { kill("it exited while its child processes were still running"); }
+ else { group.kill(); }
+}
+
+/* A shell does not wait for >(gzip), so a job can still be writing when its script has exited. */
+private boolean awaitsChildren(long exitedAt) {
+ return options.waitsForChildren() && System.nanoTime() - exitedAt < drainLimit.toNanos() && !group.isEmpty();
+}
 
     /** Gives up the leadership. Returns the pause before this node starts the program again. */
     private Optional<Duration> endedByItself(int code) {
@@ -455,7 +467,7 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
         return 0;
       }
       boolean ranUntilNow = running.isAlive();
-      if (orderly && ranUntilNow && !killed) {
+      if (orderly && !killed && (ranUntilNow || (options.waitsForChildren() && !group.isEmpty()))) {
         group.scan();
         events.accept(ProgramEvents.stopping(election, token, drainLimit.toMillis()));
         if (!drain(running)) {
@@ -492,7 +504,7 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
 
     /** Returns the process that does the stopping: the stop command, or the program itself. */
     private Process askToStop(Process running) {
-      if (!config.stopCommand().isEmpty()) {
+      if (!config.stopCommand().isEmpty() && running.isAlive()) {
         try {
           Process command = launch(config.stopCommand());
           group.add(command.toHandle());

@@ -203,13 +203,13 @@ final class RunGate {
         code,
         ProgramEvents.notRun(
             election,
-            "%sThe election is %s. See 'primacy explain %s'"
+            "%sThe election is %s. See 'primacy explain %s -n %s'"
                 .formatted(
                     after,
                     holder
                         .map(node -> "held by " + node)
                         .orElse("free, but this node could not take it"),
-                    election)));
+                    election, elections.config().namespace())));
   }
 
   private boolean isStale(ElectionView view) {

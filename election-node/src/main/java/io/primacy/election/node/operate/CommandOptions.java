@@ -1,5 +1,7 @@
 package io.primacy.election.node.operate;
 
+import java.util.List;
+import java.util.Set;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -32,6 +34,7 @@ import picocli.CommandLine.Spec;
 public final class CommandOptions {
 
   private static final String LOG = "primacy.log";
+private static final Set<String> SEE_ALL_NAMESPACES = Set.of("status", "locks", "move");
   private static final int DEFAULT_WAIT = 10;
   private static final int LONGEST_WAIT = 3600;
 
@@ -77,7 +80,10 @@ public final class CommandOptions {
   }
 
   Namespaces namespaces(CommandConfig config) {
-    return Namespaces.find(config, Duration.ofSeconds(wait));
+Namespaces all = Namespaces.find(config, Duration.ofSeconds(wait));
+if (config.hasNamespace() || spec == null || SEE_ALL_NAMESPACES.contains(spec.name())) { return all; }
+List<String> names = spec.positionalParameters().stream().flatMap(each -> each.stringValues().stream()).toList();
+return all.contents().flatMap(found -> CronNamespace.choose(found, names)).map(name -> new Namespaces(config.inNamespace(name), all.limit(), all.contents())).orElse(all);
   }
 
   /** Opens the elections of one namespace, without a candidacy and without a session. */
@@ -138,7 +144,7 @@ public final class CommandOptions {
    */
   void print(Supplier<String> text, Supplier<ObjectNode> object) {
     PrintWriter out = out();
-    out.println(output.json() ? Json.line(object.get()) : text.get());
+    out.println(output.json() ? Json.line(object.get()) : store.completeAdvice(text.get()));
     out.flush();
   }
 
@@ -153,7 +159,7 @@ public final class CommandOptions {
   /** Prints to standard error, so that people also see it if a script reads the result. */
   void warn(String sentence) {
     PrintWriter err = requireNonNull(spec).commandLine().getErr();
-    err.println(Table.wrapped("Warning: " + sentence, 2));
+    err.println(Table.wrapped("Warning: " + store.completeAdvice(sentence), 2));
     err.flush();
   }
 

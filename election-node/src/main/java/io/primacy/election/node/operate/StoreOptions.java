@@ -1,5 +1,6 @@
 package io.primacy.election.node.operate;
 
+import java.util.regex.Matcher;
 import io.primacy.election.Providers;
 import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.election.node.config.CommandConfig;
@@ -122,6 +123,11 @@ public final class StoreOptions {
     }
     return NodeConfig.read(file.get());
   }
+
+/** Repeats --namespace in the commands that a text suggests, so that they mean the same one. */
+String completeAdvice(String text) {
+ return namespace == null ? text : text.replaceAll("('primacy (?!run|exec)[a-z][^'\\n]*)'", "$1 -n " + Matcher.quoteReplacement(namespace) + "'");
+}
 
   private static CommandException noStore() {
     return OperatorSession.refused(

@@ -61,6 +61,7 @@ class ProgramRunnerTest {
   private final List<NodeEvent> events = new CopyOnWriteArrayList<>();
   private final ProcessGroup group = ProcessGroup.withoutCgroup();
   private final TestLeadership leadership = new TestLeadership();
+private OnceOptions options = OnceOptions.PLAIN;
   private String settings = "";
   private AnsweringSupervisor supervisor;
 
@@ -89,6 +90,36 @@ class ProgramRunnerTest {
     assertThat(directory.resolve("saved")).exists();
     assertThat(kinds()).doesNotContain("program-killed");
   }
+
+@ParameterizedTest
+@CsvSource({"true, 20s, 0.3, true, program-ended", "true, 500ms, 600, false, program-stopping", "false, 20s, 600, false, program-killed"})
+void theChildrenOfAJobFinishOrAreReported(boolean noWait, String drain, String seconds, boolean finishes, String event) throws Exception {
+ options = new OnceOptions(noWait, Optional.empty(), Duration.ZERO, Optional.empty(), 0);
+ settings = "election.timing.drain-limit = " + drain;
+ CountDownLatch exit = new CountDownLatch(1);
+ ProgramRunner runner = once("(sleep " + seconds + " && touch done) &", exit);
+ runner.granted(leadership);
+ exit.await();
+ runner.revoked(leadership, EndReason.CLOSED);
+
+ assertEquals(finishes, Files.exists(directory.resolve("done")));
+ assertThat(kinds()).contains(event);
+ assertTrue(group.isEmpty());
+}
+
+@Test
+void theChildrenOfAJobDoNotOutliveTheLease() throws Exception {
+ options = new OnceOptions(true, Optional.empty(), Duration.ZERO, Optional.empty(), 0);
+ settings = "election.timing.drain-limit = 10m";
+ ProgramRunner runner = once("sleep 600 & echo $$ >started", new CountDownLatch(1));
+ runner.granted(leadership);
+ awaitEnd(awaitStart());
+
+ leadership.remaining = Duration.ofMillis(1_999);
+
+ assertTrue(group.awaitEmpty(Duration.ofSeconds(60)));
+ runner.revoked(leadership, EndReason.LEASE_EXPIRED);
+}
 
   @Test
   void childrenAreLeftAloneWhileTheirParentStops() throws Exception {
@@ -347,7 +378,7 @@ class ProgramRunnerTest {
   private ProgramRunner once(String script, CountDownLatch exit) throws IOException {
     ProgramRunner runner =
         ProgramRunner.once(
-            "ledger", config(script), group, events::add, OnceOptions.PLAIN, exit::countDown);
+            "ledger", config(script), group, events::add, options, exit::countDown);
     runner.supervisedBy(supervisor.connection());
     return runner;
   }

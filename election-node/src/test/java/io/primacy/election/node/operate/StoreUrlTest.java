@@ -1,5 +1,6 @@
 package io.primacy.election.node.operate;
 
+import picocli.CommandLine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -78,6 +79,19 @@ class StoreUrlTest {
     assertThat(StoreUrl.parse(start + given).keys())
         .containsEntry("election.mysql.url", start + used);
   }
+
+@ParameterizedTest
+@CsvSource({"exec-billing-1, billing, default", "exec-billing-1, ledger, shop", "exec-billing-1, '', shop", "exec-billing-1, both,", "n2, ledger,"})
+void aCronJobDoesNotMakeCommandsAmbiguous(String node, String name, String expected) {
+ StoreContents store = new StoreContents(List.of("default/sessions/" + node, "default/elections/billing", "default/elections/both", "shop/sessions/n1", "shop/elections/ledger", "shop/elections/both"));
+ assertEquals(Optional.ofNullable(expected), CronNamespace.choose(store, List.of(name)));
+}
+
+@Test
+void adviceRepeatsTheNamespace() {
+ StoreOptions options = CommandLine.populateCommand(new StoreOptions(), "-n", "shop");
+ assertEquals("by 'primacy run'. See 'primacy explain a -n shop'.", options.completeAdvice("by 'primacy run'. See 'primacy explain a'."));
+}
 
   @Test
   void thePasswordComesFromTheEnvironmentWhereAStoreHasOne() {
