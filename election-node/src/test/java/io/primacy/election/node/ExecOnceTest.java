@@ -70,11 +70,15 @@ class ExecOnceTest {
 
   @Test
   @Tag("soak")
-  void theSupervisorClosesTheSessionOfAFreeName() throws Exception {
+  void aFreeNameIsReleasedAfterACrashAndKeepsItsDrain() throws Exception {
     Process supervisor = exec("crash", "touch ran; sleep 600");
     await().until(() -> Files.exists(directory.resolve("ran")));
     supervisor.children().forEach(ProcessHandle::destroyForcibly);
     assertThat(Commands.answerOf(supervisor).err()).contains("session closed for process");
+
+    Commands.run("drain", "exec-crash-1", "-n", "default", "--url", url, "--reason=test", "--yes");
+    assertThat(Commands.answerOf(exec("crash --timeout 15", "true")).err())
+        .contains("'primacy undrain exec-crash-1 ");
   }
 
   @Test
@@ -86,15 +90,16 @@ class ExecOnceTest {
     assertThat(answer.err()).contains("Check the user and the password");
   }
 
-@Test
-@Tag("soak")
-void commandsStillFindTheNamespaceOfAnApplication() throws Exception {
- assertThat(Commands.answerOf(exec("ledger -n shop", "true")).code()).isZero();
- assertThat(Commands.answerOf(exec("billing", "true")).code()).isZero();
- for (String election : List.of("ledger", "billing")) {
-  assertThat(Commands.run("history", election, "--url", url).out()).contains("exec-" + election + "-1");
- }
-}
+  @Test
+  @Tag("soak")
+  void commandsStillFindTheNamespaceOfAnApplication() throws Exception {
+    assertThat(Commands.answerOf(exec("ledger -n shop", "true")).code()).isZero();
+    assertThat(Commands.answerOf(exec("billing", "true")).code()).isZero();
+    for (String election : List.of("ledger", "billing")) {
+      assertThat(Commands.run("history", election, "--url", url).out())
+          .contains("exec-" + election + "-1");
+    }
+  }
 
   private Process exec(String options, String script) throws IOException {
     ProcessBuilder builder =

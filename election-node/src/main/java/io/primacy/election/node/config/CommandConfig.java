@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
  */
 public final class CommandConfig {
 
-/** Begins the names that {@link #asNodeOf} gives. */
-public static final String EXEC_PREFIX = "exec-";
+  /** Begins the names that {@link #asNodeOf} gives. */
+  public static final String EXEC_PREFIX = "exec-";
 
   static final String NODE = "election.node";
   static final String APPLICATION = "election.application";
@@ -99,7 +99,8 @@ public static final String EXEC_PREFIX = "exec-";
   public NodeConfig asNodeOf(String election) {
     Map<String, String> named = new TreeMap<>(keys);
     named.put(
-        APPLICATION, EXEC_PREFIX + election.substring(0, Math.min(election.length(), LONGEST_PREFIX)));
+        APPLICATION,
+        EXEC_PREFIX + election.substring(0, Math.min(election.length(), LONGEST_PREFIX)));
     named.put("election.shared", "true"); // The prefix does not identify an application.
     return NodeConfigReader.withDefaults(ElectionsConfig.parse(named, providers), election);
   }

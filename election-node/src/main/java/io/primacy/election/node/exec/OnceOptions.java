@@ -22,8 +22,10 @@ public record OnceOptions(
   static final OnceOptions PLAIN =
       new OnceOptions(false, Optional.empty(), Duration.ZERO, Optional.empty(), 0);
 
-/** Whether the job includes the processes that outlive its script, as with flock. */
-boolean waitsForChildren() { return limitsWait() || !minHold.isZero(); }
+  /** Whether the job includes the processes that outlive its script, as with flock. */
+  boolean waitsForChildren() {
+    return limitsWait() || !minHold.isZero();
+  }
 
   boolean limitsWait() {
     return noWait || timeout.isPresent();

@@ -385,20 +385,23 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
      */
     private void watch(Process running) {
       boolean failed = false;
-long lastAlive = System.nanoTime();
+      long lastAlive = System.nanoTime();
       Optional<Duration> restart = Optional.empty();
       try {
         while (running.isAlive() || !group.isEmpty() || !(failed || stopping)) {
-boolean hasExited = !running.isAlive() && !stopping;
-if (!hasExited) { lastAlive = System.nanoTime(); }
-else if (!options.waitsForChildren()) { killChildren(); }
-if (!mayRun() && (!hasExited || (options.waitsForChildren() && group.isRunning()))) {
+          boolean hasExited = !running.isAlive() && !stopping;
+          if (!hasExited) {
+            lastAlive = System.nanoTime();
+          } else if (!options.waitsForChildren()) {
+            killChildren();
+          }
+          if (!mayRun() && (!hasExited || (options.waitsForChildren() && group.isRunning()))) {
             kill("the lease could not be renewed, or the leadership has ended");
           }
-if (hasExited && !failed && !awaitsChildren(lastAlive)) {
- failed = true;
- restart = endedByItself(running.exitValue());
-}
+          if (hasExited && !failed && !awaitsChildren(lastAlive)) {
+            failed = true;
+            restart = endedByItself(running.exitValue());
+          }
           if (running.waitFor(untilCheck().toNanos(), TimeUnit.NANOSECONDS)) {
             group.awaitEmpty(untilCheck());
           }
@@ -412,15 +415,20 @@ if (hasExited && !failed && !awaitsChildren(lastAlive)) {
       }
     }
 
-private void killChildren() {
- if (isDone() && !group.isEmpty()) { kill("it exited while its child processes were still running"); }
- else { group.kill(); }
-}
+    private void killChildren() {
+      if (isDone() && !group.isEmpty()) {
+        kill("it exited while its child processes were still running");
+      } else {
+        group.kill();
+      }
+    }
 
-/* A shell does not wait for >(gzip), so a job can still be writing when its script has exited. */
-private boolean awaitsChildren(long exitedAt) {
- return options.waitsForChildren() && System.nanoTime() - exitedAt < drainLimit.toNanos() && !group.isEmpty();
-}
+    /* A shell does not wait for >(gzip), so a job can still be writing when its script has exited. */
+    private boolean awaitsChildren(long exitedAt) {
+      return options.waitsForChildren()
+          && System.nanoTime() - exitedAt < drainLimit.toNanos()
+          && !group.isEmpty();
+    }
 
     /** Gives up the leadership. Returns the pause before this node starts the program again. */
     private Optional<Duration> endedByItself(int code) {
@@ -490,8 +498,16 @@ private boolean awaitsChildren(long exitedAt) {
      */
     private boolean drain(Process running) {
       long end = System.nanoTime() + drainLimit.toNanos();
+      List<ProcessHandle> behindScript =
+          config.stopCommand().isEmpty() && isShell(running)
+              ? running.descendants().toList()
+              : List.of();
       Process stopper = askToStop(running);
       try {
+        // A shell with a trap does nothing until its foreground child has exited.
+        if (!running.waitFor(drainLimit.toNanos() / 2, TimeUnit.NANOSECONDS)) {
+          behindScript.forEach(ProcessHandle::destroy);
+        }
         if (running.waitFor(end - System.nanoTime(), TimeUnit.NANOSECONDS)
             && stopper.waitFor(end - System.nanoTime(), TimeUnit.NANOSECONDS)) {
           group.terminate();
@@ -500,6 +516,10 @@ private boolean awaitsChildren(long exitedAt) {
         Thread.currentThread().interrupt();
       }
       return group.awaitEmpty(Duration.ofNanos(end - System.nanoTime()));
+    }
+
+    private static boolean isShell(Process process) {
+      return process.info().command().orElse("").matches(".*/((a|ba|da|k|z)?sh|busybox)");
     }
 
     /** Returns the process that does the stopping: the stop command, or the program itself. */

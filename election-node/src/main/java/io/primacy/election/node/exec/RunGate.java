@@ -192,6 +192,15 @@ final class RunGate {
               after + "The store cannot be used: " + session.refusal().orElse(session.detail())));
       return;
     }
+    if (latest.directives().isDrained(elections.node())) {
+      giveUp(
+          ExitCode.TIMED_OUT,
+          ProgramEvents.notRun(
+              election,
+              "%sThis node's name is drained. End that with 'primacy undrain %s --reason maintenance-done -n %s'"
+                  .formatted(after, elections.node(), elections.config().namespace())));
+      return;
+    }
     Optional<String> holder = latest.leader().map(Holder::node);
     // With --no-wait, a living holder would have ended the wait, so this is no mere conflict.
     int code =
@@ -207,9 +216,13 @@ final class RunGate {
                 .formatted(
                     after,
                     holder
-                        .map(node -> "held by " + node)
+                        .map(
+                            node ->
+                                (options.noWait() ? "not being taken over from " : "held by ")
+                                    + node)
                         .orElse("free, but this node could not take it"),
-                    election, elections.config().namespace())));
+                    election,
+                    elections.config().namespace())));
   }
 
   private boolean isStale(ElectionView view) {

@@ -1,7 +1,5 @@
 package io.primacy.election.node.operate;
 
-import java.util.List;
-import java.util.Set;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -20,7 +18,9 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Help.Ansi;
@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
 public final class CommandOptions {
 
   private static final String LOG = "primacy.log";
-private static final Set<String> SEE_ALL_NAMESPACES = Set.of("status", "locks", "move");
+  private static final Set<String> SEE_ALL_NAMESPACES = Set.of("status", "locks", "move");
   private static final int DEFAULT_WAIT = 10;
   private static final int LONGEST_WAIT = 3600;
 
@@ -80,10 +80,16 @@ private static final Set<String> SEE_ALL_NAMESPACES = Set.of("status", "locks", 
   }
 
   Namespaces namespaces(CommandConfig config) {
-Namespaces all = Namespaces.find(config, Duration.ofSeconds(wait));
-if (config.hasNamespace() || spec == null || SEE_ALL_NAMESPACES.contains(spec.name())) { return all; }
-List<String> names = spec.positionalParameters().stream().flatMap(each -> each.stringValues().stream()).toList();
-return all.contents().flatMap(found -> CronNamespace.choose(found, names)).map(name -> new Namespaces(config.inNamespace(name), all.limit(), all.contents())).orElse(all);
+    Namespaces all = Namespaces.find(config, Duration.ofSeconds(wait));
+    if (config.hasNamespace() || spec == null || SEE_ALL_NAMESPACES.contains(spec.name())) {
+      return all;
+    }
+    List<String> names =
+        spec.positionalParameters().stream().flatMap(each -> each.stringValues().stream()).toList();
+    return all.contents()
+        .flatMap(found -> CronNamespace.choose(found, names))
+        .map(name -> new Namespaces(config.inNamespace(name), all.limit(), all.contents()))
+        .orElse(all);
   }
 
   /** Opens the elections of one namespace, without a candidacy and without a session. */

@@ -1,6 +1,5 @@
 package io.primacy.election.node.operate;
 
-import java.util.regex.Matcher;
 import io.primacy.election.Providers;
 import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.election.node.config.CommandConfig;
@@ -15,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
+import java.util.regex.Matcher;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -124,10 +124,14 @@ public final class StoreOptions {
     return NodeConfig.read(file.get());
   }
 
-/** Repeats --namespace in the commands that a text suggests, so that they mean the same one. */
-String completeAdvice(String text) {
- return namespace == null ? text : text.replaceAll("('primacy (?!run|exec)[a-z][^'\\n]*)'", "$1 -n " + Matcher.quoteReplacement(namespace) + "'");
-}
+  /** Repeats --namespace in the commands that a text suggests, so that they mean the same one. */
+  String completeAdvice(String text) {
+    return namespace == null
+        ? text
+        : text.replaceAll(
+            "('primacy (?!run|exec)[a-z][^'\\n]*)'",
+            "$1 -n " + Matcher.quoteReplacement(namespace) + "'");
+  }
 
   private static CommandException noStore() {
     return OperatorSession.refused(

@@ -39,6 +39,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,7 +62,7 @@ class ProgramRunnerTest {
   private final List<NodeEvent> events = new CopyOnWriteArrayList<>();
   private final ProcessGroup group = ProcessGroup.withoutCgroup();
   private final TestLeadership leadership = new TestLeadership();
-private OnceOptions options = OnceOptions.PLAIN;
+  private OnceOptions options = OnceOptions.PLAIN;
   private String settings = "";
   private AnsweringSupervisor supervisor;
 
@@ -91,35 +92,55 @@ private OnceOptions options = OnceOptions.PLAIN;
     assertThat(kinds()).doesNotContain("program-killed");
   }
 
-@ParameterizedTest
-@CsvSource({"true, 20s, 0.3, true, program-ended", "true, 500ms, 600, false, program-stopping", "false, 20s, 600, false, program-killed"})
-void theChildrenOfAJobFinishOrAreReported(boolean noWait, String drain, String seconds, boolean finishes, String event) throws Exception {
- options = new OnceOptions(noWait, Optional.empty(), Duration.ZERO, Optional.empty(), 0);
- settings = "election.timing.drain-limit = " + drain;
- CountDownLatch exit = new CountDownLatch(1);
- ProgramRunner runner = once("(sleep " + seconds + " && touch done) &", exit);
- runner.granted(leadership);
- exit.await();
- runner.revoked(leadership, EndReason.CLOSED);
+  @ParameterizedTest
+  @CsvSource({
+    "true, 20s, 0.3, true, program-ended",
+    "true, 500ms, 600, false, program-stopping",
+    "false, 20s, 600, false, program-killed"
+  })
+  void theChildrenOfAJobFinishOrAreReported(
+      boolean noWait, String drain, String seconds, boolean finishes, String event)
+      throws Exception {
+    options = new OnceOptions(noWait, Optional.empty(), Duration.ZERO, Optional.empty(), 0);
+    settings = "election.timing.drain-limit = " + drain;
+    CountDownLatch exit = new CountDownLatch(1);
+    ProgramRunner runner = once("(sleep " + seconds + " && touch done) &", exit);
+    runner.granted(leadership);
+    exit.await();
+    runner.revoked(leadership, EndReason.CLOSED);
 
- assertEquals(finishes, Files.exists(directory.resolve("done")));
- assertThat(kinds()).contains(event);
- assertTrue(group.isEmpty());
-}
+    assertEquals(finishes, Files.exists(directory.resolve("done")));
+    assertThat(kinds()).contains(event);
+    assertTrue(group.isEmpty());
+  }
 
-@Test
-void theChildrenOfAJobDoNotOutliveTheLease() throws Exception {
- options = new OnceOptions(true, Optional.empty(), Duration.ZERO, Optional.empty(), 0);
- settings = "election.timing.drain-limit = 10m";
- ProgramRunner runner = once("sleep 600 & echo $$ >started", new CountDownLatch(1));
- runner.granted(leadership);
- awaitEnd(awaitStart());
+  @Test
+  @Tag("service")
+  void aServiceGetsSigtermEvenIfItsScriptHasATrap() throws Exception {
+    Files.writeString(directory.resolve("service"), "trap ': >saved; exit' TERM; " + WORK);
+    settings = "election.timing.drain-limit = 8s";
+    ProgramRunner runner = runner("trap true TERM; sh service; true");
+    runner.granted(leadership);
+    awaitStart();
 
- leadership.remaining = Duration.ofMillis(1_999);
+    runner.revoked(leadership, EndReason.CLOSED);
 
- assertTrue(group.awaitEmpty(Duration.ofSeconds(60)));
- runner.revoked(leadership, EndReason.LEASE_EXPIRED);
-}
+    assertThat(directory.resolve("saved")).exists();
+  }
+
+  @Test
+  void theChildrenOfAJobDoNotOutliveTheLease() throws Exception {
+    options = new OnceOptions(true, Optional.empty(), Duration.ZERO, Optional.empty(), 0);
+    settings = "election.timing.drain-limit = 10m";
+    ProgramRunner runner = once("sleep 600 & echo $$ >started", new CountDownLatch(1));
+    runner.granted(leadership);
+    awaitEnd(awaitStart());
+
+    leadership.remaining = Duration.ofMillis(1_999);
+
+    assertTrue(group.awaitEmpty(Duration.ofSeconds(60)));
+    runner.revoked(leadership, EndReason.LEASE_EXPIRED);
+  }
 
   @Test
   void childrenAreLeftAloneWhileTheirParentStops() throws Exception {
@@ -377,8 +398,7 @@ void theChildrenOfAJobDoNotOutliveTheLease() throws Exception {
 
   private ProgramRunner once(String script, CountDownLatch exit) throws IOException {
     ProgramRunner runner =
-        ProgramRunner.once(
-            "ledger", config(script), group, events::add, options, exit::countDown);
+        ProgramRunner.once("ledger", config(script), group, events::add, options, exit::countDown);
     runner.supervisedBy(supervisor.connection());
     return runner;
   }

@@ -1,6 +1,5 @@
 package io.primacy.election.node.operate;
 
-import picocli.CommandLine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 class StoreUrlTest {
 
@@ -80,18 +80,34 @@ class StoreUrlTest {
         .containsEntry("election.mysql.url", start + used);
   }
 
-@ParameterizedTest
-@CsvSource({"exec-billing-1, billing, default", "exec-billing-1, ledger, shop", "exec-billing-1, '', shop", "exec-billing-1, both,", "n2, ledger,"})
-void aCronJobDoesNotMakeCommandsAmbiguous(String node, String name, String expected) {
- StoreContents store = new StoreContents(List.of("default/sessions/" + node, "default/elections/billing", "default/elections/both", "shop/sessions/n1", "shop/elections/ledger", "shop/elections/both"));
- assertEquals(Optional.ofNullable(expected), CronNamespace.choose(store, List.of(name)));
-}
+  @ParameterizedTest
+  @CsvSource({
+    "exec-billing-1, billing, default",
+    "exec-billing-1, ledger, shop",
+    "exec-billing-1, '', shop",
+    "exec-billing-1, both,",
+    "n2, ledger,"
+  })
+  void aCronJobDoesNotMakeCommandsAmbiguous(String node, String name, String expected) {
+    StoreContents store =
+        new StoreContents(
+            List.of(
+                "default/sessions/" + node,
+                "default/elections/billing",
+                "default/elections/both",
+                "shop/sessions/n1",
+                "shop/elections/ledger",
+                "shop/elections/both"));
+    assertEquals(Optional.ofNullable(expected), CronNamespace.choose(store, List.of(name)));
+  }
 
-@Test
-void adviceRepeatsTheNamespace() {
- StoreOptions options = CommandLine.populateCommand(new StoreOptions(), "-n", "shop");
- assertEquals("by 'primacy run'. See 'primacy explain a -n shop'.", options.completeAdvice("by 'primacy run'. See 'primacy explain a'."));
-}
+  @Test
+  void adviceRepeatsTheNamespace() {
+    StoreOptions options = CommandLine.populateCommand(new StoreOptions(), "-n", "shop");
+    assertEquals(
+        "by 'primacy run'. See 'primacy explain a -n shop'.",
+        options.completeAdvice("by 'primacy run'. See 'primacy explain a'."));
+  }
 
   @Test
   void thePasswordComesFromTheEnvironmentWhereAStoreHasOne() {
