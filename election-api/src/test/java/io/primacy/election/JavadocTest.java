@@ -32,7 +32,7 @@ class JavadocTest {
           "Operations",
           "Shards");
   private static final List<String> INTERNAL_HELPERS =
-      List.of("DaemonThreads", "Excerpt", "Nearest", "ShortFile");
+      List.of("DaemonThreads", "JvmProxy", "Secrets", "Excerpt", "Nearest", "ShortFile");
 
   /* What the examples assume that the application has. */
   private static final String APPLICATION =
