@@ -1,6 +1,5 @@
 package io.primacy.election.core.store;
 
-
 /**
  * The timeout and the retry delay of one attempt to renew the session.
  *
