@@ -80,6 +80,11 @@ public final class DrillCommand implements Callable<Integer> {
       return outcome.isDone() && start.filter(WorkStart::isBad).isEmpty();
     }
 
+    Change with(Optional<WorkStart> work) {
+      return new Change(
+          from, to, outcome, tookMillis, withoutLeaderMillis, limitMillis, hasOwnLimit, work);
+    }
+
     boolean isChecked() {
       return start.filter(work -> work.result() == WorkStart.Result.ACTIVE).isPresent();
     }
@@ -121,12 +126,13 @@ public final class DrillCommand implements Callable<Integer> {
       confirmation.confirm(
           options,
           leader + " hands " + election + " over to " + next.get() + ", which hands it back.");
-      List<Change> changes = new ArrayList<>();
-      changes.add(change(operator, operator.current(election), leader, next.get(), actor, false));
-      if (changes.get(0).hasStarted()) {
-        operator.awaitAnotherLeader(election, next.get(), Duration.ofSeconds(hold));
-        changes.add(change(operator, preview.view(), next.get(), leader, actor, true));
-      } else if (changes.get(0).outcome().isDone()) {
+      ElectionView before = operator.current(election);
+      Change there =
+          hold(operator, before, change(operator, before, leader, next.get(), actor, false));
+      List<Change> changes = new ArrayList<>(List.of(there));
+      if (there.hasStarted()) {
+        changes.add(change(operator, before, next.get(), leader, actor, true));
+      } else if (there.outcome().isDone()) {
         // The service is down, or runs on a third node.
         ElectionView now = operator.current(election);
         Optional<String> other =
@@ -137,6 +143,19 @@ public final class DrillCommand implements Callable<Integer> {
       }
       return finish(changes, changes.stream().allMatch(Change::isGood) ? "" : failure(operator));
     }
+  }
+
+  /** Lets the other node work, and adds to the change what became of that. */
+  private Change hold(OperatorSession operator, ElectionView before, Change there)
+      throws InterruptedException {
+    if (!there.hasStarted()) {
+      return there;
+    }
+    long begun = System.nanoTime();
+    operator.awaitAnotherLeader(election, there.to(), Duration.ofSeconds(hold));
+    Duration held = Duration.ofNanos(System.nanoTime() - begun);
+    return there.with(
+        there.start().map(work -> work.after(held, before, operator.current(election))));
   }
 
   private String failure(OperatorSession operator) {

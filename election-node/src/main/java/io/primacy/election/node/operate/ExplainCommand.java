@@ -63,6 +63,7 @@ public final class ExplainCommand implements Callable<Integer> {
           .work()
           .filter(work -> work != WorkState.ACTIVE)
           .ifPresent(work -> sentences.add("Its work is still " + Json.word(work) + "."));
+      preview.silence().ifPresent(sentences::add);
       preview.idle().ifPresent(idle -> sentences.add("It is " + idle + "."));
       for (Directive directive : view.directives().all()) {
         sentences.add(

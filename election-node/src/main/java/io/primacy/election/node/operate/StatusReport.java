@@ -134,6 +134,7 @@ record StatusReport(ElectionsConfig config, ClusterSnapshot snapshot, Optional<M
     directives(view, ansi).forEach(text::append);
     if (!view.candidates().isEmpty()) {
       text.append(nl).append(candidates(preview).render(ansi, 2));
+      preview.silence().ifPresent(advice -> text.append("  ").append(advice).append(nl));
       for (Candidate candidate : view.candidates()) {
         preview
             .coolDown(candidate)

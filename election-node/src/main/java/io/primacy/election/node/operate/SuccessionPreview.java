@@ -6,6 +6,7 @@ import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.ElectionView.Holder;
 import io.primacy.election.NodeView;
 import io.primacy.election.service.ElectionService;
+import io.primacy.election.service.LeaderState;
 import io.primacy.election.service.Succession;
 import io.primacy.election.service.internal.ElectionSnapshot;
 import java.time.Clock;
@@ -181,6 +182,15 @@ record SuccessionPreview(ElectionSnapshot election) {
         .reduce((earlier, later) -> later)
         .filter(last -> last.cause().equals("step-down"))
         .isPresent();
+  }
+
+  /** Nodes also fall silent when they distrust the store, and a restart makes them forget why. */
+  Optional<String> silence() {
+    return election.needsLeader()
+            && succession().leader() == LeaderState.SILENT
+            && election.livingCandidates().isEmpty()
+        ? Optional.of("If these nodes are still running, read their logs before you restart them.")
+        : Optional.empty();
   }
 
   /** Why the election needs no leader. */

@@ -3,6 +3,7 @@ package io.primacy.election.node.operate;
 import io.primacy.election.ElectionView;
 import io.primacy.election.FencingToken;
 import io.primacy.election.internal.WorkState;
+import io.primacy.election.node.run.NodeCommand;
 import io.primacy.election.service.internal.ElectionSnapshot;
 import java.time.Duration;
 import java.util.Optional;
@@ -13,8 +14,10 @@ import picocli.CommandLine.Option;
  *
  * @param millis how long the command waited for this result
  * @param reason why it failed, if the node has published that
+ * @param isProgram whether the node runs a program under {@code exec}
  */
-record WorkStart(String node, Result result, long millis, Optional<String> reason) {
+record WorkStart(
+    String node, Result result, long millis, Optional<String> reason, boolean isProgram) {
 
   enum Result {
     ACTIVE,
@@ -22,17 +25,28 @@ record WorkStart(String node, Result result, long millis, Optional<String> reaso
     STARTING,
     /** The leadership ended before the work was seen to be active. */
     FAILED,
+    /** The node lost the election while a drill let it work. */
+    ENDED,
     /** The node does not publish it. */
     UNKNOWN
   }
 
   boolean isBad() {
-    return result == Result.STARTING || result == Result.FAILED;
+    return result == Result.STARTING || result == Result.FAILED || result == Result.ENDED;
   }
 
   String sentence() {
     return switch (result) {
-      case ACTIVE -> "The work of " + node + " is active after " + millis + " ms.";
+      case ACTIVE ->
+          "The work of "
+              + node
+              + " is active after "
+              + millis
+              + " ms."
+              + (isProgram
+                  ? " Unless it sets exec.ready, this only means that its program was launched."
+                  : "");
+      case ENDED -> node + " lost the election after " + millis + " ms" + why() + ". See its log.";
       case STARTING -> "The work of " + node + " is still starting after " + millis + " ms.";
       case FAILED ->
           "The work of "
@@ -40,7 +54,7 @@ record WorkStart(String node, Result result, long millis, Optional<String> reaso
               + " did not become active: its leadership ended after "
               + millis
               + " ms"
-              + reason.map(why -> " (" + why + ")").orElse("")
+              + why()
               + ".";
       case UNKNOWN ->
           "Not checked: whether the work of "
@@ -77,7 +91,31 @@ record WorkStart(String node, Result result, long millis, Optional<String> reaso
               .orElse(view.confirmed() ? Result.UNKNOWN : Result.STARTING);
     }
     return new WorkStart(
-        node, result, millis, view.candidate(node).flatMap(SuccessionPreview::health));
+        node,
+        result,
+        millis,
+        health(view, node),
+        view.candidate(node).filter(NodeCommand.EXEC::started).isPresent());
+  }
+
+  /** This result after the node has led for a while. A failback is not its failure. */
+  WorkStart after(Duration held, ElectionView before, ElectionView now) {
+    boolean lost =
+        now.transitions().stream()
+            .filter(each -> !before.transitions().contains(each))
+            .anyMatch(
+                each -> each.from().equals(Optional.of(node)) && !each.cause().equals("failback"));
+    return lost
+        ? new WorkStart(node, Result.ENDED, millis + held.toMillis(), health(now, node), isProgram)
+        : this;
+  }
+
+  private static Optional<String> health(ElectionView view, String node) {
+    return view.candidate(node).flatMap(SuccessionPreview::health);
+  }
+
+  private String why() {
+    return reason.map(why -> " (" + why + ")").orElse("");
   }
 
   /* A start that has failed is over only when its remains have stopped. */

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.primacy.election.Candidacy;
 import io.primacy.election.Contender;
 import io.primacy.election.Directives.Directive;
+import io.primacy.election.ElectionView;
 import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.EndReason;
@@ -16,6 +17,7 @@ import io.primacy.election.Leadership;
 import io.primacy.election.node.Commands;
 import io.primacy.election.node.Commands.Answer;
 import io.primacy.election.node.config.NodeConfig;
+import io.primacy.election.node.run.NodeCommand;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
@@ -29,6 +31,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -142,6 +146,26 @@ class OperatorCommandsTest {
 
     assertEquals(1, answer.code(), answer.out() + answer.err());
     assertThat(answer.out()).contains("The drill failed. ledger is led by n1.");
+  }
+
+  @Test
+  void aDrillNamesTheNodeWhoseProgramFailsAfterItsLaunch() throws Exception {
+    campaign(n1, () -> {});
+    n1.election("ledger").awaitLeadership(LIMIT);
+    get(n2.election("ledger").campaign(NodeCommand.EXEC.mark(Candidacy.plain())));
+    ElectionView before = get(n1.operations().election("ledger"));
+    assertThat(run("handover", "ledger", "n2", "--reason", "test", "--yes").out())
+        .contains("only means that its program was launched");
+    WorkStart start = new WorkStart("n2", WorkStart.Result.ACTIVE, 0, Optional.empty(), true);
+    Duration held = Duration.ofSeconds(3);
+    assertThat(start.after(held, before, get(n2.operations().election("ledger")))).isEqualTo(start);
+
+    get(n2.election("ledger").change(new Candidacy(0, false, Map.of("health", "exit code 1"))));
+    n1.election("ledger").awaitLeadership(LIMIT);
+    WorkStart ended = start.after(held, before, get(n1.operations().election("ledger")));
+
+    assertThat(ended.isBad()).isTrue();
+    assertThat(ended.sentence()).startsWith("n2 lost the election after 3000 ms (exit code 1)");
   }
 
   @Test

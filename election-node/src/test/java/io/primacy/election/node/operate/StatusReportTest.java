@@ -594,7 +594,7 @@ class StatusReportTest {
     assertThat(text)
         .contains(
             "ledger no leader: n2 does not renew its session, and no node has taken over, token 17");
-    assertThat(text).doesNotContain("(leads)");
+    assertThat(text).doesNotContain("(leads)").contains("read their logs before you restart");
     assertEquals("silent", report.json().path("elections").path(0).path("leader_state").asText());
 
     SuccessionPreview preview =
