@@ -22,6 +22,9 @@ public record ElectionDetails(
     boolean onDemand,
     boolean used) {
 
+  /** The attribute of a candidate that leaves after one run. */
+  public static final String ONCE = "primacy.once";
+
   /** An election without notes. */
   public static ElectionDetails of(ElectionView view) {
     return new ElectionDetails(

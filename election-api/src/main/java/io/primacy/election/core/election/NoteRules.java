@@ -3,6 +3,7 @@ package io.primacy.election.core.election;
 import io.primacy.election.core.record.ElectionRecord;
 import io.primacy.election.core.record.ElectionRecord.Candidate;
 import io.primacy.election.core.record.Notes;
+import io.primacy.election.internal.ElectionDetails;
 import io.primacy.election.internal.ElectionDetails.CoolDown;
 import io.primacy.election.internal.WorkState;
 import java.util.ArrayList;
@@ -26,9 +27,6 @@ record NoteRules(
     boolean alwaysPublishes,
     Optional<CoolDown> coolDown) {
 
-  /** The attribute of a candidate that leaves after one run. */
-  private static final String ONCE = "primacy.once";
-
   /** Adds the notes to a write. If they do not fit, the write proceeds without any. */
   ElectionRecord annotate(Optional<ElectionRecord> before, ElectionRecord after) {
     Map<String, Long> ineligible =
@@ -44,7 +42,9 @@ record NoteRules(
     List<Candidate> candidates = new ArrayList<>(after.candidates());
     before.ifPresent(record -> candidates.addAll(record.candidates()));
     if (!candidates.isEmpty()) {
-      boolean onDemand = candidates.stream().allMatch(each -> each.attributes().containsKey(ONCE));
+      boolean onDemand =
+          candidates.stream().allMatch(each -> each.attributes().containsKey(ElectionDetails.ONCE))
+              && before.filter(NoteRules::belongsToAService).isEmpty();
       notes =
           notes
               .withRetirement(after.epoch(), Optional.empty())
@@ -55,6 +55,13 @@ record NoteRules(
     return notes.lines().isEmpty() || annotated.mayReplace(before)
         ? annotated
         : after.withNotes(Notes.NONE);
+  }
+
+  /* A single run in such an election, a migration for example, must not hide that it is down. */
+  private static boolean belongsToAService(ElectionRecord record) {
+    return record.isUsed()
+        && record.retiredBy().isEmpty()
+        && !record.notes().isOnDemand(record.epoch());
   }
 
   /** The write that corrects the node's own notes, if it has nothing else to write. */

@@ -96,12 +96,8 @@ final class ElectionDiagnosis {
   /** Checks that an election has a leader, and a standby that can take over. */
   static Finding redundancy(SuccessionPreview preview) {
     ElectionView view = preview.view();
-    List<String> able =
-        view.candidates().stream()
-            .filter(view::mayLead)
-            .filter(preview::isAlive)
-            .map(Candidate::node)
-            .toList();
+    List<Candidate> able =
+        view.candidates().stream().filter(view::mayLead).filter(preview::isAlive).toList();
     String what = "election " + view.election();
     if (able.isEmpty()) {
       return Finding.bad(
@@ -125,9 +121,14 @@ final class ElectionDiagnosis {
           Texts.directive(pause.get(), preview.clock())
               + ": if the leader is lost, no other node takes over");
     }
-    String alive = String.join(", ", able);
-    return able.size() == 1
+    if (able.stream().noneMatch(preview::continuesTheWork)) {
+      return Finding.note(what, "only 'exec --once' can lead: after its run, there is no leader");
+    }
+    List<String> lasting =
+        able.stream().filter(preview::continuesTheWork).map(Candidate::node).toList();
+    String alive = String.join(", ", lasting);
+    return lasting.size() == 1
         ? Finding.note(what, "only " + alive + " can lead: if it is lost, there is no leader")
-        : Finding.good(what, alive + " can lead: tolerates the loss of " + (able.size() - 1));
+        : Finding.good(what, alive + " can lead: tolerates the loss of " + (lasting.size() - 1));
   }
 }

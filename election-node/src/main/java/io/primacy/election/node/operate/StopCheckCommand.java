@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.primacy.election.ElectionView;
 import io.primacy.election.ShardGroupView;
 import io.primacy.election.VoterGroup;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.internal.WorkState;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Json;
@@ -132,8 +133,8 @@ public final class StopCheckCommand implements Callable<Integer> {
   /** Damage in other services' records, or in those of jobs, does not affect the answer. */
   private static boolean matters(RecordKey damaged, List<String> listed, List<ElectionView> views) {
     return switch (damaged.kind()) {
-      case "sessions" -> SnapshotReader.nodesOf(views).contains(damaged.name());
-      case "jobs" -> false;
+      case RecordKinds.SESSIONS -> SnapshotReader.nodesOf(views).contains(damaged.name());
+      case RecordKinds.JOBS -> false;
       default -> listed.stream().anyMatch(name -> (damaged.name() + ".").startsWith(name + "."));
     };
   }

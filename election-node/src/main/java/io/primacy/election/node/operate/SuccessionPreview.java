@@ -5,6 +5,7 @@ import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.ElectionView.Holder;
 import io.primacy.election.NodeView;
+import io.primacy.election.internal.ElectionDetails;
 import io.primacy.election.service.ElectionService;
 import io.primacy.election.service.LeaderState;
 import io.primacy.election.service.Succession;
@@ -73,7 +74,13 @@ record SuccessionPreview(ElectionSnapshot election) {
    * The candidate that would take over if a node stopped. Does not consider a pause of that node.
    */
   Optional<Candidate> successorOf(String node) {
-    return succession().successorsOf(node).stream().findFirst();
+    return succession().successorsOf(node).stream().filter(this::continuesTheWork).findFirst();
+  }
+
+  /** False for {@code exec --once} in a service's election, because it leaves after its run. */
+  boolean continuesTheWork(Candidate candidate) {
+    return election.details().onDemand()
+        || !candidate.attributes().containsKey(ElectionDetails.ONCE);
   }
 
   /**

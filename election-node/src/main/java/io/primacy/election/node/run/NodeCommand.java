@@ -3,6 +3,7 @@ package io.primacy.election.node.run;
 import io.primacy.election.Candidacy;
 import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.NodeView;
+import io.primacy.election.internal.ElectionDetails;
 import io.primacy.election.service.Succession;
 import java.util.Locale;
 import java.util.Map;
@@ -33,7 +34,7 @@ public enum NodeCommand {
 
   /** Marks a candidate that leaves after one run, so that its election may be without a leader. */
   public static Candidacy markOnce(Candidacy candidacy) {
-    return with(candidacy, "primacy.once", "true");
+    return with(candidacy, ElectionDetails.ONCE, "true");
   }
 
   private static Candidacy with(Candidacy candidacy, String attribute, String value) {

@@ -101,6 +101,19 @@ class OperatorCommandsTest {
   }
 
   @Test
+  void aWaitingSingleRunIsNotTheStandbyOfAService() throws Exception {
+    campaign(n1, () -> {});
+    n1.election("ledger").awaitLeadership(LIMIT);
+    get(n2.election("ledger").campaign(NodeCommand.markOnce(Candidacy.plain())));
+
+    Answer answer = run("stop-check", "n1", "--ignore-voters");
+
+    assertEquals(1, answer.code(), answer.out() + answer.err());
+    assertThat(answer.out()).contains("would have no leader");
+    assertThat(run("doctor").out().replaceAll("\\s+", " ")).contains("only n1 can lead");
+  }
+
+  @Test
   void withdrawIsTheEarlierNameOfStepDown() throws Exception {
     campaign(n1, () -> {});
     n1.election("ledger").awaitLeadership(LIMIT);

@@ -172,6 +172,20 @@ class ElectionNotesTest extends ManualNodeFixture {
   }
 
   @Test
+  void aSingleRunDoesNotHideThatAServiceIsDownUnlessItWasRetired() {
+    Candidacy once = Candidacy.plain().withAttributes(Map.of("primacy.once", "true"));
+    joinAndLeave(Candidacy.plain());
+    joinAndLeave(once);
+    assertThat(details().onDemand()).isFalse();
+
+    Administration.of(node).retire(details().view(), ALICE);
+    pass(100);
+    joinAndLeave(once);
+    joinAndLeave(once);
+    assertThat(details().onDemand()).isTrue();
+  }
+
+  @Test
   void aCandidateThatNeverLedCountsAsUse() {
     assertThat(details().used()).isFalse();
     joinAndLeave(Candidacy.plain().withEligible(false));
