@@ -91,7 +91,7 @@ class RefusedVoterTest {
             78,
             "",
             "s.conf:2: primacy.elections: a witness votes and is never a candidate. Leave it out, or"
-                + " start a node with 'primacy run'.\n"),
+                + " start a node with 'primacy run --config FILE'.\n"),
         Commands.run("witness", "--config", stands.toString()));
   }
 
