@@ -215,7 +215,7 @@ public final class DrillCommand implements Callable<Integer> {
   /**
    * The outcome of handing back. The last two changes of leader must be the drill's own; any other
    * change means that the second node failed. With failback, the first node may have taken over
-   * again before it was asked to.
+   * again before it was asked to, or while the request was pending.
    *
    * @param answer the outcome of the request to hand back
    */
@@ -227,7 +227,11 @@ public final class DrillCommand implements Callable<Integer> {
         last > 0
             && isChange(changes.get(last - 1), first, second, List.of("handover"))
             && isChange(changes.get(last), second, first, List.of("handover", "failback"));
-    if (answer != HandoverOutcome.ALREADY_LEADER && !answer.isDone()) {
+    boolean failbackWon =
+        asIntended
+            && answer == HandoverOutcome.OVERTAKEN
+            && changes.get(last).cause().equals("failback");
+    if (answer != HandoverOutcome.ALREADY_LEADER && !answer.isDone() && !failbackWon) {
       return answer;
     }
     if (!asIntended) {

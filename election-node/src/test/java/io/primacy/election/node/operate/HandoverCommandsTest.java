@@ -26,6 +26,7 @@ class HandoverCommandsTest {
     assertEquals(HANDED_OVER, wayBack(HANDED_OVER, "n1 handover n2", "n2 handover n1"));
     assertEquals(DRAIN_TOO_LONG, wayBack(DRAIN_TOO_LONG, "n1 handover n2", "n2 handover n1"));
     assertEquals(HANDED_OVER, wayBack(ALREADY_LEADER, "n1 handover n2", "n2 failback n1"));
+    assertEquals(HANDED_OVER, wayBack(OVERTAKEN, "n1 handover n2", "n2 failback n1"));
     assertEquals(NOT_LEADER, wayBack(NOT_LEADER, "n1 handover n2", "n2 release -"));
   }
 
@@ -38,6 +39,8 @@ class HandoverCommandsTest {
         OVERTAKEN,
         wayBack(
             HANDED_OVER, "n1 handover n2", "n2 transfer n1", "n1 failback n2", "n2 handover n1"));
+    assertEquals(OVERTAKEN, wayBack(OVERTAKEN, "n1 handover n2", "n2 transfer n1"));
+    assertEquals(OVERTAKEN, wayBack(OVERTAKEN, "n1 handover n2", "n2 handover n1"));
     assertEquals(OVERTAKEN, wayBack(ALREADY_LEADER), "the record was deleted");
   }
 
