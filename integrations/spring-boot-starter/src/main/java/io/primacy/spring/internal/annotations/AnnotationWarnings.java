@@ -13,6 +13,8 @@ public final class AnnotationWarnings {
   private AnnotationWarnings() {}
 
   /**
+   * Returns the warnings about one method.
+   *
    * @param bean the class of the bean, which may inherit the method
    */
   public static List<String> of(LeaderOnlyMethod found, Class<?> bean) {
