@@ -51,7 +51,10 @@ class JdbcCheckTest {
           new HealthMonitor(List.of(hangs), Environment.system(), new Heard())) {
         health.start();
         await().until(() -> health.checks().get(0).detail().startsWith("no answer within"));
-        List<String> before = threads();
+        // The first timeout can come before the first statement has started the driver's timer.
+        List<String> before =
+            await()
+                .until(JdbcCheckTest::threads, names -> names.toString().contains("SharedTimer"));
 
         TimeUnit.SECONDS.sleep(5); // About four statements and a hundred intervals.
 
