@@ -1,5 +1,6 @@
 package io.primacy.election.postgres;
 
+import java.util.concurrent.CopyOnWriteArrayList;
 import static io.primacy.election.postgres.Nodes.committed;
 import static io.primacy.election.postgres.Nodes.connected;
 import static io.primacy.election.postgres.Nodes.get;
@@ -54,7 +55,7 @@ final class NotificationsTest {
       long closedByAnother = write(n2, renewed, WritePurpose.CLOSE_SESSION);
       long openedAgain = write(n1, closedByAnother, WritePurpose.OPEN_SESSION);
 
-      assertEquals(List.of(opened, closedByAnother, openedAgain), notified(listener));
+      assertEquals(List.of(opened, closedByAnother, openedAgain), notifiedUpTo(openedAgain, listener));
       watch.close();
     }
   }
@@ -137,6 +138,18 @@ final class NotificationsTest {
   private static long write(ElectionBackend backend, long expected, WritePurpose purpose)
       throws Exception {
     return committed(get(backend.write(SESSION, expected, new byte[] {1}, purpose)));
+  }
+
+  /* Notifications arrive in order, but not necessarily together. */
+  private static List<Long> notifiedUpTo(long last, Connection listener) {
+    List<Long> versions = new CopyOnWriteArrayList<>();
+    await("the notification of version " + last)
+        .until(
+            () -> {
+              versions.addAll(notified(listener));
+              return versions.contains(last);
+            });
+    return versions;
   }
 
   private static List<Long> notified(Connection listener) throws SQLException {

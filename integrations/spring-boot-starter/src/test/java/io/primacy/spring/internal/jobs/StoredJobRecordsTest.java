@@ -176,13 +176,12 @@ final class StoredJobRecordsTest {
     try (Instance next = startAfter(Duration.ofHours(49))) {
       for (Map.Entry<String, JobRun> before : stored.entrySet()) {
         String job = before.getKey();
-        await("a run of " + job)
-            .until(
-                () ->
-                    has(next, job, Result.SUCCEEDED)
-                        && recorded(next).get(job).node().equals("n2"));
+        JobRun run =
+            await("a run of " + job)
+                .until(
+                    () -> recorded(next).getOrDefault(job, before.getValue()),
+                    last -> last.node().equals("n2") && last.result() == Result.SUCCEEDED);
 
-        JobRun run = recorded(next).get(job);
         assertEquals(1, run.missed(), job);
         assertThat(run.token()).as(run::toString).isGreaterThan(before.getValue().token());
       }
