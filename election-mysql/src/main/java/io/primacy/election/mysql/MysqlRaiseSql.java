@@ -1,6 +1,7 @@
 package io.primacy.election.mysql;
 
 import io.primacy.election.jdbc.RaiseSql;
+import io.primacy.election.jdbc.RecoverySql;
 import java.sql.SQLException;
 import java.util.List;
 
@@ -36,6 +37,8 @@ record MysqlRaiseSql(MysqlRecoverySql rows, String owner) implements RaiseSql {
     long writes = (floor + 1) % Origins.PER_ORIGIN;
     List<Object> parameters =
         List.of(floor, note, expectedVersion + 1, origin, writes, owner, NOTE, expectedVersion);
-    return rows.raiseCounter(NOTE, expectedVersion, floor) && rows.update(RAISE, parameters) > 0;
+    long recoveries = rows.row(RecoverySql.PROGRESS).version();
+    return rows.raiseNewVersions(NOTE, expectedVersion, floor, recoveries)
+        && rows.update(RAISE, parameters) > 0;
   }
 }

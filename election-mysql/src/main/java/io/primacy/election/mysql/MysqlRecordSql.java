@@ -11,11 +11,13 @@ import io.primacy.election.spi.jdbc.MysqlDurability;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -24,7 +26,8 @@ import java.util.function.Supplier;
  *
  * <p>The version of a record is {@code origin * 1000000000 + writes}. Each new record draws a new
  * origin, and each write adds 1, so versions do not repeat after a deletion, and no counter makes
- * all nodes wait for each other.
+ * all nodes wait for each other. After a recovery, new records use {@link ReservedVersions} for a
+ * while.
  */
 final class MysqlRecordSql implements RecordSql {
 
@@ -226,20 +229,31 @@ final class MysqlRecordSql implements RecordSql {
     throw new SQLException("Records keep being created and deleted concurrently");
   }
 
-  /*
-   * If the server has changed, the path evaluates to NULL and the INSERT is rejected. The row
-   * count is known in advance, so the rows get consecutive auto-increment values as origins.
-   */
   private Map<String, Long> insert(List<Write> writes) throws SQLException {
-    writer++;
-    List<Object> parameters = new ArrayList<>();
-    StringBuilder rows = new StringBuilder();
-    for (Write write : writes) {
-      rows.append(rows.isEmpty() ? "" : ", ");
-      rows.append("(IF(").append(database.here()).append(", ?, NULL), ?, ?)");
-      parameters.addAll(List.of(write.path(), writer, write.value()));
-    }
-    changed("INSERT INTO primacy_record (path, writer, value) VALUES " + rows, parameters);
+    Optional<ReservedVersions> reserved = ReservedVersions.current(database);
+    return reserved.isPresent()
+        ? insertReserved(writes, reserved.get())
+        : insertWithNewOrigins(writes);
+  }
+
+  /* LAST_INSERT_ID remembers its argument, whereas another node may change the rows at once. */
+  private Map<String, Long> insertReserved(List<Write> writes, ReservedVersions reserved)
+      throws SQLException {
+    insertRows(
+        writes,
+        database.here() + " AND " + reserved.stillApplies(),
+        reserved.firstOrigin() + ", LAST_INSERT_ID(" + reserved.firstWrites() + ")");
+    Map<String, Long> versions = new HashMap<>();
+    long first = reserved.firstOrigin() * Origins.PER_ORIGIN;
+    // A proxy may answer the plain query itself, with the origin.
+    long version = first + database.number("SELECT 0 + LAST_INSERT_ID()");
+    writes.forEach(write -> versions.put(write.path(), version));
+    return versions;
+  }
+
+  /* The row count is known in advance, so the rows get consecutive auto-increment values. */
+  private Map<String, Long> insertWithNewOrigins(List<Write> writes) throws SQLException {
+    insertRows(writes, database.here(), "NULL, 0");
     Map<String, Long> versions = new HashMap<>();
     database.query(
         "SELECT LAST_INSERT_ID(), @@auto_increment_increment",
@@ -251,6 +265,19 @@ final class MysqlRecordSql implements RecordSql {
           }
         });
     return versions;
+  }
+
+  /* If the condition fails, the path evaluates to NULL and the INSERT is rejected. */
+  private void insertRows(List<Write> writes, String condition, String originAndWrites)
+      throws SQLException {
+    writer++;
+    List<Object> parameters = new ArrayList<>();
+    writes.forEach(write -> parameters.addAll(List.of(write.path(), writer, write.value())));
+    String row = "(IF(" + condition + ", ?, NULL), ?, ?, " + originAndWrites + ")";
+    changed(
+        "INSERT INTO primacy_record (path, writer, value, origin, writes) VALUES "
+            + String.join(", ", Collections.nCopies(writes.size(), row)),
+        parameters);
   }
 
   /*

@@ -4,8 +4,6 @@ import io.primacy.election.jdbc.RecoverySql;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.StoreRecovery.Rewrite;
 import io.primacy.election.spi.StoreRecovery.VersionClock;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,8 +18,6 @@ import java.util.function.Supplier;
  * auto-increment value, and they count their changes in {@code writes}.
  */
 final class MysqlRecoverySql implements RecoverySql {
-
-  private static final Logger LOG = System.getLogger(MysqlRecoverySql.class.getName());
 
   /** Replaces the server's name during a recovery. Earlier releases print it in their errors. */
   static final String MARK = "a recovery that is under way";
@@ -148,40 +144,42 @@ final class MysqlRecoverySql implements RecoverySql {
 
   @Override
   public void finish(long expectedVersion, long floor) throws SQLException {
-    if (raiseCounter(PROGRESS, expectedVersion, floor)) {
+    if (raiseNewVersions(PROGRESS, expectedVersion, floor, expectedVersion + 1)) {
       replaceProgress(expectedVersion, new byte[0], owner.get());
     }
   }
 
-  /*
-   * Setting a higher origin in any row raises the auto-increment counter, which avoids the need
-   * for the ALTER privilege. One origin is left unused, so each raised record has room for 10^9
-   * writes below the counter. Returns false if the given row has changed and the counter is too low.
+  /**
+   * Makes new records start above a floor. Setting a higher origin in any row raises the
+   * auto-increment counter, which avoids the need for the ALTER privilege.
+   *
+   * @param recoveries the version of the recovery's row once the floor applies
+   * @return false if the given row has changed
    */
-  boolean raiseCounter(String path, long expectedVersion, long floor) throws SQLException {
-    long origin = (floor + 1) / Origins.PER_ORIGIN + 1;
-    int updated =
-        update(
-            "UPDATE primacy_record SET origin = GREATEST(origin, ?) WHERE path = ? AND writes = ?",
-            List.of(origin, path, expectedVersion));
+  boolean raiseNewVersions(String path, long expectedVersion, long floor, long recoveries)
+      throws SQLException {
+    ReservedVersions reserved =
+        new ReservedVersions(
+            floor, database.number("SELECT " + ReservedVersions.TICKS), recoveries);
+    long origin = reserved.lastOrigin();
+    update(
+        "UPDATE primacy_record SET origin = GREATEST(origin, ?) WHERE path = ? AND writes = ?",
+        List.of(origin, path, expectedVersion));
     boolean isRaised = Origins.counter(database) > origin;
-    if (!isRaised && row(path).version() == expectedVersion) {
+    if (row(path).version() != expectedVersion) {
+      return false;
+    }
+    if (!isRaised) {
       throw new SQLException(
           "The auto-increment counter of primacy_record did not increase. Execute: ALTER"
               + " TABLE primacy_record"
               + (" AUTO_INCREMENT = " + (origin + 1)));
     }
-    if (isRaised && updated > 0) {
-      // Nothing in the tables shows whether this applies: the earlier raise may itself be lost.
-      LOG.log(
-          Level.WARNING,
-          "MySQL: fencing tokens continue above "
-              + floor
-              + ". If commits were lost within hours of an earlier recovery or change of server,"
-              + " as when a backup is restored twice, higher tokens may already have been granted."
-              + " In that case, check the highest token that your resources have seen.");
-    }
-    return isRaised;
+    insert(ReservedVersions.PATH, Origins.PER_ORIGIN, new byte[0]);
+    update(
+        "UPDATE primacy_record SET writes = ?, value = ? WHERE path = ? AND writes < ?",
+        List.of(floor, reserved.encode(), ReservedVersions.PATH, floor));
+    return true;
   }
 
   /*

@@ -17,6 +17,12 @@ final class Origins {
 
   private Origins() {}
 
+  /** Whether the counter has moved on since it was set to follow this origin. */
+  static boolean hasDrawnAfter(long origin, MysqlConnection database) throws SQLException {
+    long distance = counter(database) - origin;
+    return distance > 1 && distance > database.number("SELECT @@auto_increment_increment");
+  }
+
   /*
    * The origin of the next record. It is not read from information_schema, because after a MySQL
    * crash, that shows the last used origin until a statement opens the table, as this one does.

@@ -1,7 +1,6 @@
 package io.primacy.recovery;
 
 import static io.primacy.recovery.Cluster.get;
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
@@ -9,9 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import io.primacy.mysql.MysqlServer;
 import io.primacy.mysql.NeedsMysql;
 import io.primacy.recovery.Cluster.Node;
-import io.primacy.testing.LogCapture;
 import java.util.Optional;
-import java.util.logging.Level;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -85,11 +82,7 @@ final class MysqlRecoveryTest extends RecoveryScenarios {
     primary.sql(
         "UPDATE primacy_record SET value = REPLACE(value, 'hostname=', 'hostname=old') WHERE path = 'server'");
 
-    try (LogCapture log =
-        LogCapture.of(Level.WARNING, "io.primacy.election.mysql.MysqlRecoverySql")) {
-      startTwo(url(primary), "recovery", "manual");
-      assertThat(log.messages()).anyMatch(text -> text.contains("restored twice"));
-    }
+    startTwo(url(primary), "recovery", "manual");
 
     Node leader = cluster.awaitLeaderAbove(before + 1_000_000);
     assertEquals(Optional.empty(), get(leader.elections.operations().lastRecovery()));

@@ -309,6 +309,24 @@ abstract class RecoveryScenarios {
   }
 
   @Test
+  final void recordsThatTheBackupLacksRepeatNoTokenAfterASecondRestore() throws Exception {
+    createTables();
+    Path backup = directory.resolve("backup");
+    primary.backUp(backup);
+    List<Long> tokens = new ArrayList<>();
+    for (String newName : List.of("pod-1", "pod-2")) {
+      primary.restore(backup);
+      cluster.acceptByForce(url(primary));
+
+      try (HeldLock lock = lock(cluster.start(newName, url(primary)))) {
+        tokens.add(lock.token("coin").value());
+      }
+      cluster.stopNodes();
+    }
+    assertThat(tokens.get(1)).isGreaterThan(tokens.get(0));
+  }
+
+  @Test
   @Tag("soak")
   final void nodesRecoverADumpOnANewServer() throws Exception {
     Server next = started(startServer());

@@ -1,0 +1,105 @@
+package io.primacy.election.mysql;
+
+import static io.primacy.election.jdbc.RecoverySql.PROGRESS;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The versions of records that are created in the days after a recovery or a raise.
+ *
+ * <p>The floor has just caught up with the server's clock. A new {@linkplain Origins origin} would
+ * be minutes ahead of it, so if that record were lost, the next floor would be below its tokens.
+ * Instead, a new record starts at the floor plus the ticks since then. Ticks pass faster than a
+ * record can be written, so a deleted one still comes back with a higher version.
+ *
+ * @param since the server's time in ticks, before any raised record was written
+ * @param recoveries the version of the recovery's row. An older release changes that row when it
+ *     sets a higher floor, but knows nothing of this one
+ */
+record ReservedVersions(long floor, long since, long recoveries) {
+
+  /** The internal row. Its {@code writes} is the floor, so that the highest floor wins a race. */
+  static final String PATH = "reserved";
+
+  /** The server's time in tenths of a millisecond. It stands still during a statement. */
+  static final String TICKS =
+      "(TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(6)) DIV 100)";
+
+  /** Lasts three and a half days, in which the clock passes 900 origins. */
+  private static final long SIZE = 3 * Origins.PER_ORIGIN;
+
+  private static final String RECOVERIES =
+      "(SELECT COALESCE(MAX(p.writes), 0) FROM primacy_record p WHERE p.path = '" + PROGRESS + "')";
+
+  private static final Pattern VALUE = Pattern.compile("since=(\\d{1,18}) recoveries=(\\d{1,18})");
+
+  /** Empty if new records must draw an origin. */
+  static Optional<ReservedVersions> current(MysqlConnection database) throws SQLException {
+    List<ReservedVersions> found = new ArrayList<>();
+    database.query(
+        "SELECT writes, %s, %s, %s FROM primacy_record WHERE path = ?"
+            .formatted(MysqlRecordSql.VALUE, TICKS, RECOVERIES),
+        row -> {
+          Optional<ReservedVersions> stored = decode(row.getLong(1), row.getBytes(2));
+          if (stored.isPresent() && stored.get().applies(row.getLong(3), row.getLong(4))) {
+            found.add(stored.get());
+          }
+        },
+        PATH);
+    // A record that has drawn an origin since, as those of older releases do, may have been
+    // deleted.
+    return found.isEmpty() || Origins.hasDrawnAfter(found.get(0).lastOrigin(), database)
+        ? Optional.empty()
+        : Optional.of(found.get(0));
+  }
+
+  private static Optional<ReservedVersions> decode(long floor, byte[] value) {
+    Matcher fields = VALUE.matcher(new String(value, US_ASCII));
+    return fields.matches()
+        ? Optional.of(
+            new ReservedVersions(
+                floor, Long.parseLong(fields.group(1)), Long.parseLong(fields.group(2))))
+        : Optional.empty();
+  }
+
+  byte[] encode() {
+    return ("since=" + since + " recoveries=" + recoveries).getBytes(US_ASCII);
+  }
+
+  private boolean applies(long ticks, long presentRecoveries) {
+    return since < ticks && ticks < since + SIZE && presentRecoveries == recoveries;
+  }
+
+  /** The same in SQL, because a process can freeze between its query and its insert. */
+  String stillApplies() {
+    return TICKS
+        + " BETWEEN "
+        + since
+        + " AND "
+        + (since + SIZE)
+        + " AND "
+        + RECOVERIES
+        + " = "
+        + recoveries;
+  }
+
+  long firstOrigin() {
+    return (floor + 1) / Origins.PER_ORIGIN;
+  }
+
+  /** In SQL, how far above {@link #firstOrigin} a record starts that is created now. */
+  String firstWrites() {
+    return TICKS + " - " + since + " + " + (floor + 1) % Origins.PER_ORIGIN;
+  }
+
+  /** The counter continues above it, which leaves each record room for 10^9 writes. */
+  long lastOrigin() {
+    return (floor + 1 + SIZE) / Origins.PER_ORIGIN + 1;
+  }
+}
