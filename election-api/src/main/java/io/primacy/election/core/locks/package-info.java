@@ -1,8 +1,9 @@
 /**
  * Cluster-wide locks on any keys.
  *
- * <p>Start at {@code LockRequest}, which grants a lock once its claims are first in their queues.
- * {@code LockBucket} writes the claims to a {@code LockRecord}, as {@code LockRules} decide.
+ * <p>Start at {@code LockRequest}, which adds a claim to the queue of each key, and grants the lock
+ * once all its claims are first. {@code LockBucket} writes the claims to a {@code LockRecord}, as
+ * {@code LockRules} decide.
  *
  * <p>Internal. May use {@code loop}, {@code record}, {@code safety}, {@code store}, {@code session}
  * and {@code election}.

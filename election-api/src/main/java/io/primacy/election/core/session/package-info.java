@@ -2,8 +2,9 @@
  * Which nodes are alive: this node's name, session, lease and renewals, and the sessions of others.
  *
  * <p>Start at {@code Session}, which executes {@code SessionRules}. {@code SessionLease} handles a
- * late renewal: only one that is confirmed in time extends the lease. {@code Peers} watches other
- * nodes, and closes their expired sessions.
+ * late renewal: if {@code safety.Lease} has expired before the store confirms it, the session is
+ * lost, and its leaderships and locks end. {@code Peers} watches other nodes, and closes their
+ * expired sessions.
  *
  * <p>Internal. May use {@code loop}, {@code record}, {@code safety} and {@code store}.
  */

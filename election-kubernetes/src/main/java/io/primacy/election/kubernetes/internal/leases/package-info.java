@@ -1,6 +1,6 @@
 /**
  * Reads, writes and watches records in Lease objects, and keeps their versions increasing after
- * etcd was restored.
+ * etcd was restored. A node's own lease is renewed by the core, in {@code core.session}.
  *
  * <p>Start at {@code LeaseRecords}, or at {@code KubernetesRecovery} for restores. May use {@code
  * client} and {@code config}.
