@@ -14,13 +14,18 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
 import java.sql.Statement;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.PessimisticLockingFailureException;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.IllegalTransactionStateException;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -52,6 +57,13 @@ public final class LockGuard {
   LockGuard(FencedDatabase database) {
     this.database = database;
     this.entries = database.hasFence() ? new LockEntries(database) : null;
+    if (database.manager() instanceof ConfigurableTransactionManager manager) {
+      // This bean is lazy, so other threads may be iterating over the present listeners.
+      List<TransactionExecutionListener> listeners =
+          new CopyOnWriteArrayList<>(manager.getTransactionExecutionListeners());
+      listeners.add(new LateGuards());
+      manager.setTransactionExecutionListeners(listeners);
+    }
   }
 
   /**
@@ -65,8 +77,7 @@ public final class LockGuard {
    *
    * @throws PessimisticLockingFailureException if the lock has ended, its holder has been shut out,
    *     or the database asks for a retry. The commit can throw it, too. The transaction cannot
-   *     commit after any exception of this method, unless a {@code beforeCommit} callback calls it
-   *     and catches the exception
+   *     commit after any exception of this method
    * @throws IllegalTransactionStateException if there is no transaction in the fence's database
    */
   public void guard(HeldLock lock) {
@@ -81,6 +92,24 @@ public final class LockGuard {
     TransactionSynchronizationManager.registerSynchronization(guard);
     TransactionEnd.ofThread().then(status -> FenceScope.outside(() -> guard.end(status)));
     FenceScope.outside(guard::begin);
+  }
+
+  /** Checks guards that began in a {@code beforeCommit} callback, for which Spring skips theirs. */
+  private static final class LateGuards implements TransactionExecutionListener {
+
+    @Override
+    public void beforeCommit(TransactionExecution transaction) {
+      if (!transaction.isNewTransaction()
+          || !TransactionSynchronizationManager.isSynchronizationActive()) {
+        return;
+      }
+      for (TransactionSynchronization each :
+          TransactionSynchronizationManager.getSynchronizations()) {
+        if (each instanceof Guard guard && !guard.isCommitting) {
+          guard.beforeCommit(transaction.isReadOnly());
+        }
+      }
+    }
   }
 
   private final class Guard implements TransactionSynchronization {

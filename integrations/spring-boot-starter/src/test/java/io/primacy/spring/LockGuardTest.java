@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.zaxxer.hikari.HikariDataSource;
 import io.primacy.election.Elections;
 import io.primacy.election.HeldLock;
+import io.primacy.election.Locks;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.fence.jdbc.JdbcFence;
@@ -148,6 +149,72 @@ final class LockGuardTest {
             guardAndRelease();
           });
       assertThat(later).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReleasedKeyIsFreeOnOtherNodesWhenTheTransactionIsOver(boolean rollsBack)
+        throws Exception {
+      start(plain());
+      try (Instance other = Instance.start(store, "n2", Application.class)) {
+        Locks coins = other.bean(Elections.class).locks("coins");
+        coins.tryLock(Set.of("b"), "warm-up", Duration.ofMinutes(1)).orElseThrow().close();
+
+        transactions.executeWithoutResult(
+            status -> {
+              guardAndRelease();
+              store.delay("n1", Duration.ofMillis(200));
+              if (rollsBack) {
+                status.setRollbackOnly();
+              }
+            });
+
+        assertThat(coins.tryLock(Set.of("a"), "next", Duration.ZERO))
+            .hasValueSatisfying(HeldLock::close);
+      }
+    }
+
+    @Test
+    void aCommitSucceedsAlthoughTheStoreDoesNotConfirmTheRelease() {
+      start(plain());
+
+      transactions.executeWithoutResult(
+          status -> {
+            guardAndRelease();
+            store.holdRequests();
+          });
+
+      store.releaseRequests();
+      try (HeldLock next = lock()) {
+        assertThat(next.isHeld()).isTrue();
+      }
+    }
+
+    @Test
+    void aFailureThatACallbackCatchesStillPreventsTheCommit() {
+      start(plain());
+      JdbcTemplate sql = new JdbcTemplate(instance.bean(DataSource.class));
+      sql.execute("create table payment (id int)");
+      HeldLock released = lock();
+      released.close();
+      TransactionSynchronization callback =
+          new TransactionSynchronization() {
+            @Override
+            public void beforeCommit(boolean readOnly) {
+              assertThatThrownBy(() -> guard.guard(released))
+                  .isInstanceOf(PessimisticLockingFailureException.class);
+              sql.update("insert into payment values (1)");
+            }
+          };
+
+      assertThatThrownBy(
+              () ->
+                  transactions.executeWithoutResult(
+                      status ->
+                          TransactionSynchronizationManager.registerSynchronization(callback)))
+          .isInstanceOf(PessimisticLockingFailureException.class);
+
+      assertThat(sql.queryForList("select id from payment")).isEmpty();
     }
 
     @Test

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.primacy.election.FencingToken;
 import io.primacy.election.HeldLock;
 import io.primacy.election.LockHolder;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * transactions of the node's other locks.
  */
 public final class LockEntry {
+
+  private static final Logger LOG = System.getLogger(LockEntry.class.getName());
 
   private final HeldLock lock;
   private final FenceEntry entry;
@@ -40,7 +44,7 @@ public final class LockEntry {
     requireNonNull(work, "work");
     try (HeldLock.Pin pin = pin()) {
       try {
-        return entry.transact(work, pin::abandon);
+        return entry.transact(work, () -> abandonInDoubt(pin));
       } catch (StaleTokenException e) {
         throw e.election().equals(rowOf(lock)) ? abandon(pin, e) : e; // Or of the work's own fence.
       }
@@ -138,7 +142,7 @@ public final class LockEntry {
     @Override
     public void close() {
       if (!isCommitted && !(Jdbc.hasRolledBack(connection) && (!isInDoubt || isOver()))) {
-        pin.abandon();
+        abandonInDoubt(pin);
       }
       entry.release(connection);
       pin.close();
@@ -160,6 +164,16 @@ public final class LockEntry {
 
   private HeldLock.Pin pin() throws StaleTokenException {
     return lock.pin().orElseThrow(() -> ended(lock));
+  }
+
+  private void abandonInDoubt(HeldLock.Pin pin) {
+    pin.abandon();
+    LOG.log(
+        Level.WARNING,
+        "A guarded transaction has lost its connection, or the pool has closed it, so a commit cannot"
+            + " be ruled out. Its lock is lost, and the fence may also end the other guarded"
+            + " transactions that node {0} has open now. Retry those that fail.",
+        lock.holder().node());
   }
 
   /** The lock is of no use any more, and the node needs a new generation. */

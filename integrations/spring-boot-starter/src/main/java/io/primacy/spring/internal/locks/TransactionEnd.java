@@ -1,10 +1,18 @@
 package io.primacy.spring.internal.locks;
 
+import io.primacy.election.HeldLock;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.IntConsumer;
 import javax.sql.DataSource;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -18,7 +26,11 @@ public final class TransactionEnd implements TransactionSynchronization {
 
   private static final Logger LOG = System.getLogger("io.primacy.spring.TransactionEnd");
 
+  /** The transaction still has its connection, so a slow store must not hold it up for long. */
+  private static final Duration RELEASE_LIMIT = Duration.ofSeconds(2);
+
   private final Queue<IntConsumer> actions = new ArrayDeque<>();
+  private final List<HeldLock> released = new ArrayList<>();
   private boolean isOver;
 
   private TransactionEnd() {}
@@ -54,6 +66,16 @@ public final class TransactionEnd implements TransactionSynchronization {
     actions.add(action);
   }
 
+  /** Keeps the keys of a lock that is about to be released until the transaction is over. */
+  void holdBack(HeldLock lock) {
+    lock.pin()
+        .ifPresent(
+            pin -> {
+              then(status -> pin.close());
+              released.add(lock);
+            });
+  }
+
   @Override
   public int getOrder() {
     return HIGHEST_PRECEDENCE;
@@ -81,6 +103,26 @@ public final class TransactionEnd implements TransactionSynchronization {
         // Throwing would make a committed transaction look failed, and keep the other keys locked.
         LOG.log(Level.ERROR, "Cannot release a lock at the end of its transaction", e);
       }
+    }
+    awaitReleases();
+  }
+
+  /* Without this, the client's next request could reach another node before the release does. */
+  private void awaitReleases() {
+    CompletableFuture<?>[] confirmations =
+        released.stream()
+            .map(lock -> lock.release().toCompletableFuture())
+            .toArray(CompletableFuture<?>[]::new);
+    released.clear();
+    try {
+      CompletableFuture.allOf(confirmations).get(RELEASE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.log(
+          Level.WARNING,
+          "The store has not confirmed the release of a transaction's locks, so their keys may"
+              + " still be busy. The node keeps trying.");
     }
   }
 }

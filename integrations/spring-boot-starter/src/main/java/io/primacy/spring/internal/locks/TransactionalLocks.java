@@ -78,8 +78,7 @@ public final class TransactionalLocks implements Locks {
 
     /* A guarded transaction has a pin of its own, which handles a commit with an unknown outcome. */
     private void pinUntilTheTransactionEnds() {
-      TransactionEnd.watch()
-          .ifPresent(end -> lock.pin().ifPresent(pin -> end.then(status -> pin.close())));
+      TransactionEnd.watch().ifPresent(end -> end.holdBack(lock));
     }
 
     @Override
