@@ -13,7 +13,8 @@ import picocli.CommandLine.Mixin;
     description = {
       "Look for problems before they cause an outage.",
       "Checks the configuration, the store, write permission, clocks, timings and"
-          + " redundancy. Changes nothing. Exits with 1 if something is wrong."
+          + " redundancy. Changes nothing. Exits with 1 if something is wrong.",
+      "Jobs that run more often than once a minute are not recorded, so only the application's log shows their failures."
     },
     mixinStandardHelpOptions = true)
 public final class DoctorCommand implements Callable<Integer> {
