@@ -68,6 +68,12 @@ public record Instance(ConfigurableApplicationContext context, String name)
     return bean(LeaderElection.class).awaitLeadership(Duration.ofMinutes(2));
   }
 
+  /** Waits until it leads, so that an instance that starts next cannot overtake it. */
+  public Instance onceLeading() throws Exception {
+    awaitLeadership();
+    return this;
+  }
+
   /** Stops the application before the end of a test. */
   public void stop() {
     context.close();

@@ -13,6 +13,9 @@ import io.primacy.election.Leadership;
 import io.primacy.election.NotLeadingException;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
+import io.primacy.spring.internal.lifecycle.PrimacyLifecycle;
+import io.primacy.spring.internal.methods.Admission;
+import io.primacy.spring.internal.methods.LeaderMethods;
 import io.primacy.testing.LogCapture;
 import io.primacy.testing.OwnThread;
 import java.util.List;
@@ -174,7 +177,10 @@ final class LeaderOnlyTest {
       CompletableFuture<Void> job = CompletableFuture.runAsync(jobs::longJob, OwnThread::start);
       assertTrue(trace.begun.await(120, TimeUnit.SECONDS));
       try (Instance second = Instance.start(store, "n2", Application.class)) {
+        LeaderMethods methods = first.bean(PrimacyLifecycle.class).methods("payments");
         CompletableFuture<Void> closed = CompletableFuture.runAsync(first::close, OwnThread::start);
+        await("schedules are refused")
+            .until(() -> !methods.runIfAdmitted("probe", Admission.Source.SCHEDULE, held -> {}));
         int ticks = awaitStandstill(trace);
         assertFalse(second.leads());
         assertFalse(pool.closed);

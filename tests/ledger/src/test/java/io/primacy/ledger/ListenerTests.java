@@ -30,6 +30,7 @@ import org.springframework.context.support.GenericApplicationContext;
  */
 abstract class ListenerTests {
 
+  private static final String LONG_LEASE = "10s";
   private static final List<String> MESSAGES =
       IntStream.range(0, 50).mapToObj(i -> "m" + i).toList();
 
@@ -37,6 +38,7 @@ abstract class ListenerTests {
   private final String destination = "payouts-" + UUID.randomUUID();
   private final Payouts.Gate gate = new Payouts.Gate("m10");
   private final List<Application> applications = new ArrayList<>();
+  private String lease = "3s"; // Short, because most tests wait for it to expire.
 
   /** A way to write a listener, with the properties that it needs. */
   record Style(Class<? extends Payouts> listener, List<String> properties) {}
@@ -69,6 +71,7 @@ abstract class ListenerTests {
 
   @Test
   void aStandbyTakesNoMessages() throws Exception {
+    lease = LONG_LEASE;
     gate.open();
     Application leader = start("n1", annotated());
     await("n1 leads").until(leader.leadership()::isHeld);
@@ -91,6 +94,7 @@ abstract class ListenerTests {
   }
 
   private void deployDuringAMessage(Style style) throws Exception {
+    lease = LONG_LEASE;
     Application leader = startBusyLeader(style);
     start("n2", style);
 
@@ -183,7 +187,7 @@ abstract class ListenerTests {
                 "spring.main.banner-mode=off",
                 "spring.application.name=payouts",
                 "primacy.election.node=" + node,
-                "primacy.election.timing.lease=3s",
+                "primacy.election.timing.lease=" + lease,
                 "primacy.election.timing.drain-limit=30s",
                 "destination=" + destination)
             .properties(broker().properties().toArray(String[]::new))

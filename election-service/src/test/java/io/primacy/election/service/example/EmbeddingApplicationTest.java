@@ -41,14 +41,14 @@ class EmbeddingApplicationTest {
   void anApplicationLeadsWhileItIsHealthyAndStopsItsComponentsBeforeItLeaves() throws Exception {
     SimulatedStore store = SimulatedStore.in(Environment.system());
     SimpleMeterRegistry meterRegistry = new SimpleMeterRegistry();
-    Elections elections = store.elections("n1", Timing.ofLease(Duration.ofSeconds(2)));
-    Schedule often = new Schedule(Duration.ofMillis(20), Duration.ofMillis(20), 100, 1);
+    Elections elections = store.elections("n1", Timing.ofLease(Duration.ofSeconds(10)));
+    Schedule often = new Schedule(Duration.ofMillis(20), Duration.ofMinutes(2), 1, 1);
 
     ElectionService service =
         ElectionService.builder(elections)
             .candidate("ledger", Candidacy.plain())
             .components("ledger", new Logged("journal"), new Logged("scheduler"))
-            .healthCheck(new NamedCheck("queue", Set.of(), often.withFall(1), this::checkQueue))
+            .healthCheck(new NamedCheck("queue", Set.of(), often, this::checkQueue))
             .extension(new ElectionMetrics(meterRegistry))
             .build();
     service.start();

@@ -88,6 +88,7 @@ class ScriptCheckTest {
 
       await().until(() -> tree4.stream().noneMatch(ProcessHandle::isAlive));
 
+      await("the timeout is reported").until(() -> heard.of("script").size() >= 2);
       assertEquals(2, heard.of("script").size(), () -> "" + heard.of("script"));
       assertFalse(health.checks().get(0).healthy());
     }

@@ -278,8 +278,8 @@ final class MonitoringTest {
 
       String node = standby.bean(Elections.class).node(); // It has taken a free name.
       MeterRegistry registry = standby.bean(MeterRegistry.class);
-      await("meters with its name")
-          .until(() -> registry.find("primacy.job.result").tag("node", node).gauge() != null);
+      await("the last of the meters with its name")
+          .until(() -> registry.find("primacy.job.missed.runs").tag("node", node).meter() != null);
       assertEquals(1, gauge(registry, "result", "result", "succeeded"));
       assertEquals(0, gauge(registry, "result", "result", "failed"));
       double remaining = gauge(registry, "next.run.remaining", "job", "reports.daily");
@@ -307,9 +307,9 @@ final class MonitoringTest {
   @Test
   void anotherApplicationInTheSameElectionIsShownAndBothStayHealthy() throws Exception {
     String name = "spring.application.name=";
-    try (Instance one = Instance.start(store, "", Application.class, name + "order flow");
+    try (Instance one =
+            Instance.start(store, "", Application.class, name + "order flow").onceLeading();
         Instance same = Instance.start(store, "", Application.class, name + "order flow")) {
-      one.awaitLeadership();
       await("node 2").until(() -> same.bean(Elections.class).node().equals("order-flow-2"));
       try (Instance other = Instance.start(store, "", Application.class, name + "order-flow")) {
         await("a warning").until(() -> health(other).contains("warning="));

@@ -199,7 +199,7 @@ public final class LeaderJobsTest {
 
   @Test
   void aRunThatEndsWhileItsInstanceStopsIsRecorded() throws Exception {
-    try (Instance first = Instance.start(store, "n1", WithPayments.class);
+    try (Instance first = Instance.start(store, "n1", WithPayments.class).onceLeading();
         Instance second = Instance.start(store, "n2", WithPayments.class)) {
       Payments payments = first.bean(Payments.class);
       assertTrue(payments.awaitBegin());
