@@ -85,6 +85,9 @@ final class RecordsTest {
   void versionsOfRecordsThatAreCreatedTogetherAreThoseInTheTable() throws Exception {
     try (ElectionBackend first = Nodes.open("n1", Nodes.url(server));
         ElectionBackend second = Nodes.open("n2", Nodes.url(server))) {
+      for (ElectionBackend backend : List.of(first, second)) {
+        await("a connection").until(() -> read(backend, "r0").equals("nothing"));
+      }
       List<CompletionStage<WriteOutcome>> writes = new ArrayList<>();
       List<String> names = new ArrayList<>();
       for (int i = 0; i < 200; i++) {
@@ -108,7 +111,16 @@ final class RecordsTest {
               Long.toString(committed.version()));
         }
       }
-      assertEquals(301, created);
+      assertEquals(
+          301,
+          created,
+          () ->
+              "Unknown outcomes: "
+                  + writes.stream()
+                      .map(write -> write.toCompletableFuture().join())
+                      .filter(WriteOutcome.Unknown.class::isInstance)
+                      .map(Nodes::unknown)
+                      .toList());
     }
   }
 

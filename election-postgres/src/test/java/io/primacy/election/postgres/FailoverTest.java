@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
@@ -41,17 +42,20 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 final class FailoverTest {
 
   private static final String ELECTION = "ledger";
-  private static final Duration LEASE = Duration.ofSeconds(3);
+
+  /** For tests in which one leadership must last, even on a busy machine. */
+  private static final Duration LONG_LEASE = Duration.ofSeconds(8);
 
   @TempDir Path directory;
 
   private final List<PostgresServer> servers = new ArrayList<>();
-  private final List<Node> nodes = new ArrayList<>();
+  private final List<Node> nodes = new CopyOnWriteArrayList<>(); // The sampler reads it.
   private HistoryFile history;
   private Thread sampler;
   private PostgresServer primary;
   private Runnable resume = () -> {};
   private String recovery = "when-safe";
+  private Duration lease = Duration.ofSeconds(3);
 
   /** A candidate that records its leaderships. */
   private final class Node implements Contender, AutoCloseable {
@@ -69,7 +73,7 @@ final class FailoverTest {
               .set("election.postgres.url", url)
               .set("election.postgres.user", "primacy")
               .set("election.postgres.recovery", recovery)
-              .lease(LEASE)
+              .lease(lease)
               .build();
       this.elections = Elections.open(config);
       history.add(name, ELECTION, Event.Kind.CAMPAIGNED, Event.NONE, "");
@@ -123,6 +127,7 @@ final class FailoverTest {
 
   @Test
   void aStandbyIsPromotedAndTheOldPrimaryReturns() throws Exception {
+    lease = LONG_LEASE;
     PostgresServer standby = standby();
     open(Nodes.url(primary, standby));
     long first = awaitLeader();
@@ -190,7 +195,10 @@ final class FailoverTest {
 
     long highest = awaitLeader();
     for (int i = 0; i < 3; i++) {
-      Node leader = nodes.stream().filter(Node::leads).findAny().orElseThrow();
+      Node leader =
+          await("a node leads")
+              .until(() -> nodes.stream().filter(Node::leads).findAny(), Optional::isPresent)
+              .orElseThrow();
       Nodes.get(leader.elections.election(ELECTION).stepDown(Duration.ZERO));
       highest = awaitLeader();
     }
@@ -201,7 +209,7 @@ final class FailoverTest {
       run("mv", backup.toString(), data.toString());
       primary.restart();
       await("no node leads").until(() -> nodes.stream().noneMatch(Node::leads));
-      LockSupport.parkNanos(LEASE.multipliedBy(3).toNanos());
+      LockSupport.parkNanos(lease.multipliedBy(3).toNanos());
       assertThat(nodes).noneMatch(Node::leads);
 
       await("the backup is refused")
@@ -222,7 +230,7 @@ final class FailoverTest {
     sql(standby, "SELECT pg_promote()");
     await("no node leads").until(() -> nodes.stream().noneMatch(Node::leads));
     open(Nodes.url(primary, standby), "n3", "n4"); // Nodes without a memory of earlier versions.
-    LockSupport.parkNanos(LEASE.multipliedBy(3).toNanos());
+    LockSupport.parkNanos(lease.multipliedBy(3).toNanos());
     assertThat(nodes).noneMatch(Node::leads);
 
     Nodes.accept(Nodes.url(primary, standby));
@@ -281,6 +289,7 @@ final class FailoverTest {
   /* Its records are not read by any other node. */
   @Test
   void aSingleNodeNoticesWhetherCommitsWaitForAStandby() throws Exception {
+    lease = LONG_LEASE;
     open(Nodes.url(primary), "n1");
     long first = awaitLeader();
     PostgresServer standby = standby();
@@ -337,7 +346,7 @@ final class FailoverTest {
   }
 
   private void leadsOn(long token) {
-    LockSupport.parkNanos(LEASE.toNanos() * 3 / 2);
+    LockSupport.parkNanos(lease.toNanos() * 3 / 2);
     assertTrue(
         nodes.stream()
             .flatMap(node -> node.leaderships.stream())

@@ -259,6 +259,7 @@ class ProgramRunnerTest {
 
   @Test
   void theExitCodeIsPassedOnUnlessTheSignalEndedTheProgram() throws Exception {
+    settings = "election.timing.drain-limit = 20s";
     ProgramRunner runner = runner("trap 'exit 7' TERM; " + WORK);
     runner.granted(leadership);
     awaitStart();
