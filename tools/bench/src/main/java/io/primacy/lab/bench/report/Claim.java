@@ -19,6 +19,8 @@ record Claim(String title, String measurement, String quantity) {
 
   private static final Claim FAILOVER =
       new Claim("Failover after a crash, PostgreSQL", "postgres", "kill -9");
+  private static final Claim ADVISORY_FAILOVER =
+      new Claim("The same, against an advisory lock", "advisory", "Killed process: failover");
   private static final Claim HANDOVER =
       new Claim("Planned handover, PostgreSQL", "postgres", "close");
   private static final Claim TWO_LEADERS =
@@ -32,12 +34,21 @@ record Claim(String title, String measurement, String quantity) {
    * The few rows of the project's README. They show what Primacy costs as well as what it gains.
    */
   static final List<Claim> HEADLINES =
-      List.of(FAILOVER, ZOOKEEPER_FAILOVER, HANDOVER, MARIADB_HANDOVER, TWO_LEADERS);
+      List.of(
+          FAILOVER, ADVISORY_FAILOVER, ZOOKEEPER_FAILOVER, HANDOVER, MARIADB_HANDOVER, TWO_LEADERS);
 
   /** All rows in their order. */
   static final List<Claim> ALL =
       List.of(
           FAILOVER,
+          ADVISORY_FAILOVER,
+          new Claim("Failover after a freeze, PostgreSQL", "advisory", "Frozen process: failover"),
+          new Claim(
+              "Failover after a lost network, PostgreSQL", "advisory", "Lost network: failover"),
+          new Claim(
+              "Two leaders after a frozen one resumes, PostgreSQL",
+              "advisory",
+              "Frozen process: two leaders"),
           ZOOKEEPER_FAILOVER,
           HANDOVER,
           MARIADB_HANDOVER,
