@@ -1,6 +1,5 @@
 package io.primacy.election.postgres;
 
-import java.util.concurrent.CopyOnWriteArrayList;
 import static io.primacy.election.postgres.Nodes.committed;
 import static io.primacy.election.postgres.Nodes.connected;
 import static io.primacy.election.postgres.Nodes.get;
@@ -22,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,7 +55,8 @@ final class NotificationsTest {
       long closedByAnother = write(n2, renewed, WritePurpose.CLOSE_SESSION);
       long openedAgain = write(n1, closedByAnother, WritePurpose.OPEN_SESSION);
 
-      assertEquals(List.of(opened, closedByAnother, openedAgain), notifiedUpTo(openedAgain, listener));
+      assertEquals(
+          List.of(opened, closedByAnother, openedAgain), notifiedUpTo(openedAgain, listener));
       watch.close();
     }
   }
