@@ -106,6 +106,8 @@ final class RevokedRightTest {
               () ->
                   first.election("ledger").leadership().isPresent()
                       || second.election("ledger").leadership().isPresent());
+      // If n2 leads, n1 may not have written again yet.
+      await("the session of n1").until(() -> first.session().state() == SessionView.State.OPEN);
       assertEquals(SessionView.State.OPEN, first.session().state());
     }
   }

@@ -62,6 +62,10 @@ final class SynchronousStandbyTest {
 
   @BeforeEach
   void open() throws Exception {
+    // A standby that has just started accepts clients before it confirms commits.
+    String standbys =
+        "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming' AND sync_state = 'sync'";
+    await("a synchronous standby").until(() -> sql(primary, standbys).equals("1"));
     a = Nodes.connected("a", Nodes.url(primary));
     b = Nodes.connected("b", Nodes.url(primary));
   }

@@ -43,7 +43,7 @@ class HaproxyTest {
       try {
         String first = nodes.awaitLeader();
         String second = Nodes.other(first);
-        Nodes.await("traffic to " + first).until(() -> serviceNode().equals(first));
+        Nodes.await("traffic to " + first).until(() -> isOnlyService(first));
         for (int i = 0; i < 20; i++) {
           assertEquals(first, serviceNode());
         }
@@ -51,7 +51,7 @@ class HaproxyTest {
         try (Socket session = connect()) {
           assertEquals(first, reader(session).readLine());
           nodes.handOver(second);
-          Nodes.await("traffic to " + second).until(() -> serviceNode().equals(second));
+          Nodes.await("traffic to " + second).until(() -> isOnlyService(second));
           session.setSoTimeout(30_000);
           assertEquals(
               -1, session.getInputStream().read(), "HAProxy must close connections to " + first);

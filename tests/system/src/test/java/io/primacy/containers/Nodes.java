@@ -87,8 +87,10 @@ final class Nodes implements AutoCloseable {
   }
 
   String awaitLeader() throws Exception {
-    await("a node leads").until(() -> succeeds("n1", "/leader") || succeeds("n2", "/leader"));
-    return succeeds("n1", "/leader") ? "n1" : "n2";
+    return await("a node leads")
+        .until(
+            () -> succeeds("n1", "/leader") ? "n1" : succeeds("n2", "/leader") ? "n2" : "",
+            node -> !node.isEmpty());
   }
 
   /** Whether a request to a node returns status 200. */

@@ -67,6 +67,8 @@ class RealDatabaseTest {
         statement.execute("select pg_promote()");
       }
       await().until(n2::leads);
+      // The node becomes eligible before it reports the move.
+      await("the report").until(() -> n2.events.contains(NodeEvents.nearDatabase(true, 100)));
       assertThat(n2.events).contains(NodeEvents.nearDatabase(true, 100));
       assertFalse(n1.leads());
     } finally {

@@ -74,6 +74,7 @@ class DurableEntryTest {
     ledger.run("alter system set synchronous_standby_names = 'none'");
     ledger.run("select pg_reload_conf()");
     try {
+      ledger.run("checkpoint"); // Commits wait only after the checkpointer has read the setting.
       JdbcFence fence = Ledger.with(server, "client_min_messages=" + messages).fence();
       CompletableFuture<Exception> entering = Ledger.later(() -> fence.enter(token(7), "n1"));
       ledger.await(

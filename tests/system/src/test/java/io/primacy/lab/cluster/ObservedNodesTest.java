@@ -85,6 +85,9 @@ class ObservedNodesTest {
   void oneNodeIsActiveAndTheOtherIsStandby() throws Exception {
     String leader = cluster.leader();
     String other = EmbeddedCluster.other(leader);
+    // The events "leads" and "candidate" come before these phases.
+    awaitStatus(leader, "/active", 200);
+    awaitStatus(other, "/standby", 200);
 
     assertEquals(
         Map.of("live", 200, "ready", 200, "leader", 200, "active", 200, "standby", 503),
