@@ -241,8 +241,13 @@ class LockLoadTest {
     assertThat(growth).isLessThan(1_000_000);
   }
 
+  /* The serial collector leaves megabytes of garbage in place, except in every fourth collection. */
   private static long usedHeap() {
-    System.gc();
-    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+    long least = Long.MAX_VALUE;
+    for (int i = 0; i < 4; i++) {
+      System.gc();
+      least = Math.min(least, ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
+    }
+    return least;
   }
 }
