@@ -69,10 +69,10 @@ final class StallCheck implements HealthCheck {
 
   private void beat() {
     try {
-      due = time.nanoTime() + BEAT_NANOS;
       while (!closed.await(BEAT_NANOS, TimeUnit.NANOSECONDS)) {
-        latest.accumulateAndGet(time.nanoTime() - due, Math::max);
-        due = time.nanoTime() + BEAT_NANOS;
+        long now = time.nanoTime(); // Only once, or a pause between two readings would be lost.
+        latest.accumulateAndGet(now - due, Math::max);
+        due = now + BEAT_NANOS;
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
