@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 
 /**
  * Sends the log to standard error, because standard output belongs to the command. System
- * properties set the levels, see docs/reference/commands.md.
+ * properties set the levels, see docs/reference/settings.md.
  */
 /* Logback finds this class as a service. A configuration file would delay each command. */
 public final class LogConfigurator extends ContextAwareBase implements Configurator {

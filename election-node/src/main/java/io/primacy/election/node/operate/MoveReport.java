@@ -62,7 +62,7 @@ record MoveReport(String text, ObjectNode json, Verdict verdict, boolean needsOl
               + " it again.";
       case MOVED ->
           "Remove election.move-from and restart the nodes one after the other. Then switch off"
-              + " the old store, or revoke the nodes' access to it: releases up to commit 6e0bcf04"
+              + " the old store, or revoke the nodes' access to it: releases that cannot move"
               + " do not know that it was left.";
     };
   }
