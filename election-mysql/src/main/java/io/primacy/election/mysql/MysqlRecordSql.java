@@ -201,29 +201,21 @@ final class MysqlRecordSql implements RecordSql {
   }
 
   /*
-   * The INSERT creates nothing if any record already exists, so it is retried without those.
+   * The INSERT creates nothing if any record already exists, but still uses up origins. So those
+   * records are left out first.
    */
   @Override
   public Map<String, Long> create(List<Write> writes) throws SQLException {
-    List<Write> missing = writes;
-    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+    for (int attempt = 0; attempt <= MAX_ATTEMPTS; attempt++) {
+      Set<String> existing = versions(writes.stream().map(Write::path).toList()).keySet();
+      List<Write> missing =
+          writes.stream().filter(write -> !existing.contains(write.path())).toList();
       try {
-        return insert(missing);
+        return missing.isEmpty() ? Map.of() : insert(missing);
       } catch (SQLException e) {
         if (e.getErrorCode() != MysqlErrors.DUPLICATE) {
           throw e;
         }
-      }
-      List<String> existing = new ArrayList<>();
-      select(
-          database,
-          database.here(),
-          missing.stream().map(Write::path).toList(),
-          "1",
-          row -> existing.add(row.getString(1)));
-      missing = missing.stream().filter(write -> !existing.contains(write.path())).toList();
-      if (missing.isEmpty()) {
-        return Map.of();
       }
     }
     throw new SQLException("Records keep being created and deleted concurrently");

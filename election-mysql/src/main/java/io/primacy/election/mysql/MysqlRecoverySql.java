@@ -4,6 +4,8 @@ import io.primacy.election.jdbc.RecoverySql;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.StoreRecovery.Rewrite;
 import io.primacy.election.spi.StoreRecovery.VersionClock;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,6 +20,8 @@ import java.util.function.Supplier;
  * auto-increment value, and they count their changes in {@code writes}.
  */
 final class MysqlRecoverySql implements RecoverySql {
+
+  private static final Logger LOG = System.getLogger(MysqlRecoverySql.class.getName());
 
   /** Replaces the server's name during a recovery. Earlier releases print it in their errors. */
   static final String MARK = "a recovery that is under way";
@@ -174,6 +178,13 @@ final class MysqlRecoverySql implements RecoverySql {
           "The auto-increment counter of primacy_record did not increase. Execute: ALTER"
               + " TABLE primacy_record"
               + (" AUTO_INCREMENT = " + (origin + 1)));
+    }
+    if (Origins.hasDrawnAfter(origin, database)) {
+      LOG.log(
+          Level.WARNING,
+          "MySQL: the auto-increment counter of primacy_record is ahead of the server's clock. If"
+              + " the lost commits have created an election or a set of locks, its fencing tokens can"
+              + " repeat. Check the highest token that your resources have seen.");
     }
     insert(ReservedVersions.PATH, Origins.PER_ORIGIN, new byte[0]);
     update(

@@ -124,6 +124,18 @@ final class RecordsTest {
     }
   }
 
+  /* Each new process tries to create the records of its locks. */
+  @Test
+  void anAttemptToCreateAnExistingRecordUsesUpNoVersions() throws Exception {
+    try (ElectionBackend backend = Nodes.open("n1", Nodes.url(server))) {
+      long first = committed(write(backend, "existing", 0, "1"));
+
+      assertInstanceOf(WriteOutcome.Conflict.class, write(backend, "existing", 0, "2"));
+
+      assertEquals(first + Origins.PER_ORIGIN, committed(write(backend, "following", 0, "1")));
+    }
+  }
+
   @Test
   void aDeletedRecordContinuesWithAHigherVersion() throws Exception {
     try (ElectionBackend backend = Nodes.open("n1", Nodes.url(server))) {
