@@ -101,6 +101,14 @@ public interface StoreRecovery {
     }
 
     /**
+     * When the store last raised its versions without a recovery, on the clock of the server. The
+     * times in the records do not show that, so the versions would seem to be ahead of the clock.
+     */
+    default Optional<Instant> raisedAt() {
+      return Optional.empty();
+    }
+
+    /**
      * Replaces the {@linkplain Findings#progress progress}. From then on every backend refuses its
      * ordinary calls, within half a lease if it is connected already.
      */

@@ -11,6 +11,7 @@ import io.primacy.election.spi.StoreRecovery.Inspection;
 import io.primacy.election.spi.StoreRecovery.Rewrite;
 import io.primacy.election.spi.StoreRecovery.Servers;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -108,6 +109,7 @@ final class Inspector {
     return new Steps(
         progress.version(),
         lost,
+        succession.raisedAt(),
         new Findings(
             primary.title(),
             cause,
@@ -152,6 +154,20 @@ final class Inspector {
     return versions;
   }
 
+  /* Otherwise the next node would take a recovered server with the old name for a successor. */
+  private void notePlace() throws SQLException {
+    if (server.raising().filter(RaiseSql::hasAmbiguousNames).isEmpty()
+        || sql.row(RecoverySql.PROGRESS).value().length > 0) {
+      return;
+    }
+    Optional<ServerNote> outdated =
+        ServerNote.decode(sql.row(ServerNote.PATH).value())
+            .filter(note -> note.name().equals(self.name()) && !note.place().equals(self.place()));
+    if (outdated.isPresent()) {
+      sql.put(ServerNote.PATH, outdated.get().withPlace(self.place()).encode());
+    }
+  }
+
   private interface Step {
     void execute() throws SQLException;
   }
@@ -160,9 +176,15 @@ final class Inspector {
 
     private final long progressVersion;
     private final Map<String, Long> lost;
+    private final Optional<Instant> raisedAt;
     private final Findings findings;
 
-    Steps(long progressVersion, Map<String, Long> lost, Findings findings) {
+    Steps(
+        long progressVersion,
+        Map<String, Long> lost,
+        Optional<Instant> raisedAt,
+        Findings findings) {
+      this.raisedAt = raisedAt;
       this.lost = lost;
       this.progressVersion = progressVersion;
       this.findings = findings;
@@ -171,6 +193,11 @@ final class Inspector {
     @Override
     public Findings findings() {
       return findings;
+    }
+
+    @Override
+    public Optional<Instant> raisedAt() {
+      return raisedAt;
     }
 
     @Override
@@ -210,7 +237,11 @@ final class Inspector {
 
     @Override
     public CompletionStage<Void> finish(long floor) {
-      return run(() -> sql.finish(progressVersion, floor));
+      return run(
+          () -> {
+            sql.finish(progressVersion, floor);
+            notePlace();
+          });
     }
 
     private CompletionStage<Void> run(Step step) {

@@ -23,6 +23,10 @@ record ServerNote(String owner, String name, String place, SortedSet<String> wri
 
   private static final int FIXED_LINES = 3;
 
+  ServerNote withPlace(String newPlace) {
+    return new ServerNote(owner, name, newPlace, writableBeside);
+  }
+
   byte[] encode() {
     StringBuilder text = new StringBuilder(String.join("\n", owner, name, place));
     writableBeside.forEach(address -> text.append('\n').append(address));

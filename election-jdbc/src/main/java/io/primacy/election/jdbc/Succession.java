@@ -10,6 +10,7 @@ import io.primacy.election.spi.jdbc.VersionRaises;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -101,6 +102,11 @@ final class Succession {
     }
     Row note = server.recovery().row(RaiseSql.NOTE);
     return note.value().length == 0 ? Map.of() : raises(note).hiddenLosses(memory);
+  }
+
+  /** The time of the last raise. Call this after reading the versions, too. */
+  Optional<Instant> raisedAt() throws SQLException {
+    return raises(server.recovery().row(RaiseSql.NOTE)).raisedAt();
   }
 
   /**

@@ -116,9 +116,13 @@ final class Cluster implements AutoCloseable {
     return config.build();
   }
 
+  Elections openCommand(String url) {
+    return Elections.open(config("operator", url).asClientOnly());
+  }
+
   /** Does what 'primacy accept --force' does. */
   void acceptByForce(String url) throws Exception {
-    try (Elections command = Elections.open(config("operator", url).asClientOnly())) {
+    try (Elections command = openCommand(url)) {
       get(command.operations().accept(OPERATOR, true));
     }
   }

@@ -1,10 +1,12 @@
 package io.primacy.recovery;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.primacy.mysql.MysqlServer;
 import io.primacy.mysql.NeedsMysql;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 
 /** A MariaDB dump on another server with the default server_id. */
 @NeedsMysql
@@ -22,6 +24,11 @@ final class MysqlSuccessorTest extends SuccessorScenarios {
   }
 
   @Override
+  long versionsPerMilli() {
+    return 3000;
+  }
+
+  @Override
   void copy() throws Exception {
     primary.dumpInto(successor);
   }
@@ -29,5 +36,18 @@ final class MysqlSuccessorTest extends SuccessorScenarios {
   @Override
   void failOver() {
     primary.crash();
+  }
+
+  @Test
+  void aServerThatWasAcceptedIsNoLongerTakenForANewOne() throws Exception {
+    leadOnce();
+    copy();
+    failOver();
+    cluster.acceptByForce(url(successor));
+
+    cluster.start("n1", url(successor));
+    cluster.awaitAll();
+
+    assertThat(successor.sql("SELECT path FROM primacy_record WHERE path = 'raised'")).isEmpty();
   }
 }

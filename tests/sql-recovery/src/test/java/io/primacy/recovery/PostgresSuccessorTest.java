@@ -36,6 +36,11 @@ final class PostgresSuccessorTest extends SuccessorScenarios {
   }
 
   @Override
+  long versionsPerMilli() {
+    return 100;
+  }
+
+  @Override
   void copy() throws Exception {
     successor.catchUp(primary);
     successor.stopReplication();

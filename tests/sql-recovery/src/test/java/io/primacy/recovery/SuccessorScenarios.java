@@ -3,15 +3,20 @@ package io.primacy.recovery;
 import static io.primacy.recovery.Cluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.primacy.election.Directives.Directive;
+import io.primacy.election.Elections;
 import io.primacy.election.FencingToken;
 import io.primacy.election.HeldLock;
 import io.primacy.election.LastRecovery;
+import io.primacy.election.jdbc.RecoverySql;
 import io.primacy.election.tck.wire.TcpProxy;
 import io.primacy.recovery.Cluster.Node;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,6 +43,8 @@ abstract class SuccessorScenarios {
 
   /** Stops the primary, and lets the successor accept writes. */
   abstract void failOver() throws Exception;
+
+  abstract long versionsPerMilli();
 
   @BeforeEach
   final void start() throws Exception {
@@ -102,6 +109,27 @@ abstract class SuccessorScenarios {
     cluster.awaitAll();
     Cluster.pass(RecoveryScenarios.LEASE.multipliedBy(2));
     assertThat(get(leader.elections.operations().lastRecovery())).contains(recovery);
+  }
+
+  /* Otherwise, the tokens would fall if the same backup were restored again. */
+  @Test
+  final void aRaiseByACommandDoesNotPutTheNextFloorAheadOfTheClock() throws Exception {
+    leadOnce();
+    copy();
+    Cluster.pass(Duration.ofSeconds(3));
+    failOver();
+    try (Elections command = cluster.openCommand(url(successor))) {
+      get(
+          command
+              .operations()
+              .clear(Cluster.ELECTION, Directive.Kind.PAUSE, Optional.empty(), Cluster.OPERATOR));
+
+      get(command.operations().accept(Cluster.OPERATOR, true));
+
+      LastRecovery recovery = get(command.operations().lastRecovery()).orElseThrow();
+      Instant ofFloor = RecoverySql.ZERO.plusMillis(recovery.floor() / versionsPerMilli());
+      assertThat(ofFloor).isBefore(Instant.ofEpochMilli(recovery.wallMillis()).plusSeconds(1));
+    }
   }
 
   /** Lets the only node lead with a new token. */

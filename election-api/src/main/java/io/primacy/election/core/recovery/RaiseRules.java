@@ -5,6 +5,7 @@ import io.primacy.election.core.record.RaiseRecord.Gap;
 import io.primacy.election.core.safety.RecoverySafety;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.StoreRecovery.VersionClock;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -40,6 +41,11 @@ public record RaiseRules(
   /* A finished recovery, by whichever release, has dealt with everything that was lost before it. */
   private Optional<RaiseRecord> sinceLastRecovery() {
     return last.filter(raise -> isRecovering || raise.recoveries() == recoveries);
+  }
+
+  /** The time of the last raise, on the clock of the server. */
+  public Optional<Instant> raisedAt() {
+    return last.map(raise -> Instant.ofEpochMilli(raise.wallMillis()));
   }
 
   /** Whether the versions have been raised on this server. */
@@ -81,10 +87,7 @@ public record RaiseRules(
       String server, Map<String, StoredRecord> stored, VersionClock clock) {
     SuspectRecords records = SuspectRecords.of(stored);
     long now = clock.now().toEpochMilli();
-    // A raise dates the versions too, in case no session has been renewed since.
-    long storedAt =
-        Math.max(
-            records.writtenAt(now), Math.min(now, last.map(RaiseRecord::wallMillis).orElse(0L)));
+    long storedAt = records.writtenAt(now, raisedAt());
     long highest = records.highestVersion();
     long floor =
         safety.above(safety.highestCounter(highest, highestEpoch(records)), storedAt, clock);

@@ -183,6 +183,7 @@ public final class Recovery implements StoreClient.Diagnosis {
             Optional.ofNullable(asked).map(command -> command.by),
             inspection.findings(),
             inspection.lostWrites(),
+            inspection.raisedAt(),
             records,
             concernsMove.test(records.states()));
     quiet.observe(rules, context.now());

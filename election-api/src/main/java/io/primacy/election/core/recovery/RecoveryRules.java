@@ -17,6 +17,7 @@ import io.primacy.election.spi.StoreRecovery.Policy;
 import io.primacy.election.spi.StoreRecovery.Rewrite;
 import io.primacy.election.spi.StoreRecovery.Servers;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -38,6 +39,7 @@ import java.util.TreeSet;
  * @param acceptance the operator who declares, through this process, that the previous server is
  *     isolated
  * @param lostWrites the versions that this process remembers and the store lacks, if it can tell
+ * @param raisedAt when the versions were last raised without a recovery
  * @param concernsMove whether the lost writes may include those of a move to or from this store
  */
 record RecoveryRules(
@@ -48,6 +50,7 @@ record RecoveryRules(
     Optional<Actor> acceptance,
     Findings found,
     Optional<Map<String, Long>> lostWrites,
+    Optional<Instant> raisedAt,
     SuspectRecords records,
     boolean concernsMove) {
 
@@ -285,7 +288,7 @@ record RecoveryRules(
   }
 
   private long above(long stored) {
-    return safety.above(stored, records.writtenAt(now()), found.clock());
+    return safety.above(stored, records.writtenAt(now(), raisedAt), found.clock());
   }
 
   /*

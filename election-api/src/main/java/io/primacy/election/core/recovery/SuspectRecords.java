@@ -11,6 +11,7 @@ import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.record.StoreState;
 import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -151,15 +152,16 @@ public record SuspectRecords(
 
   /**
    * When the last of these records was written, according to their own timestamps, but no later
-   * than now.
+   * than now. A raise counts as a write, although it changes no timestamp.
    */
-  long writtenAt(long nowMillis) {
+  long writtenAt(long nowMillis, Optional<Instant> raisedAt) {
     long latest =
         LongStream.concat(
                 sessions.values().stream().flatMapToLong(session -> session.writtenAt().stream()),
                 recoveries.values().stream().mapToLong(LastRecovery::wallMillis))
             .max()
             .orElse(nowMillis);
-    return Math.min(latest, nowMillis);
+    return Math.min(
+        Math.max(latest, raisedAt.map(Instant::toEpochMilli).orElse(latest)), nowMillis);
   }
 }

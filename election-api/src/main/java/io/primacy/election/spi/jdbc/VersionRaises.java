@@ -5,6 +5,7 @@ import io.primacy.election.core.safety.RecoverySafety;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.StoreRecovery.Policy;
 import io.primacy.election.spi.StoreRecovery.VersionClock;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 
@@ -40,6 +41,11 @@ public final class VersionRaises {
   /** Whether {@link #next} uses the content of a record, and not only its version. */
   public static boolean needsContent(String path) {
     return RaiseRules.needsContent(path);
+  }
+
+  /** The time of the last raise, on the clock of the server. */
+  public Optional<Instant> raisedAt() {
+    return rules.raisedAt();
   }
 
   /** Whether the versions have been raised on this server. */

@@ -176,6 +176,7 @@ class RecoveryAndMoveTest {
             acceptance,
             found,
             Optional.empty(),
+            Optional.empty(),
             suspect,
             MoveRules.needsOperatorForRecovery(suspect.states(), "shop"))
         .next(cause, Duration.ZERO, "new");

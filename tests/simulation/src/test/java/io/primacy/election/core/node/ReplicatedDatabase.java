@@ -364,6 +364,11 @@ final class ReplicatedDatabase {
       }
 
       @Override
+      public Optional<Instant> raisedAt() {
+        return raiseRules(inspected).raisedAt();
+      }
+
+      @Override
       public Optional<Map<String, Long>> lostWrites() {
         return Optional.of(missing).filter(any -> reportsLosses);
       }
