@@ -30,7 +30,7 @@ class SupervisedNodesTest {
 
   private static final Timing TIMING = Timing.ofLease(Duration.ofSeconds(4));
   private static final Duration TENTH = TIMING.lease().dividedBy(10);
-  private static final Duration STALL = Duration.ofSeconds(1);
+  private static final Duration STALL = TIMING.lease().dividedBy(4);
 
   private Cluster cluster;
   private ClusterStore store;
@@ -214,7 +214,7 @@ class SupervisedNodesTest {
                 namespace,
                 timing.lease().toMillis(),
                 store.settings(name).get("connect"),
-                STALL.toMillis());
+                timing.lease().dividedBy(4).toMillis());
     SupervisedNode node = SupervisedNode.start(cluster.directory(), namespace + name, text);
     nodes.add(node);
     return node;

@@ -1,5 +1,6 @@
 package io.primacy.lab.cluster;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -95,6 +96,11 @@ class TakenPortTest {
                 + ". Stop it, or write another port.\n");
 
     assertEquals(refused, start("witness", provider, "primacy.http.port = " + http));
+    await("the voter has closed, which continues in the background after a call timeout")
+        .until(
+            () ->
+                Thread.getAllStackTraces().keySet().stream()
+                    .noneMatch(thread -> thread.getName().contains(provider + "-close")));
     // A second start gives the same error: the first one has released its ports and its log.
     assertEquals(refused, start("witness", provider, "primacy.http.port = " + http));
   }
