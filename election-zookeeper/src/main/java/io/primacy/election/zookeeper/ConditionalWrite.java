@@ -3,6 +3,7 @@ package io.primacy.election.zookeeper;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import io.primacy.election.spi.WritePurpose;
 import io.primacy.election.zookeeper.ZnodeReader.CachedVersion;
 import io.primacy.election.zookeeper.ZnodeReader.Found;
 import java.util.List;
@@ -42,6 +43,7 @@ final class ConditionalWrite {
   private final String path;
   private final long expected;
   private final byte[] value;
+  private final WritePurpose purpose;
   private final CompletableFuture<WriteOutcome> call;
 
   ConditionalWrite(
@@ -49,6 +51,7 @@ final class ConditionalWrite {
       String path,
       long expected,
       byte[] value,
+      WritePurpose purpose,
       CompletableFuture<WriteOutcome> call) {
     this.connection = context.connection();
     this.reader = context.reader();
@@ -58,6 +61,7 @@ final class ConditionalWrite {
     this.path = path;
     this.expected = expected;
     this.value = value;
+    this.purpose = purpose;
     this.call = call;
   }
 
@@ -228,7 +232,7 @@ final class ConditionalWrite {
       List<Op> operations,
       Consumer<List<OpResult>> then,
       Consumer<Code> refused) {
-    session.commit(new WriteBatcher.Write(call, operations, value.length, then, refused));
+    session.commit(new WriteBatcher.Write(call, operations, value.length, purpose, then, refused));
   }
 
   /*

@@ -1,5 +1,6 @@
 package io.primacy.election.zookeeper;
 
+import io.primacy.election.spi.WritePurpose;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +13,8 @@ import org.apache.zookeeper.OpResult;
 
 /**
  * Sends the writes of one session. A write is a transaction of its own while fewer than {@link
- * #MAX_IN_FLIGHT} transactions are in flight. Writes that arrive meanwhile share the next one.
+ * #MAX_IN_FLIGHT} transactions are in flight. Writes that arrive meanwhile share the next one. A
+ * renewal never waits, because on a slow ensemble that would cost the lease.
  */
 /*
  * A transaction costs the ensemble one round of votes and one flushed log entry in each server,
@@ -44,6 +46,7 @@ final class WriteBatcher {
       CompletableFuture<?> call,
       List<Op> operations,
       int bytes,
+      WritePurpose purpose,
       Consumer<List<OpResult>> then,
       Consumer<Code> refused) {}
 
@@ -56,6 +59,10 @@ final class WriteBatcher {
   }
 
   void add(Write write) {
+    if (write.purpose == WritePurpose.RENEW_SESSION) {
+      sendAlone(write);
+      return;
+    }
     synchronized (this) {
       waiting.add(write);
     }
@@ -98,6 +105,16 @@ final class WriteBatcher {
     return taken;
   }
 
+  private void sendAlone(Write write) {
+    if (write.call.isDone()) {
+      return;
+    }
+    synchronized (this) {
+      inFlight++;
+    }
+    send(List.of(write));
+  }
+
   private void send(List<Write> batch) {
     boolean sent = false;
     try {
@@ -121,13 +138,8 @@ final class WriteBatcher {
     Code code = ZookeeperErrors.code(rc);
     // With an answer for each operation, the server has refused the transaction as a whole.
     boolean split = code != Code.OK && results.isPresent() && batch.size() > 1;
-    List<Write> alone =
-        split ? batch.stream().filter(one -> !one.call.isDone()).toList() : List.of();
-    for (Write one : alone) {
-      synchronized (this) {
-        inFlight++;
-      }
-      send(List.of(one));
+    if (split) {
+      batch.forEach(this::sendAlone);
     }
     sendNext();
     if (split) {

@@ -13,6 +13,7 @@ import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.Registration;
+import io.primacy.election.spi.WritePurpose;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -81,9 +82,16 @@ final class ZookeeperBackend implements ElectionBackend {
 
   @Override
   public CompletionStage<WriteOutcome> write(RecordKey key, long expectedVersion, byte[] value) {
+    return write(key, expectedVersion, value, WritePurpose.OTHER);
+  }
+
+  @Override
+  public CompletionStage<WriteOutcome> write(
+      RecordKey key, long expectedVersion, byte[] value, WritePurpose purpose) {
     String path = layout.record(key);
     CompletableFuture<WriteOutcome> call = calls.begin("write " + path, WriteOutcome.Unknown::new);
-    new ConditionalWrite(writes, path, expectedVersion, requireNonNull(value, "value"), call)
+    new ConditionalWrite(
+            writes, path, expectedVersion, requireNonNull(value, "value"), purpose, call)
         .begin();
     return call;
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.primacy.election.spi.WritePurpose;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,6 +61,22 @@ final class WriteBatcherTest {
   }
 
   @Test
+  void aRenewalOvertakesWritesThatWait() {
+    add("a", "b", "c");
+
+    commits.add(
+        new WriteBatcher.Write(
+            new CompletableFuture<>(),
+            List.of(Op.check("/renewal", -1)),
+            1,
+            WritePurpose.RENEW_SESSION,
+            results -> {},
+            code -> {}));
+
+    assertEquals(List.of(List.of("a"), List.of("b"), List.of("renewal")), sentNames());
+  }
+
+  @Test
   void errorsInSendingAndInCallbacksDoNotBlockLaterWrites() {
     failing = true;
     for (int i = 0; i < WriteBatcher.MAX_IN_FLIGHT; i++) {
@@ -73,6 +90,7 @@ final class WriteBatcherTest {
               call,
               List.of(Op.check("/untold", -1)),
               1,
+              WritePurpose.OTHER,
               results -> {
                 throw new OutOfMemoryError("thrown by a test");
               },
@@ -190,6 +208,7 @@ final class WriteBatcherTest {
             call,
             List.of(Op.check("/" + name, -1), Op.setData("/" + name, new byte[0], -1)),
             bytes,
+            WritePurpose.OTHER,
             results -> outcomes.add(name + " " + outcome(name, results)),
             code -> outcomes.add(name + " " + code)));
   }
