@@ -155,7 +155,9 @@ class StatusPageBrowserTest {
     HttpServer node =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     try (Browser browser = new Browser();
-        InputStream page = StatusDocument.class.getResourceAsStream("../http/status-page.html")) {
+        InputStream page =
+            StatusDocument.class.getResourceAsStream(
+                "/io/primacy/election/node/http/status-page.html")) {
       byte[] html = page.readAllBytes();
       node.createContext("/", exchange -> send(exchange, html));
       node.createContext("/cluster", exchange -> send(exchange, cluster.getBytes(UTF_8)));
