@@ -210,8 +210,14 @@ final class MysqlRecordSql implements RecordSql {
       Set<String> existing = versions(writes.stream().map(Write::path).toList()).keySet();
       List<Write> missing =
           writes.stream().filter(write -> !existing.contains(write.path())).toList();
+      if (missing.isEmpty()) {
+        // 'primacy doctor' tests the privilege to write by creating a record that exists.
+        database.execute(
+            "INSERT INTO primacy_record (path, value) SELECT '', '' FROM DUAL WHERE FALSE");
+        return Map.of();
+      }
       try {
-        return missing.isEmpty() ? Map.of() : insert(missing);
+        return insert(missing);
       } catch (SQLException e) {
         if (e.getErrorCode() != MysqlErrors.DUPLICATE) {
           throw e;

@@ -163,6 +163,8 @@ final class RecordsTest {
       await("a command that only reads").until(() -> read(reader, "rights").equals("1"));
       String message = Nodes.unknown(write(node, "rights", version, "2"));
       assertThat(message).contains("command denied");
+      assertThat(Nodes.unknown(write(node, "rights", 0, "as doctor does")))
+          .contains("command denied");
 
       sql(administrator, message.substring(message.indexOf('\n') + 1));
       committed(write(node, "rights", version, "2"));
