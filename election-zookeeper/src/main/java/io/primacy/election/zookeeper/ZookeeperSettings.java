@@ -13,6 +13,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -216,7 +217,8 @@ final class ZookeeperSettings {
     return context
         .settings()
         .find(SESSION_TIMEOUT)
-        .orElseGet(() -> limit(lease.multipliedBy(awaitsSlowWrites ? 9 : 8).dividedBy(16)));
+        .orElseGet(() -> limit(lease.multipliedBy(awaitsSlowWrites ? 9 : 8).dividedBy(16)))
+        .truncatedTo(ChronoUnit.MILLIS);
   }
 
   static ZKClientConfig clientConfig(BackendContext context) {

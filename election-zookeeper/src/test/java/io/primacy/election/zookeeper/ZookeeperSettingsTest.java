@@ -78,6 +78,21 @@ final class ZookeeperSettingsTest {
     assertEquals(Duration.ofMillis(3_750), session.multipliedBy(2).dividedBy(3));
   }
 
+  /* Otherwise it never equals what the server grants, and the node warns of a difference. */
+  @Test
+  void theSessionTimeoutIsInWholeMilliseconds() {
+    ElectionsConfig config =
+        ElectionsConfig.parse(
+            Map.of(
+                "election.node", "n1",
+                "election.timing.lease", "15s",
+                "election.provider", "zookeeper",
+                "election.zookeeper.connect", "a:1"));
+    assertEquals(
+        Duration.ofMillis(8_437),
+        ZookeeperSettings.sessionTimeout(config.backendContext(Environment.system())));
+  }
+
   @Test
   void theSessionTimeoutIsHalfTheLeaseUnlessSet() {
     assertEquals(Duration.ofSeconds(2), ZookeeperSettings.sessionTimeout(context("a:1")));
