@@ -45,9 +45,12 @@ final class ZookeeperHarness extends ServersHarness {
     return TestEnsemble.command(config(server));
   }
 
+  /* Asks all servers, because a resumed leader claims its old role until it notices the new one. */
   @Override
   protected boolean isReady(Server server) {
-    return TestEnsemble.askPort(server.port(), "srvr").contains("Mode: ");
+    List<String> all = servers().stream().map(s -> TestEnsemble.askPort(s.port(), "srvr")).toList();
+    return all.stream().allMatch(status -> status.contains("Mode: "))
+        && all.stream().filter(status -> status.contains("Mode: leader")).count() == 1;
   }
 
   @Override

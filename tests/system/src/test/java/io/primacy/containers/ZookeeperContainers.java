@@ -19,12 +19,17 @@ class ZookeeperContainers extends ContainersHarness {
   private static final String IMAGE =
       System.getenv().getOrDefault("PRIMACY_ZOOKEEPER_IMAGE", "primacy-local/zookeeper");
 
+  /*
+   * After an outdated vote, a server may try to follow a killed one, whose address is silent. By
+   * default it would wait for initLimit, and the ensemble has no quorum meanwhile.
+   */
   private static final String CONFIG =
       """
       dataDir=/data
       clientPort=2181
       tickTime=500
-      initLimit=20
+      initLimit=10
+      connectToLearnerMasterLimit=2
       syncLimit=4
       maxClientCnxns=0
       admin.enableServer=false
