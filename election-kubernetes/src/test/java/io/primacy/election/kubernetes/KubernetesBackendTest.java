@@ -19,6 +19,9 @@ import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.Hint;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.Registration;
+import io.primacy.election.tck.Outage;
+import io.primacy.election.tck.wire.NodeNetwork;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -172,6 +175,36 @@ final class KubernetesBackendTest {
       Stores.await("hint after the compaction").until(() -> hints.contains(Hint.UNKNOWN));
       long third = commit(store, second, "three");
       Stores.await("hint for the last change").until(() -> hints.contains(third));
+    }
+  }
+
+  /* A restored server reports nothing to a watch that resumes from a version that it has lost. */
+  @Test
+  void watchersAreToldToReadAgainAfterTheServerWasDown() throws Exception {
+    int port = URI.create(kubernetes.address()).getPort();
+    try (NodeNetwork network = NodeNetwork.to(List.of(port), Stores.PATIENCE)) {
+      store.close();
+      store =
+          Stores.open(Stores.kubeconfig(directory, "http://" + network.connect()), Stores.PATIENCE);
+      long first = commit(store, 0, "one");
+      var backup = kubernetes.backup();
+      int atBackup = kubernetes.version();
+      Queue<Long> hints = new ConcurrentLinkedQueue<>();
+      Registration watch = store.watch(LEDGER, hints::add);
+      try (watch) {
+        Stores.await("first hint").until(() -> hints.contains(Hint.UNKNOWN));
+        long lost = commit(store, first, "two");
+        Stores.await("hint for the change").until(() -> hints.contains(lost));
+        hints.clear();
+
+        long attempts = network.connectionAttempts(0);
+        Outage outage = network.refuse(0);
+        kubernetes.restore(backup, atBackup);
+        Stores.await("attempt to resume").until(() -> network.connectionAttempts(0) > attempts);
+        outage.end();
+
+        Stores.await("hint after the restore").until(() -> hints.contains(Hint.UNKNOWN));
+      }
     }
   }
 

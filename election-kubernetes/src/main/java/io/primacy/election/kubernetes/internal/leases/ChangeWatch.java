@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One watch for all records of a namespace. It starts at the version of a list, and resumes from
  * the last change that it reported. It lists again only if Kubernetes no longer has the changes
- * since then, or if a restored cluster was recovered; all watchers are then told that they may have
- * missed something.
+ * since then, if the server was down, or if a restored cluster was recovered; all watchers are then
+ * told that they may have missed something.
  *
  * <p>The state is confined to the event loop. Hints run on other threads.
  */
@@ -63,6 +63,10 @@ public final class ChangeWatch {
     Stream(long position, int era) {
       this.era = era;
       this.position = position;
+    }
+
+    boolean hasLasted() {
+      return time.nanoTime() - begun > callTimeout.toNanos();
     }
 
     void line(byte[] line) {
@@ -187,11 +191,14 @@ public final class ChangeWatch {
     } else if (failure == null) {
       problem = "";
     }
-    boolean isGone = ended.isGone || isRefused;
-    if (failure == null && !isGone && time.nanoTime() - ended.begun > callTimeout.toNanos()) {
+    // A server that was down may return with a restored etcd, and would not report what it lost.
+    boolean wasDown = failure != null && !ended.hasLasted();
+    if (ended.isGone || isRefused || wasDown) {
+      again(this::list);
+    } else if (failure == null && ended.hasLasted()) {
       follow(ended.position, ended.era);
     } else {
-      again(isGone ? this::list : () -> follow(ended.position, ended.era));
+      again(() -> follow(ended.position, ended.era));
     }
   }
 
