@@ -274,8 +274,10 @@ public final class ApiServer {
   }
 
   private void failed(SharedHttpClient used) {
-    used.failed();
-    link.failed();
+    if (!closed) { // Closing aborts the requests, which says nothing about the shared connections.
+      used.failed();
+      link.failed();
+    }
   }
 
   /**
