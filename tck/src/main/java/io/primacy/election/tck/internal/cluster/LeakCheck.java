@@ -25,6 +25,8 @@ public final class LeakCheck {
   private static final List<String> JDK_THREADS =
       List.of("ForkJoinPool.commonPool", "CompletableFutureDelayScheduler", "Common-Cleaner");
 
+  private static final Set<String> RELAY_THREADS = Set.of("proxy-requests", "proxy-answers");
+
   private LeakCheck() {}
 
   /** Repeats an action, and fails if threads or open files remain. */
@@ -46,7 +48,7 @@ public final class LeakCheck {
   public static void requireNoMoreThreads(
       TckCluster cluster, Set<Thread> before, int limit, int repetitions) {
     String names =
-        newThreads(before).stream()
+        additional(before, threads()).stream()
             .collect(groupingBy(Thread::getName, TreeMap::new, counting()))
             .entrySet()
             .stream()
@@ -55,7 +57,7 @@ public final class LeakCheck {
     cluster.until(
         "fewer than %d additional threads remain after %d repetitions; now: %s"
             .formatted(limit, repetitions, names),
-        () -> newThreads(before).size() < limit);
+        () -> additional(before, threads()).size() < limit);
   }
 
   /*
@@ -73,10 +75,20 @@ public final class LeakCheck {
     return threads;
   }
 
-  private static Set<Thread> newThreads(Set<Thread> before) {
-    Set<Thread> threads = threads();
-    threads.removeAll(before);
-    return threads;
+  /*
+   * The kit's proxies have threads for each connection. If a pool has only replaced a connection,
+   * those are new but not additional.
+   */
+  static Set<Thread> additional(Set<Thread> before, Set<Thread> now) {
+    Set<Thread> added = new HashSet<>(now);
+    added.removeAll(before);
+    long ended = before.stream().filter(thread -> isRelay(thread) && !now.contains(thread)).count();
+    added.stream().filter(LeakCheck::isRelay).limit(ended).toList().forEach(added::remove);
+    return added;
+  }
+
+  private static boolean isRelay(Thread thread) {
+    return RELAY_THREADS.contains(thread.getName());
   }
 
   private static void run(int times, Runnable action) {
