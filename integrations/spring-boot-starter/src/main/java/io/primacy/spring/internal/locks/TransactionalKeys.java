@@ -141,6 +141,8 @@ final class TransactionalKeys {
         TransactionSynchronizationManager.registerSynchronization(unlock);
         end.get().then(status -> unlock.run());
         DEFERRED.merge(Thread.currentThread(), 1, Integer::sum);
+        // If this runs in a beforeCommit callback, Spring skips the one that was just registered.
+        unlock.requireHeld();
       } else {
         lockOfKey().unlock();
       }
@@ -167,9 +169,13 @@ final class TransactionalKeys {
       this.lock = lock;
     }
 
-    /** Locking it again needs no I/O, and throws if it was lost. That prevents the commit. */
     @Override
     public void beforeCommit(boolean readOnly) {
+      requireHeld();
+    }
+
+    /** Locking it again needs no I/O, and throws if it was lost. That prevents the commit. */
+    void requireHeld() {
       if (lock.tryLock()) {
         lock.unlock();
       }

@@ -18,6 +18,8 @@ import io.primacy.spring.Instance;
 import io.primacy.spring.LockGuard;
 import io.primacy.spring.PrimacyAutoConfiguration;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +38,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.IllegalTransactionStateException;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.ClassUtils;
 
@@ -118,6 +122,38 @@ final class LocksTest {
                       }))
           .hasMessageContaining("was lost");
       assertThatIllegalArgumentException().isThrownBy(() -> registry.obtain(17));
+    }
+  }
+
+  @Test
+  void aLostLockThatACallbackUnlocksPreventsTheCommit() {
+    try (Instance instance = Instance.start(store, "n1", Plain.class, LONG_LEASE)) {
+      Lock lock = coins(instance).asLock("a");
+      List<Integer> outcomes = new ArrayList<>();
+      TransactionSynchronization callback =
+          new TransactionSynchronization() {
+            @Override
+            public void beforeCommit(boolean readOnly) {
+              lock.lock();
+              store.loseLeadershipNow("n1");
+              lock.unlock();
+            }
+
+            @Override
+            public void afterCompletion(int status) {
+              outcomes.add(status);
+            }
+          };
+
+      assertThatThrownBy(
+              () ->
+                  inMemory.executeWithoutResult(
+                      status ->
+                          TransactionSynchronizationManager.registerSynchronization(callback)))
+          .isInstanceOf(IllegalMonitorStateException.class)
+          .hasMessageContaining("was lost");
+
+      assertThat(outcomes).containsExactly(TransactionSynchronization.STATUS_ROLLED_BACK);
     }
   }
 
