@@ -13,8 +13,8 @@ import io.primacy.election.core.safety.Lease.Moment;
 import io.primacy.election.core.safety.Peer;
 import io.primacy.election.core.session.SessionRules.Decision;
 import io.primacy.election.core.session.SessionRules.Finding;
+import io.primacy.election.core.session.SessionRules.Goal;
 import io.primacy.election.core.session.SessionRules.OpenSession;
-import io.primacy.election.core.session.SessionRules.Wish;
 import io.primacy.election.core.store.Attempt;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.RecordClient;
@@ -76,7 +76,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   private RecordClient<SessionRecord> record;
 
   // The input of the next decision, see SessionRules.State.
-  private Wish wish = Wish.NOTHING;
+  private Goal goal = Goal.NOTHING;
   private Peer seen = Peer.UNSEEN;
   private Optional<OtherProcess> other = Optional.empty();
   private boolean reading;
@@ -155,14 +155,14 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
 
   /** Opens a session if there is none. */
   public void want() {
-    if (wish == Wish.NOTHING) {
-      wish = Wish.SESSION;
+    if (goal == Goal.NOTHING) {
+      goal = Goal.SESSION;
     }
     advance();
   }
 
   public void close() {
-    wish = Wish.END;
+    goal = Goal.END;
     advance();
   }
 
@@ -227,12 +227,12 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   /** Call this before the listener, which reads the status. */
   private void publish() {
     status =
-        wish == Wish.END || ended
+        goal == Goal.END || ended
             ? new SessionStatus(SessionView.State.CLOSED, current.incarnation(), null, "")
             : SessionStatus.of(
                 current.incarnation(),
                 isOpen(),
-                wish != Wish.NOTHING,
+                goal != Goal.NOTHING,
                 current.lease(),
                 other,
                 searchesName());
@@ -281,7 +281,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   private SessionRules.State state() {
     OptionalLong promisedUntil = writes.promisedUntil();
     return new SessionRules.State(
-        wish,
+        goal,
         current.openSession(),
         current.remainingNanos(),
         current.lostIncarnation(),

@@ -23,8 +23,8 @@ import java.util.Set;
 record SessionRules(
     Timing timing, Safety safety, String run, boolean takesFreeName, long outage, long now) {
 
-  /** What the node wants. The wish only ever moves forward through this list. */
-  enum Wish {
+  /** What the node wants. The goal only ever moves forward through this list. */
+  enum Goal {
     NOTHING,
     SESSION,
     END
@@ -54,7 +54,7 @@ record SessionRules(
    *     if there is none
    */
   record State(
-      Wish wish,
+      Goal goal,
       Optional<OpenSession> open,
       long leaseLeft,
       long lostIncarnation,
@@ -118,7 +118,7 @@ record SessionRules(
     if (state.open().isPresent() && state.leaseLeft() <= 0) {
       return new Decision.Expire();
     }
-    if (state.open().isEmpty() && state.wish() == Wish.END) {
+    if (state.open().isEmpty() && state.goal() == Goal.END) {
       return new Decision.End();
     }
     Decision wanted = state.answerPending() ? new Decision.Wait(Timer.NEVER) : wanted(state);
@@ -134,7 +134,7 @@ record SessionRules(
     if (state.open().isPresent()) {
       return whileOpen(state, state.open().get());
     }
-    if (state.wish() == Wish.NOTHING) {
+    if (state.goal() == Goal.NOTHING) {
       return new Decision.Wait(Timer.NEVER);
     }
     if (state.unreadable()) {
@@ -156,7 +156,7 @@ record SessionRules(
   }
 
   private Decision whileOpen(State state, OpenSession session) {
-    if (state.wish() == Wish.END) {
+    if (state.goal() == Goal.END) {
       return new Decision.Close(session, leaseMillis(state));
     }
     return now - state.renewDue() >= 0
@@ -261,7 +261,7 @@ record SessionRules(
   private Finding closedAsWanted(State before, Optional<SessionRecord> content) {
     boolean closedByThisProcess =
         content.filter(session -> session.run().equals(run) && !session.open()).isPresent();
-    return closedByThisProcess && before.wish() == Wish.END
+    return closedByThisProcess && before.goal() == Goal.END
         ? new Finding.Closed()
         : new Finding.Replaced();
   }

@@ -14,9 +14,9 @@ import io.primacy.election.core.safety.Peer;
 import io.primacy.election.core.safety.Safety;
 import io.primacy.election.core.session.SessionRules.Decision;
 import io.primacy.election.core.session.SessionRules.Finding;
+import io.primacy.election.core.session.SessionRules.Goal;
 import io.primacy.election.core.session.SessionRules.OpenSession;
 import io.primacy.election.core.session.SessionRules.State;
-import io.primacy.election.core.session.SessionRules.Wish;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -30,7 +30,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks the decisions about a session in all small worlds: each wish, each kind of session record
+ * Checks the decisions about a session in all small worlds: each goal, each kind of session record
  * and of another process, each time in the past and in the future. This class states a second time,
  * independently of the rules, which decisions are allowed.
  */
@@ -72,7 +72,7 @@ class SessionRulesTest {
   void aRuleThatIgnoresSomethingIsNoticed() {
     Map<String, UnaryOperator<State>> ignored = new LinkedHashMap<>();
     ignored.put("the end of the lease", s -> with(s, d -> d.leaseLeft = LEASE));
-    ignored.put("the wish to end", s -> with(s, d -> d.wish = Wish.SESSION));
+    ignored.put("the goal to end", s -> with(s, d -> d.goal = Goal.SESSION));
     ignored.put("a write without an answer", s -> with(s, d -> d.answerPending = false));
     ignored.put("a write with an unknown outcome", s -> with(s, d -> d.mustRead = false));
     ignored.put("a record that cannot be read", s -> with(s, d -> d.unreadable = false));
@@ -103,7 +103,7 @@ class SessionRulesTest {
   private static void checker(State state, Decision decision) {
     boolean open = state.open().isPresent();
     boolean expired = open && state.leaseLeft() == 0;
-    boolean ended = !open && state.wish() == Wish.END;
+    boolean ended = !open && state.goal() == Goal.END;
     require(expired == decision instanceof Decision.Expire, "lease", state, decision);
     require(ended == decision instanceof Decision.End, "end", state, decision);
     if (expired || ended) {
@@ -112,16 +112,16 @@ class SessionRulesTest {
     if (decision instanceof Decision.Wait wait) {
       require(wait.until() - NOW > 0, "waits for the past", state, decision);
       require(!open || wait.until() <= NOW + state.leaseLeft(), "oversleeps", state, decision);
-      boolean mayRest = state.wish() == Wish.NOTHING || state.answerPending();
+      boolean mayRest = state.goal() == Goal.NOTHING || state.answerPending();
       require(open || mayRest || wait.until() != Timer.NEVER, "gives up", state, decision);
       return;
     }
     require(!state.answerPending(), "does not wait for the answer", state, decision);
     require(state.accessibleFrom() <= NOW, "does not pause", state, decision);
-    require(open || state.wish() == Wish.SESSION, "does what nobody wants", state, decision);
+    require(open || state.goal() == Goal.SESSION, "does what nobody wants", state, decision);
     if (decision instanceof Decision.Renew || decision instanceof Decision.Close) {
       boolean closes = decision instanceof Decision.Close;
-      require(open && closes == (state.wish() == Wish.END), "renews or closes", state, decision);
+      require(open && closes == (state.goal() == Goal.END), "renews or closes", state, decision);
       require(closes || state.renewDue() <= NOW, "renews too often", state, decision);
       judgeLease(state, decision);
     } else {
@@ -205,7 +205,7 @@ class SessionRulesTest {
         boolean gone = state.open().isPresent() && !proves;
         boolean closed = finding instanceof Finding.Closed;
         assertEquals(gone, closed || finding instanceof Finding.Replaced, () -> "" + state);
-        assertTrue(!closed || state.wish() == Wish.END, () -> "was closed by another: " + state);
+        assertTrue(!closed || state.goal() == Goal.END, () -> "was closed by another: " + state);
         confirmed += proves ? 1 : 0;
       }
     }
@@ -220,7 +220,7 @@ class SessionRulesTest {
 
   /** A state that can be changed. */
   private static final class Draft {
-    Wish wish;
+    Goal goal;
     Optional<OpenSession> open;
     long leaseLeft;
     long lostIncarnation;
@@ -236,7 +236,7 @@ class SessionRulesTest {
     long promised;
 
     Draft(State state) {
-      wish = state.wish();
+      goal = state.goal();
       open = state.open();
       leaseLeft = state.leaseLeft();
       lostIncarnation = state.lostIncarnation();
@@ -254,7 +254,7 @@ class SessionRulesTest {
 
     State state() {
       return new State(
-          wish,
+          goal,
           open,
           leaseLeft,
           lostIncarnation,
@@ -283,7 +283,7 @@ class SessionRulesTest {
       for (Optional<OtherProcess> other : others()) {
         all.add(
             new State(
-                Wish.NOTHING,
+                Goal.NOTHING,
                 Optional.empty(),
                 0,
                 0,
@@ -299,7 +299,7 @@ class SessionRulesTest {
                 0));
       }
     }
-    all = each(all, List.of(Wish.values()), (draft, wish) -> draft.wish = wish);
+    all = each(all, List.of(Goal.values()), (draft, goal) -> draft.goal = goal);
     all = each(all, List.of(0L, 4L), (draft, lost) -> draft.lostIncarnation = lost);
     List<State> open = each(all, List.of(0L, 1_000_000L), (draft, left) -> draft.leaseLeft = left);
     open.replaceAll(state -> with(state, draft -> draft.open = Optional.of(SESSION)));
