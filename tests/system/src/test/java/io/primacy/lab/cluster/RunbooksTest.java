@@ -107,7 +107,9 @@ class RunbooksTest {
     awaitCandidates(2);
     requireGap("a new machine", 4_000);
 
-    commands("Remove Primacy").forEach(this::execute);
+    List<String> removal = commands("Remove Primacy");
+    executeForBothNodes(removal.get(0));
+    execute(removal.get(1));
     assertFalse(Files.exists(root.resolve("etc/primacy")));
     assertEquals("0", sql("SELECT count(*) FROM pg_namespace WHERE nspname = 'primacy'"));
     assertEquals("0", sql("SELECT count(*) FROM pg_roles WHERE rolname = 'node'"));
@@ -138,10 +140,10 @@ class RunbooksTest {
     List<String> restore = commands("recovery.md", "Restore a backup");
     String before = sql("SELECT last_value FROM primacy.version");
     begun = System.nanoTime();
-    execute(restore.get(0));
+    executeForBothNodes(restore.get(0));
     sql("SELECT setval('primacy.version', 1)"); // As in an old backup.
     execute(restore.get(1));
-    execute(restore.get(2));
+    executeForBothNodes(restore.get(2));
     awaitLeaderAfter("a restored backup", begun);
     assertThat(Long.parseLong(sql("SELECT last_value FROM primacy.version")))
         .isGreaterThan(Long.parseLong(before));
@@ -229,6 +231,11 @@ class RunbooksTest {
     }
     assertThat(commands).as(runbook).isNotEmpty();
     return commands;
+  }
+
+  private void executeForBothNodes(String commands) {
+    execute(commands);
+    execute(commands.replace("n1", "n2"));
   }
 
   /* With the folders and the role of this test. */
