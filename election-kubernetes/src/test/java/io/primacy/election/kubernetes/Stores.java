@@ -41,6 +41,11 @@ public final class Stores {
   }
 
   public static BackendContext context(Map<String, String> raw, Duration callTimeout) {
+    return context(raw, callTimeout, Environment.system());
+  }
+
+  static BackendContext context(
+      Map<String, String> raw, Duration callTimeout, Environment environment) {
     List<String> problems = new ArrayList<>();
     Settings settings =
         Settings.check("election.kubernetes.", new KubernetesProvider().settings(), raw, problems);
@@ -48,7 +53,7 @@ public final class Stores {
       throw new IllegalArgumentException(problems.toString());
     }
     return new BackendContext(
-        "default", "n1", settings, callTimeout, callTimeout.multipliedBy(4), Environment.system());
+        "default", "n1", settings, callTimeout, callTimeout.multipliedBy(4), environment);
   }
 
   /** Writes a kubeconfig that names a server and a file with the token. */

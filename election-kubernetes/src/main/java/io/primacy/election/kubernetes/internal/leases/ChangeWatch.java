@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One watch for all records of a namespace. It starts at the version of a list, and resumes from
  * the last change that it reported. It lists again only if Kubernetes no longer has the changes
- * since then, if the server was down, or if a restored cluster was recovered; all watchers are then
- * told that they may have missed something.
+ * since then, if the connection was lost, or if a restored cluster was recovered; all watchers are
+ * then told that they may have missed something.
  *
  * <p>The state is confined to the event loop. Hints run on other threads.
  */
@@ -46,7 +46,7 @@ public final class ChangeWatch {
   private final String selector;
   private final String marker; // The recovery marker's object name.
   private final ReconnectPause pause = new ReconnectPause(Duration.ofMillis(200));
-  private volatile @Nullable Stream stream;
+  private volatile @Nullable Stream stream; // Null between requests.
   private boolean isStarted;
   private boolean isChecked;
   private volatile String problem = "";
@@ -158,8 +158,8 @@ public final class ChangeWatch {
   }
 
   private void follow(long position, int era) {
-    if (era != records.era()) { // The position predates a restore, so the server would send nothing
-      // until it got there again.
+    if (era != records.era()) {
+      // The position predates a restore, so the server would send nothing until it got there again.
       stream = null;
       list();
       return;
@@ -176,7 +176,7 @@ public final class ChangeWatch {
                 + "&resourceVersion="
                 + position,
             started::line);
-    loop.schedule(Duration.ofSeconds(SECONDS).plus(callTimeout), () -> replace(started));
+    loop.schedule(Duration.ofSeconds(SECONDS).plus(callTimeout), () -> started.end.cancel(true));
     CompletableFuture<?> ignored =
         started.end.whenComplete((answer, failure) -> ended(started, answer, failure));
   }
@@ -185,6 +185,7 @@ public final class ChangeWatch {
     if (ended != stream) {
       return; // It was replaced.
     }
+    stream = null;
     boolean isRefused = answer != null && answer.status() != 200;
     if (answer != null && isRefused && answer.status() != GONE) {
       refused(answer);
@@ -192,10 +193,9 @@ public final class ChangeWatch {
       problem = "";
     }
     // A server that was down may return with a restored etcd, and would not report what it lost.
-    boolean wasDown = failure != null && !ended.hasLasted();
-    if (ended.isGone || isRefused || wasDown) {
+    if (ended.isGone || isRefused || failure != null) {
       again(this::list);
-    } else if (failure == null && ended.hasLasted()) {
+    } else if (ended.hasLasted()) {
       follow(ended.position, ended.era);
     } else {
       again(() -> follow(ended.position, ended.era));
