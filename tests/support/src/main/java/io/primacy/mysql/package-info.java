@@ -1,4 +1,4 @@
-/** Starts a real MariaDB server for tests and benchmarks. */
+/** Starts a real MariaDB or MySQL server for tests and benchmarks. */
 @NullMarked
 package io.primacy.mysql;
 

@@ -112,7 +112,7 @@ final class TckComparison {
   String markdown() {
     String stores =
         """
-        # Store compatibility
+        # Results of the compatibility kit
 
         The compatibility kit tests every store against the %d rules of the [specification](../internals/spec.md).
         A rule is *not claimed* if the store does not declare the capability that it needs, or if the

@@ -1,4 +1,4 @@
-/** The demo, fault tests, benchmarks and test servers. Never published. */
+/** The demo, fault tests and other commands for contributors. Never published. */
 @NullMarked
 package io.primacy.lab;
 

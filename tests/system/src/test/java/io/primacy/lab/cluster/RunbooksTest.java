@@ -273,7 +273,7 @@ class RunbooksTest {
 
   /* Administrators set it in their shell. */
   private String password() {
-    return text(root.resolve("etc/primacy/n2.env")).replaceFirst(".*=", "").strip();
+    return text(root.resolve("etc/primacy/n2.env")).replaceAll(".*=|'", "").strip();
   }
 
   private void awaitCandidates(int count) {
