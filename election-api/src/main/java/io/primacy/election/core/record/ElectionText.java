@@ -228,6 +228,10 @@ public final class ElectionText {
 
   private static final class Decoder {
 
+    private static final Map<String, Kind> KINDS =
+        Stream.of(Kind.values())
+            .collect(Collectors.toUnmodifiableMap(RecordFormat::word, kind -> kind));
+
     private Optional<Head> head = Optional.empty();
     private Optional<Holder> holder = Optional.empty();
     private final List<Candidate> candidates = new ArrayList<>();
@@ -361,9 +365,7 @@ public final class ElectionText {
     }
 
     private static Optional<Kind> kind(String word) {
-      return Stream.of(Kind.values())
-          .filter(kind -> RecordFormat.word(kind).equals(word))
-          .findFirst();
+      return Optional.ofNullable(KINDS.get(word));
     }
 
     private Directive directive(Kind kind, LineReader line) throws UnreadableRecordException {

@@ -51,12 +51,14 @@ public final class RecordClient<T> extends RecordReader {
     }
   }
 
+  private record Damage(StoredRecord record, UnreadableRecordException problem) {}
+
   private final RecordFormat<T> format;
   private final Listener<T> listener;
   private @Nullable Registration watch;
   private long latest;
   private Optional<T> content = Optional.empty(); // Of the latest version.
-  private boolean unreadable;
+  private @Nullable Damage damage; // Null unless the record is unreadable.
   private boolean writing;
   private long readyAt;
 
@@ -118,7 +120,7 @@ public final class RecordClient<T> extends RecordReader {
 
   /** An unreadable record is not overwritten. */
   public boolean isReadable() {
-    return !unreadable;
+    return damage == null;
   }
 
   /** When the record may be written again; in the past unless an outcome was unknown. */
@@ -252,23 +254,23 @@ public final class RecordClient<T> extends RecordReader {
 
   private void decode(Optional<StoredRecord> found) {
     if (found.isEmpty()) {
-      unreadable = false; // An operator deleted it.
+      damage = null; // An operator deleted it.
       update(0, Optional.empty());
       return;
     }
     long version = found.get().version();
     if (version == latest && content.isPresent()) {
-      unreadable = false;
+      damage = null;
       // The content of a version never changes, so it is not decoded again.
       update(version, content);
       return;
     }
     try {
-      T decoded = format.decoder().decode(found.get().value());
-      unreadable = false;
+      T decoded = parse(found.get());
+      damage = null;
       update(version, Optional.of(decoded));
     } catch (UnreadableRecordException e) {
-      unreadable = true;
+      damage = new Damage(found.get(), e);
       pause();
       String effect =
           switch (key.kind()) {
@@ -287,6 +289,14 @@ public final class RecordClient<T> extends RecordReader {
     }
   }
 
+  /* An unreadable record is polled, and can be large, so it is parsed again only if it changes. */
+  private T parse(StoredRecord found) throws UnreadableRecordException {
+    if (damage != null && damage.record().equals(found)) {
+      throw damage.problem();
+    }
+    return format.decoder().decode(found.value());
+  }
+
   private void update(long version, Optional<T> found) {
     if (found.isPresent() && version < latest) {
       pause(); // A store must never return an older version, so this one is ignored.
@@ -303,7 +313,7 @@ public final class RecordClient<T> extends RecordReader {
 
   @Override
   boolean isKnown(long version) {
-    return version == latest && content.isPresent() && !unreadable;
+    return version == latest && content.isPresent() && damage == null;
   }
 
   @Override

@@ -133,41 +133,51 @@ class RecordsFuzzTest {
   @Test
   void nodesGoOnWhateverTheyMeetAndWriteNothingThatTheyCannotRead() throws InterruptedException {
     Fuzzer.ofTexts(ELECTION, FRESH, SESSION, LATER_SESSION)
-        .run(
-            bytes -> {
-              VirtualTime time = VirtualTime.seeded(1);
-              SimulatedStore store = SimulatedStore.in(time);
-              ElectionBackend records = store.open(context(time));
-              records.write(LEDGER, 0, bytes);
-              records.write(N1, 0, bytes);
-              time.advance(Duration.ofSeconds(1));
-              List<LeaderElection> elections = new ArrayList<>();
-              for (String node : List.of("n1", "n2")) {
-                elections.add(store.elections(node).election("ledger"));
-              }
-              elections.forEach(election -> election.campaign(Candidacy.plain(), NOBODY));
-              time.advance(Duration.ofSeconds(30));
+        .run(RecordsFuzzTest::requireWorkingNodes);
+  }
 
-              for (RecordKey key : List.of(LEDGER, N1)) {
-                StoredRecord found = read(records, key, time);
-                assertThat(found.version())
-                    .as(() -> "written without a pause: " + found)
-                    .isLessThan(100);
-                if (!Arrays.equals(bytes, found.value())) {
-                  Object readable =
-                      key.equals(N1)
-                          ? SessionRecord.decode(found.value())
-                          : ElectionRecord.decode(found.value());
-                  assertNotNull(readable);
-                }
-                store.deleteRecord("default", key);
-              }
-              assertTrue(
-                  time.runUntil(
-                      () -> elections.stream().anyMatch(each -> each.leadership().isPresent()),
-                      Duration.ofHours(1)),
-                  "nobody leads after an operator has deleted the record");
-            });
+  @Test
+  void aRecordWithThousandsOfLinesNeedsLittleMemory() throws InterruptedException {
+    String words = "s\n".repeat(32_000);
+    String values = "s a=\n".repeat(12_800);
+    Fuzzer fuzzer =
+        Fuzzer.ofTexts(
+            FRESH + words, FRESH + values, LATER_SESSION + words, LATER_SESSION + values);
+    fuzzer.run(RecordsFuzzTest::requireSoundElection);
+    fuzzer.run(RecordsFuzzTest::requireWorkingNodes);
+  }
+
+  private static void requireWorkingNodes(byte[] bytes) throws UnreadableRecordException {
+    VirtualTime time = VirtualTime.seeded(1);
+    SimulatedStore store = SimulatedStore.in(time);
+    ElectionBackend records = store.open(context(time));
+    records.write(LEDGER, 0, bytes);
+    records.write(N1, 0, bytes);
+    time.advance(Duration.ofSeconds(1));
+    List<LeaderElection> elections = new ArrayList<>();
+    for (String node : List.of("n1", "n2")) {
+      elections.add(store.elections(node).election("ledger"));
+    }
+    elections.forEach(election -> election.campaign(Candidacy.plain(), NOBODY));
+    time.advance(Duration.ofSeconds(30));
+
+    for (RecordKey key : List.of(LEDGER, N1)) {
+      StoredRecord found = read(records, key, time);
+      assertThat(found.version()).as(() -> "written without a pause: " + found).isLessThan(100);
+      if (!Arrays.equals(bytes, found.value())) {
+        Object readable =
+            key.equals(N1)
+                ? SessionRecord.decode(found.value())
+                : ElectionRecord.decode(found.value());
+        assertNotNull(readable);
+      }
+      store.deleteRecord("default", key);
+    }
+    assertTrue(
+        time.runUntil(
+            () -> elections.stream().anyMatch(each -> each.leadership().isPresent()),
+            Duration.ofHours(1)),
+        "nobody leads after an operator has deleted the record");
   }
 
   private static StoredRecord read(ElectionBackend records, RecordKey key, VirtualTime time) {
