@@ -178,7 +178,17 @@ record ElectionState(
           draft.pendingWrite = settled ? OptionalLong.empty() : pendingWrite;
           draft.pauses = seenPauses.isEmpty() ? Map.of() : Map.copyOf(seenPauses);
           draft.leaderlessSince = leaderlessSince(content, now);
+          draft.vacancy = restartsWait(content) ? Optional.empty() : vacancy;
         });
+  }
+
+  /**
+   * A deletion may hide a leader that this process has missed, so earlier waiting does not count.
+   */
+  private boolean restartsWait(Optional<ElectionRecord> content) {
+    return !content
+        .map(ElectionRecord::recreationWaitMillis)
+        .equals(record.map(ElectionRecord::recreationWaitMillis));
   }
 
   /** Whether this content has an earlier epoch than this process has seen. */

@@ -358,16 +358,19 @@ public record ElectionRecord(
   /** What a node writes after this record was deleted. */
   public ElectionRecord recreated(long ownLeaseMillis) {
     long longest = longestLease(ownLeaseMillis);
-    return with(
-        draft -> {
-          draft.leaderChanges(HandoverOutcome.OVERTAKEN);
-          draft.holder = Optional.empty();
-          draft.recreationWaitMillis = longest;
-          // No node writes such an epoch, so it must come from something else.
-          if (hasNoNextToken()) {
-            draft.epoch = 0;
-          }
-        });
+    ElectionRecord copy =
+        with(
+            draft -> {
+              draft.leaderChanges(HandoverOutcome.OVERTAKEN);
+              draft.holder = Optional.empty();
+              draft.recreationWaitMillis = longest;
+              // No node writes such an epoch, so it must come from something else.
+              if (hasNoNextToken()) {
+                draft.epoch = 0;
+              }
+            });
+    // The same goes for content that leaves no room for a leader.
+    return copy.isBlocked() ? copy.with(draft -> draft.unknown = UnknownContent.NONE) : copy;
   }
 
   public ElectionRecord withDirective(Directive directive) {
@@ -564,7 +567,7 @@ public record ElectionRecord(
     List<Long> failbacks;
     public List<Transition> transitions;
     Notes notes;
-    private final UnknownContent unknown;
+    private UnknownContent unknown;
 
     private Draft(ElectionRecord from) {
       epoch = from.epoch;

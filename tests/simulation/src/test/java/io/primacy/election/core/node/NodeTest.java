@@ -578,6 +578,21 @@ class NodeTest extends ManualNodeFixture {
   }
 
   @Test
+  void aDeletedRecordReturnsWithoutTheForeignLinesThatBlockedIt() {
+    String head = "primacy/1\nelection epoch=700 reborn=20000ms\n";
+    store.put(LEDGER, head + "s\n".repeat((StoredRecord.MAX_BYTES - head.length()) / 2));
+    ledger().campaign(Candidacy.plain(), nobody);
+    pass(5_000);
+
+    store.delete(LEDGER);
+
+    pass(20_000);
+    assertThat(ledger().leadership()).as("before the recorded wait is over").isEmpty();
+    pass(10_000);
+    assertThat(ledger().leadership().orElseThrow().token().value()).isGreaterThan(700);
+  }
+
+  @Test
   void anOperatorClosesNoSessionThatWasOpenedAfterwards() {
     RecordKey session = new RecordKey("sessions", "n2");
     putSession("n2", "open"); // Its incarnation is 3.
