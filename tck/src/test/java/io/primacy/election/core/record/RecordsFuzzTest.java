@@ -11,6 +11,7 @@ import io.primacy.election.Contender;
 import io.primacy.election.Directives.Directive;
 import io.primacy.election.HandoverOutcome;
 import io.primacy.election.LeaderElection;
+import io.primacy.election.Operations;
 import io.primacy.election.Timing;
 import io.primacy.election.core.record.ElectionRecord.Candidate;
 import io.primacy.election.core.record.ElectionRecord.Cause;
@@ -173,11 +174,31 @@ class RecordsFuzzTest {
       }
       store.deleteRecord("default", key);
     }
+    time.advance(Duration.ofSeconds(1));
+    Operations operator = store.elections("operator").operations();
+    for (Directive each : lastingDirectives(bytes)) {
+      operator.clear("ledger", each.kind(), each.node(), each.by());
+    }
     assertTrue(
         time.runUntil(
             () -> elections.stream().anyMatch(each -> each.leadership().isPresent()),
             Duration.ofHours(1)),
         "nobody leads after an operator has deleted the record");
+  }
+
+  /* Damage can yield a valid drain of n1 or a pause of hours. Both rightly survive a deletion. */
+  private static List<Directive> lastingDirectives(byte[] bytes) {
+    return ElectionRecord.FORMAT.decoder().tryDecode(bytes).stream()
+        .flatMap(record -> record.directives().all().stream())
+        .filter(
+            each ->
+                switch (each.kind()) {
+                  case DRAIN -> each.node().equals(Optional.of("n1"));
+                  case PAUSE ->
+                      each.until().orElseThrow() - each.setAt() > Duration.ofMinutes(30).toMillis();
+                  default -> false;
+                })
+        .toList();
   }
 
   private static StoredRecord read(ElectionBackend records, RecordKey key, VirtualTime time) {
