@@ -12,6 +12,7 @@ import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.TestProvider;
 import io.primacy.election.tck.sim.VirtualTime;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -246,8 +247,16 @@ class LockLoadTest {
     long least = Long.MAX_VALUE;
     for (int i = 0; i < 4; i++) {
       System.gc();
-      least = Math.min(least, ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
+      least = Math.min(least, survivorsOfLastCollection());
     }
     return least;
+  }
+
+  /* The current usage would include each thread's allocation buffer, which grows with the heap. */
+  private static long survivorsOfLastCollection() {
+    return ManagementFactory.getMemoryPoolMXBeans().stream()
+        .filter(pool -> pool.getType() == MemoryType.HEAP)
+        .mapToLong(pool -> pool.getCollectionUsage().getUsed())
+        .sum();
   }
 }
