@@ -26,6 +26,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -219,6 +220,7 @@ public final class BlockingBackend implements ElectionBackend {
     this.calls = new Calls(context.callTimeout(), loop, () -> named(state()));
     this.worker = new Worker("");
     worker.thread.start();
+    worker.turn.release();
     if (vendorState.isEmpty()) {
       checkWorkerLater();
     }
@@ -270,17 +272,25 @@ public final class BlockingBackend implements ElectionBackend {
             + "the call timeout. Set its timeouts below the call timeout of "
             + context.callTimeout().toMillis()
             + " ms";
+    Worker next;
+    try {
+      next = new Worker(reason);
+      next.thread.start();
+    } catch (OutOfMemoryError noThread) { // The next check tries again.
+      old.problem = "the connection does not respond, and no thread can be created for another";
+      return;
+    }
     List<CompletableFuture<?>> unanswered;
     synchronized (this) {
-      worker = new Worker(reason); // From now on, the old worker starts no call.
+      worker = next; // From now on, the old worker starts no call.
       unanswered = old.executing;
     }
     // Fail them before the new worker starts, because no write may be executed twice.
     BackendException failure = new BackendException(named(old.problem + reason));
     unanswered.forEach(result -> result.completeExceptionally(failure));
-    worker.thread.start();
-    Thread closer = Threads.start(ThreadNames.storeAbort(context.node()), old::abort);
-    abandoned.addAll(List.of(old.thread, closer));
+    next.turn.release();
+    abandoned.add(old.thread);
+    abortInBackground(old);
     LOG.log(
         old.reason.isEmpty() ? Level.WARNING : Level.DEBUG, // Warn only once per outage.
         "{0}: replacing a connection that does not respond{1}.",
@@ -292,6 +302,14 @@ public final class BlockingBackend implements ElectionBackend {
           "{0}: {1} threads are stuck in the client library. No connection is replaced until one of them returns.",
           store,
           abandoned.size());
+    }
+  }
+
+  private void abortInBackground(Worker old) {
+    try {
+      abandoned.add(Threads.start(ThreadNames.storeAbort(context.node()), old::abort));
+    } catch (OutOfMemoryError noThread) {
+      loop.schedule(context.callTimeout(), () -> abortInBackground(old));
     }
   }
 
@@ -436,6 +454,9 @@ public final class BlockingBackend implements ElectionBackend {
             this::work,
             error -> loop.execute(() -> failNode(error)));
 
+    /** Holds the thread back until the calls of its predecessor have failed. */
+    private final Semaphore turn = new Semaphore(0);
+
     /** Holds at most one signal, which means that there is a new call or the backend closes. */
     private final BlockingQueue<Boolean> wakeUps = new ArrayBlockingQueue<>(1);
 
@@ -471,6 +492,7 @@ public final class BlockingBackend implements ElectionBackend {
 
     @SuppressWarnings("try") // An InterruptedException is handled like any other exception.
     private void work() {
+      turn.acquireUninterruptibly();
       while (isNeeded()) {
         boolean isConnected = false;
         try {

@@ -12,6 +12,8 @@ import io.primacy.election.spi.ElectionBackend.Hint;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import io.primacy.testing.LogCapture;
+import io.primacy.testing.ThreadShortage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -29,6 +31,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.Level;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -215,6 +218,31 @@ class BlockingBackendTest {
     awaitHint(hints, 2);
     assertThat(hints).as("A late answer caused a hint").doesNotContain(LATE_VERSION);
     assertEquals(List.of(List.of("next"), List.of("last")), List.copyOf(batches));
+  }
+
+  @Test
+  void aSilentConnectionIsReplacedOnceThreadsCanBeCreatedAgain() throws Exception {
+    try (ThreadShortage shortage = new ThreadShortage();
+        LogCapture log = LogCapture.of(Level.WARNING, ThreadLoop.class);
+        BlockingBackend limited = open("n3", TIMEOUT, Connection::new)) {
+      isSilent = true;
+      shortage.begin();
+      limited.write(KEY, 0, "lost".getBytes(UTF_8));
+      entered.acquire();
+      isSilent = false;
+      permits.release(10);
+
+      shortage.awaitRefusals(2);
+      shortage.end();
+
+      assertTrue(closed.tryAcquire(120, TimeUnit.SECONDS), "The old connection stays open");
+      assertEquals(
+          new WriteOutcome.Committed(1), result(limited.write(KEY, 0, "next".getBytes(UTF_8))));
+      assertEquals(List.of(List.of("next")), List.copyOf(batches));
+      assertThat(log.records())
+          .as("an error on the loop would fail the node")
+          .noneMatch(record -> record.getThrown() instanceof OutOfMemoryError);
+    }
   }
 
   @Test

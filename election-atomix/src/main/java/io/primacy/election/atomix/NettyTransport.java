@@ -350,9 +350,10 @@ final class NettyTransport {
           ? now
           : now.completeOnTimeout(last, LOOKUP.toMillis(), TimeUnit.MILLISECONDS)
               .exceptionally(error -> last);
-    } catch (RejectedExecutionException e) {
+    } catch (RejectedExecutionException | OutOfMemoryError noThread) {
       return last == null
-          ? CompletableFuture.failedFuture(new UnknownHostException(host + ": too many lookups"))
+          ? CompletableFuture.failedFuture(
+              new UnknownHostException(host + ": no thread is free to look it up"))
           : CompletableFuture.completedFuture(last);
     }
   }

@@ -2,6 +2,7 @@ package io.primacy.election.atomix;
 
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -18,8 +19,10 @@ import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.testing.ThreadShortage;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -84,6 +87,27 @@ final class ConnectionsTest {
     } finally {
       connections.close();
       ((ManagedMessagingService) library).stop();
+    }
+  }
+
+  @Test
+  void aHostIsLookedUpAgainAfterALackOfThreads() throws Exception {
+    Address own = address();
+    Address byName = Address.from("localhost", own.port());
+    NettyTransport connections = new NettyTransport("threads", own, Optional.empty(), loop);
+    byte[] content = {1};
+    try (ThreadShortage shortage = new ThreadShortage()) {
+      connections.listen("localhost");
+      connections.receive("echo", CompletableFuture::completedFuture);
+
+      shortage.begin();
+      assertThatThrownBy(() -> connections.ask(byName, "echo", content, LONG).join())
+          .hasCauseInstanceOf(UnknownHostException.class);
+      shortage.end();
+
+      assertArrayEquals(content, connections.ask(byName, "echo", content, LONG).join());
+    } finally {
+      connections.close();
     }
   }
 

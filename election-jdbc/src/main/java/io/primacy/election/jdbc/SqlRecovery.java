@@ -1,6 +1,7 @@
 package io.primacy.election.jdbc;
 
 import io.primacy.election.spi.BackendContext;
+import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.StoreRecovery;
 import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +49,13 @@ final class SqlRecovery<C extends SqlConnection> implements StoreRecovery {
   @Override
   public synchronized CompletionStage<Inspection> inspect() {
     if (worker == null) {
-      worker = new Worker();
+      try {
+        worker = new Worker();
+      } catch (OutOfMemoryError noThread) { // On the node's loop, it would end all elections.
+        return CompletableFuture.failedFuture(
+            new BackendException(
+                "This process cannot create a thread. Check its limits.", noThread));
+      }
     }
     return worker.submit(worker::inspect);
   }
@@ -74,6 +81,10 @@ final class SqlRecovery<C extends SqlConnection> implements StoreRecovery {
         new OtherServers(primary, task -> daemons.newThread(task).start(), context.callTimeout());
     private volatile @Nullable C connection;
     private @Nullable Inspector inspector;
+
+    Worker() {
+      thread.execute(() -> {}); // Starts the thread, so that no later call has to.
+    }
 
     /* Even an Error fails the returned stage, so the core reports it. */
     @Override

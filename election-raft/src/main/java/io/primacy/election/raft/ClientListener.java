@@ -80,10 +80,15 @@ final class ClientListener implements AutoCloseable {
       return;
     }
     ServerSocket socket = bind(address);
+    try {
+      RaftThreads.daemon("raft-clients", () -> guard.checkAll(socket, socket::accept, this::greet))
+          .start();
+    } catch (OutOfMemoryError noThread) {
+      Util.close(socket); // The voter tries again.
+      throw noThread;
+    }
     Util.close(listening);
     listening = socket;
-    RaftThreads.daemon("raft-clients", () -> guard.checkAll(socket, socket::accept, this::greet))
-        .start();
   }
 
   private ServerSocket bind(InetAddress address) {

@@ -27,6 +27,7 @@ import org.apache.zookeeper.common.X509Exception;
  */
 record ServerSurvey(String connect, ZKClientConfig config, Duration limit, EventLoop loop) {
 
+  private static final String NOT_ASKED = "this process cannot create a thread to ask it";
   private static final Pattern MODE = Pattern.compile("(?m)^Mode: (\\S+)");
   private static final int LONGEST_ANSWER = 4096;
 
@@ -66,7 +67,11 @@ record ServerSurvey(String connect, ZKClientConfig config, Duration limit, Event
             answer.complete(new Answer(name, false, String.valueOf(e.getMessage())));
           }
         };
-    ZookeeperThreads.daemon("zookeeper-survey", request).start();
+    try {
+      ZookeeperThreads.daemon("zookeeper-survey", request).start();
+    } catch (OutOfMemoryError noThread) {
+      answer.complete(new Answer(name, false, NOT_ASKED));
+    }
     return answer;
   }
 
@@ -99,6 +104,9 @@ record ServerSurvey(String connect, ZKClientConfig config, Duration limit, Event
   private static VoterStatus judge(Answer answer, List<Answer> all) {
     String name = answer.server();
     String mode = answer.mode();
+    if (answer.text().equals(NOT_ASKED)) {
+      return new VoterStatus(name, State.UNKNOWN, NOT_ASKED);
+    }
     if (!answer.reached()) {
       String doubt = all.size() > 3 ? "; counted as a voter, although it may be an observer" : "";
       return new VoterStatus(name, State.UNREACHABLE, answer.text() + doubt);

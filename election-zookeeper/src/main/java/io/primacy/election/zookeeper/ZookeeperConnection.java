@@ -176,7 +176,12 @@ final class ZookeeperConnection {
       nextTlsProbeAt = now + TLS_PROBE_INTERVAL.toNanos();
     }
     TlsProbe probe = tlsProbe.get();
-    ZookeeperThreads.daemon("zookeeper-tls", () -> noteTlsProblem(probe.run())).start();
+    try {
+      ZookeeperThreads.daemon("zookeeper-tls", () -> noteTlsProblem(probe.run())).start();
+    } catch (OutOfMemoryError noThread) {
+      LOG.log(
+          Level.WARNING, "Cannot create a thread to check the TLS settings. Trying again later.");
+    }
   }
 
   private void noteTlsProblem(Optional<String> found) {

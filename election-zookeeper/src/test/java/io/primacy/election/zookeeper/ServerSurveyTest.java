@@ -4,9 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.VoterStatus;
 import io.primacy.election.VoterStatus.State;
+import io.primacy.election.spi.Environment;
+import io.primacy.election.spi.EventLoop;
 import io.primacy.election.zookeeper.ServerSurvey.Answer;
+import io.primacy.testing.ThreadShortage;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.apache.zookeeper.client.ZKClientConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +34,20 @@ final class ServerSurveyTest {
     assertThat(ServerSurvey.judge(answers))
         .map(voter -> voter.state().name())
         .containsExactly(expected.split(" "));
+  }
+
+  @Test
+  void aServerThatCannotBeAskedForLackOfThreadsIsUnknown() {
+    try (EventLoop loop = Environment.system().newLoop("survey");
+        ThreadShortage shortage = new ThreadShortage()) {
+      var survey =
+          new ServerSurvey("127.0.0.1:1", new ZKClientConfig(), Duration.ofMinutes(1), loop);
+      shortage.begin();
+
+      assertThat(CompletableFuture.completedFuture(survey).thenCompose(ServerSurvey::run).join())
+          .map(VoterStatus::state)
+          .containsExactly(State.UNKNOWN);
+    }
   }
 
   @Test

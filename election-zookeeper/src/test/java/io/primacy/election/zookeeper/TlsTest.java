@@ -16,6 +16,8 @@ import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.Settings;
 import io.primacy.election.tck.wire.FreePorts;
 import io.primacy.testing.Certificates;
+import io.primacy.testing.LogCapture;
+import io.primacy.testing.ThreadShortage;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -29,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.logging.Level;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -216,6 +219,20 @@ final class TlsTest {
     String warning = ZookeeperSettings.expiryWarning(settings).orElseThrow();
 
     assertThat(warning).contains("short.p12 expires on");
+  }
+
+  @Test
+  void theSearchForATlsProblemIsSkippedIfNoThreadCanBeCreated() throws Exception {
+    String untrusted = keys("without-threads");
+    try (ThreadShortage shortage = new ThreadShortage();
+        LogCapture log = LogCapture.of(Level.WARNING, "io.primacy");
+        var backend = open(untrusted, Nodes.SHORT_TIMEOUT, "connection-timeout", "2s")) {
+      shortage.begin();
+      unknown(write(backend, "other", 0, "one"));
+
+      await().until(() -> log.contains("Cannot create a thread to check the TLS settings"));
+      shortage.end();
+    }
   }
 
   @Test

@@ -19,6 +19,7 @@ import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
 import io.primacy.election.tck.wire.TcpProxy;
 import io.primacy.recovery.Cluster.Node;
+import io.primacy.testing.ThreadShortage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -258,6 +259,26 @@ abstract class RecoveryScenarios {
     primary.restore(backup);
 
     requireRecovery(SAME_SERVER);
+  }
+
+  @Test
+  @Tag("soak")
+  final void aRecoveryWaitsUntilThreadsCanBeCreatedAgain() throws Exception {
+    ThreadShortage shortage = new ThreadShortage();
+    startTwo(url(primary));
+    shortage.exemptThisThread(); // It restarts the server.
+    Path backup = directory.resolve("backup");
+    primary.backUp(backup);
+    cluster.changeLeader();
+    cluster.changeLeader();
+    long before = cluster.lastToken();
+
+    shortage.begin();
+    primary.restore(backup);
+    shortage.awaitRefusals(4);
+    shortage.end();
+
+    cluster.awaitLeaderAbove(before);
   }
 
   @Test

@@ -36,7 +36,11 @@ final class ServerSurvey<C extends Candidate<C>> implements AutoCloseable {
    */
   List<C> writable(Duration callTimeout) throws SQLException {
     for (JdbcLogin server : servers) {
-      Threads.start(ThreadNames.connect(Thread.currentThread()), () -> ask(server));
+      try {
+        Threads.start(ThreadNames.connect(Thread.currentThread()), () -> ask(server));
+      } catch (OutOfMemoryError noThread) {
+        ask(server); // Slower, but the error would fail the node.
+      }
     }
     try {
       return answers(callTimeout.toNanos());

@@ -1,6 +1,7 @@
 package io.primacy.election.spi.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -8,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.BackendException;
+import io.primacy.testing.ThreadShortage;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -97,6 +99,17 @@ final class ServerChoiceTest {
         primary, PATIENT.open(logins(2), login -> number(login) == 0 ? replica : slow.join()));
     assertTrue(replica.closed.isDone());
     assertFalse(primary.closed.isDone());
+  }
+
+  @Test
+  void allServersAreAskedEvenIfNoThreadCanBeCreated() {
+    List<Server> rivals = servers("a* b*");
+    try (ThreadShortage shortage = new ThreadShortage()) {
+      shortage.begin();
+
+      assertThatThrownBy(() -> PATIENT.open(logins(2), login -> rivals.get(number(login))))
+          .hasMessageContaining("(a*, b*), and each of them has");
+    }
   }
 
   @Test

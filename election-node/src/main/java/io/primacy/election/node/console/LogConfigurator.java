@@ -125,11 +125,12 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
     private static final Duration LIMIT = Duration.ofMillis(100);
 
     private final PrintStream target;
-    // Guarded by this. Created lazily, because most commands log nothing.
-    private @Nullable OutputQueue<byte[]> messages;
+    private final OutputQueue<byte[]> messages;
 
     LogStream(PrintStream target) {
       this.target = target;
+      // Not lazily: a node's first message may come when the process cannot create a thread.
+      this.messages = new OutputQueue<>("log", this::print, LogStream::report);
     }
 
     @Override
@@ -139,9 +140,6 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
 
     @Override
     public synchronized void write(byte[] text, int from, int length) {
-      if (messages == null) {
-        messages = new OutputQueue<>("log", this::print, LogStream::report);
-      }
       messages.add(Arrays.copyOfRange(text, from, from + length));
       messages.flush(LIMIT);
     }

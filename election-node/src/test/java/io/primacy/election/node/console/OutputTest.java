@@ -2,6 +2,7 @@ package io.primacy.election.node.console;
 
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,6 +13,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import io.primacy.election.node.console.Output.Failure;
+import io.primacy.testing.ThreadShortage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -103,6 +105,19 @@ class OutputTest {
 
     await().until(() -> read.toString(StandardCharsets.UTF_8).endsWith("b\n"));
     assertEquals(901, read.toString(StandardCharsets.UTF_8).lines().count());
+  }
+
+  @Test
+  void theFirstLogMessageNeedsNoNewThread() {
+    ByteArrayOutputStream read = new ByteArrayOutputStream();
+    var log = new LogConfigurator.LogStream(new PrintStream(read, false, StandardCharsets.UTF_8));
+
+    try (ThreadShortage shortage = new ThreadShortage()) {
+      shortage.begin();
+      assertThatCode(() -> log.write('a')).doesNotThrowAnyException();
+    }
+
+    await().until(() -> read.toString(StandardCharsets.UTF_8), "a"::equals);
   }
 
   @Test
