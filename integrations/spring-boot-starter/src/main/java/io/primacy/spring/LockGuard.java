@@ -3,6 +3,7 @@ package io.primacy.spring;
 import io.primacy.election.HeldLock;
 import io.primacy.fence.jdbc.LockEntry;
 import io.primacy.fence.jdbc.StaleTokenException;
+import io.primacy.spring.internal.locks.LateCommitChecks;
 import io.primacy.spring.internal.locks.LockEntries;
 import io.primacy.spring.internal.locks.TransactionEnd;
 import io.primacy.spring.internal.tx.FenceScope;
@@ -14,19 +15,13 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
 import java.sql.Statement;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.PessimisticLockingFailureException;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
-import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.IllegalTransactionStateException;
-import org.springframework.transaction.TransactionExecution;
-import org.springframework.transaction.TransactionExecutionListener;
-import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -57,13 +52,7 @@ public final class LockGuard {
   LockGuard(FencedDatabase database) {
     this.database = database;
     this.entries = database.hasFence() ? new LockEntries(database) : null;
-    if (database.manager() instanceof ConfigurableTransactionManager manager) {
-      // This bean is lazy, so other threads may be iterating over the present listeners.
-      List<TransactionExecutionListener> listeners =
-          new CopyOnWriteArrayList<>(manager.getTransactionExecutionListeners());
-      listeners.add(new LateGuards());
-      manager.setTransactionExecutionListeners(listeners);
-    }
+    LateCommitChecks.addTo(database.manager());
   }
 
   /**
@@ -94,25 +83,7 @@ public final class LockGuard {
     FenceScope.outside(guard::begin);
   }
 
-  /** Checks guards that began in a {@code beforeCommit} callback, for which Spring skips theirs. */
-  private static final class LateGuards implements TransactionExecutionListener {
-
-    @Override
-    public void beforeCommit(TransactionExecution transaction) {
-      if (!transaction.isNewTransaction()
-          || !TransactionSynchronizationManager.isSynchronizationActive()) {
-        return;
-      }
-      for (TransactionSynchronization each :
-          TransactionSynchronizationManager.getSynchronizations()) {
-        if (each instanceof Guard guard && !guard.isCommitting) {
-          guard.beforeCommit(transaction.isReadOnly());
-        }
-      }
-    }
-  }
-
-  private final class Guard implements TransactionSynchronization {
+  private final class Guard implements LateCommitChecks.Check {
 
     private final Connection connection;
     private final HeldLock lock;
@@ -173,6 +144,13 @@ public final class LockGuard {
         translated(transaction::check);
       }
       isCommitting = true;
+    }
+
+    @Override
+    public void lastCheck(boolean readOnly) {
+      if (!isCommitting) {
+        beforeCommit(readOnly);
+      }
     }
 
     /*

@@ -3,9 +3,12 @@ package io.primacy.spring;
 import io.primacy.election.Elections;
 import io.primacy.spring.internal.StartupException;
 import io.primacy.spring.internal.config.PrimacyProperties;
+import io.primacy.spring.internal.locks.LateCommitChecks;
 import io.primacy.spring.internal.locks.PrimacyLockRegistry;
 import io.primacy.spring.internal.tx.FencedDatabase;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
@@ -13,9 +16,11 @@ import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Role;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.util.ClassUtils;
 
 /** The beans for locks. An application that uses none of them is not affected. */
@@ -30,6 +35,23 @@ class LocksConfiguration {
     @Lazy // It creates a table.
     LockGuard primacyLockGuard(Elections elections, ListableBeanFactory beans) {
       return new LockGuard(FencedDatabase.prepare(LockGuard.FEATURE, elections, beans));
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(TransactionExecutionListener.class)
+  static class CommitChecksConfiguration {
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static BeanPostProcessor primacyCommitChecks() {
+      return new BeanPostProcessor() {
+        @Override
+        public Object postProcessBeforeInitialization(Object bean, String name) {
+          LateCommitChecks.addTo(bean);
+          return bean;
+        }
+      };
     }
   }
 

@@ -9,7 +9,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import org.springframework.dao.CannotAcquireLockException;
-import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -139,10 +138,9 @@ final class TransactionalKeys {
       if (end.isPresent()) {
         Unlock unlock = new Unlock(lockOfKey());
         TransactionSynchronizationManager.registerSynchronization(unlock);
-        end.get().then(status -> unlock.run());
+        end.get().then(unlock::run);
         DEFERRED.merge(Thread.currentThread(), 1, Integer::sum);
-        // If this runs in a beforeCommit callback, Spring skips the one that was just registered.
-        unlock.requireHeld();
+        unlock.requireHeld(); // Reports a loss at once, as outside a transaction.
       } else {
         lockOfKey().unlock();
       }
@@ -160,7 +158,7 @@ final class TransactionalKeys {
   }
 
   /** Not a record: Spring keeps these in a set, and each call of {@code unlock} must count. */
-  private static final class Unlock implements TransactionSynchronization {
+  private static final class Unlock implements LateCommitChecks.Check {
 
     private final Thread thread = Thread.currentThread();
     private final Lock lock;
@@ -174,6 +172,11 @@ final class TransactionalKeys {
       requireHeld();
     }
 
+    @Override
+    public void lastCheck(boolean readOnly) {
+      requireHeld();
+    }
+
     /** Locking it again needs no I/O, and throws if it was lost. That prevents the commit. */
     void requireHeld() {
       if (lock.tryLock()) {
@@ -181,9 +184,15 @@ final class TransactionalKeys {
       }
     }
 
-    void run() {
+    void run(int status) {
       DEFERRED.computeIfPresent(thread, (same, count) -> count == 1 ? null : count - 1);
-      lock.unlock();
+      try {
+        lock.unlock();
+      } catch (IllegalMonitorStateException lost) {
+        if (status != STATUS_ROLLED_BACK) { // After a rollback, the loss has done no harm.
+          throw lost;
+        }
+      }
     }
   }
 }

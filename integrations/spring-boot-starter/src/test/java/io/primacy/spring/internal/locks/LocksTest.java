@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.dao.PessimisticLockingFailureException;
@@ -148,6 +149,49 @@ final class LocksTest {
       assertThatThrownBy(
               () ->
                   inMemory.executeWithoutResult(
+                      status ->
+                          TransactionSynchronizationManager.registerSynchronization(callback)))
+          .isInstanceOf(IllegalMonitorStateException.class)
+          .hasMessageContaining("was lost");
+
+      assertThat(outcomes).containsExactly(TransactionSynchronization.STATUS_ROLLED_BACK);
+    }
+  }
+
+  @Configuration
+  @ImportAutoConfiguration(PrimacyAutoConfiguration.class)
+  static class WithOwnManager {
+
+    @Bean
+    JdbcTransactionManager transactionManager() {
+      return new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:"));
+    }
+  }
+
+  @Test
+  void aLockThatIsLostAfterACallbackHasUnlockedItPreventsTheCommit() {
+    try (Instance instance = Instance.start(store, "n1", WithOwnManager.class, LONG_LEASE)) {
+      Lock lock = coins(instance).asLock("a");
+      var transactions = new TransactionTemplate(instance.bean(JdbcTransactionManager.class));
+      List<Integer> outcomes = new ArrayList<>();
+      TransactionSynchronization callback =
+          new TransactionSynchronization() {
+            @Override
+            public void beforeCommit(boolean readOnly) {
+              lock.lock();
+              lock.unlock();
+              store.loseLeadershipNow("n1");
+            }
+
+            @Override
+            public void afterCompletion(int status) {
+              outcomes.add(status);
+            }
+          };
+
+      assertThatThrownBy(
+              () ->
+                  transactions.executeWithoutResult(
                       status ->
                           TransactionSynchronizationManager.registerSynchronization(callback)))
           .isInstanceOf(IllegalMonitorStateException.class)
