@@ -18,9 +18,10 @@ package io.primacy.election;
  * }</pre>
  *
  * <p>The methods are called on a thread for user code, one call at a time for each election, and
- * never while a lock is held. A call that blocks only delays the next call of the same election:
- * the leadership still ends on time, and other elections continue. The methods may call all methods
- * of this library, including {@code close()}.
+ * never while a lock is held. A call that blocks delays the next call of the same election, but the
+ * leadership still ends on time, and other elections continue. If it still blocks one lease after
+ * that end, the node is not eligible until it returns. The methods may call all methods of this
+ * library, including {@code close()}.
  *
  * <p>For each {@link FencingToken}, {@code granted} is called at most once, followed by exactly one
  * {@code revoked}, in the order of the tokens. If a leadership ends before {@code granted} could be

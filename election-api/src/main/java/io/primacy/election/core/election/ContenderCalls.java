@@ -28,7 +28,7 @@ final class ContenderCalls {
   void grant(HeldLeadership leadership, Consumer<Boolean> result) {
     serial.execute(
         () -> {
-          if (leadership.isOver()) {
+          if (leadership.isOver() || !leadership.takeGrant()) {
             return;
           }
           granted = true;
@@ -48,8 +48,14 @@ final class ContenderCalls {
             granted = false;
             callRevoked(leadership, reason);
           }
+          leadership.lastCallReturned();
           finished.run();
         });
+  }
+
+  /** Runs an action once the contender has returned from all calls that were submitted so far. */
+  void afterPendingCalls(Runnable action) {
+    serial.execute(action);
   }
 
   /** Does not wait for the contender. */

@@ -8,6 +8,7 @@ import io.primacy.election.core.safety.Lease;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A leadership of this process. The event loop ends it, and any thread may query it. */
 public final class HeldLeadership implements Leadership {
@@ -19,6 +20,8 @@ public final class HeldLeadership implements Leadership {
   private final CompletableFuture<EndReason> ending = new CompletableFuture<>();
   private final CompletableFuture<EndReason> ended = new CompletableFuture<>();
   private volatile boolean over; // Written by the event loop.
+  private final AtomicBoolean isGrantPending = new AtomicBoolean(true);
+  private volatile boolean hasCallsLeft = true;
 
   public HeldLeadership(String election, long epoch, Lease lease, Contender contender) {
     this.election = election;
@@ -68,6 +71,20 @@ public final class HeldLeadership implements Leadership {
 
   boolean isOver() {
     return over;
+  }
+
+  /** Returns true only once: either to call {@code granted}, or to prevent that call. */
+  boolean takeGrant() {
+    return isGrantPending.getAndSet(false);
+  }
+
+  /** Whether the contender has yet to return from a call for this leadership or an earlier one. */
+  boolean hasCallsLeft() {
+    return hasCallsLeft;
+  }
+
+  void lastCallReturned() {
+    hasCallsLeft = false;
   }
 
   /** Completes {@link #ending}, on a thread for user code. */

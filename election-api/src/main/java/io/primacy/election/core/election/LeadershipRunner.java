@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.primacy.election.Contender;
 import io.primacy.election.EndReason;
 import io.primacy.election.core.loop.Timer;
+import io.primacy.election.core.session.Decider;
 import io.primacy.election.core.session.Session;
 import io.primacy.election.core.store.CoreContext;
 import java.lang.System.Logger;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeadershipRunner {
 
-  interface Listener {
+  interface Listener extends Decider {
 
     /** The contender has returned from {@code granted}, or has thrown. */
     void started(HeldLeadership leadership, boolean returned);
@@ -41,6 +42,9 @@ public final class LeadershipRunner {
   private @Nullable HeldLeadership held;
   private @Nullable Timer drainLimit; // Set while the contender is stopping.
   private @Nullable EndReason stopReason; // The reason that the contender was given.
+  private @Nullable HeldLeadership unfinished; // It has ended before the contender returned.
+  private @Nullable HeldLeadership overdue; // The same, but a lease or more ago.
+  private @Nullable Timer returnLimit;
 
   LeadershipRunner(
       String election,
@@ -64,6 +68,11 @@ public final class LeadershipRunner {
     return leadership.equals(held);
   }
 
+  /** Whether the contender hangs in a call for a past leadership, so that no work could start. */
+  boolean isStuck() {
+    return overdue != null && overdue.hasCallsLeft();
+  }
+
   void start(long epoch, Contender contender) {
     HeldLeadership leadership = new HeldLeadership(election, epoch, session.lease(), contender);
     held = leadership;
@@ -79,6 +88,10 @@ public final class LeadershipRunner {
    */
   void stop(EndReason reason) {
     HeldLeadership leadership = requireNonNull(held, "stopped while leading");
+    if (isStuck() && leadership.takeGrant()) {
+      reportStopped(leadership); // Its work will never start, so there is nothing to drain.
+      return;
+    }
     if (reason == EndReason.CONTENDER_FAILED) {
       // The work never started, so nothing is gained by renewing first.
       callStop(leadership, reason);
@@ -98,18 +111,18 @@ public final class LeadershipRunner {
     drainLimit = limit;
     stopReason = reason;
     calls.publishEnding(leadership, reason);
-    calls.revoke(
-        leadership,
-        reason,
-        () ->
-            context
-                .loop()
-                .execute(
-                    () -> {
-                      if (holds(leadership)) {
-                        listener.stopped(false);
-                      }
-                    }));
+    calls.revoke(leadership, reason, () -> reportStopped(leadership));
+  }
+
+  private void reportStopped(HeldLeadership leadership) {
+    context
+        .loop()
+        .execute(
+            () -> {
+              if (holds(leadership)) {
+                listener.stopped(false);
+              }
+            });
   }
 
   /**
@@ -125,7 +138,8 @@ public final class LeadershipRunner {
       calls.revoke(leadership, reported, () -> {});
     }
     calls.publishEnd(leadership, reported);
-    close();
+    cancelDrainLimit();
+    awaitReturn(leadership);
     held = null;
     stopReason = null;
     LOG.log(
@@ -137,6 +151,44 @@ public final class LeadershipRunner {
             + leadership.token()
             + ": "
             + sentence(reported));
+  }
+
+  /* Waits for a lease, so that a node which is elected again at once usually stays the leader. */
+  private void awaitReturn(HeldLeadership ended) {
+    if (!ended.hasCallsLeft() || (unfinished != null && unfinished.hasCallsLeft())) {
+      return;
+    }
+    if (returnLimit == null) {
+      returnLimit = context.timer(this::checkReturn);
+    }
+    returnLimit.set(context.now() + context.timing().lease().toNanos());
+    unfinished = ended;
+  }
+
+  private void checkReturn() {
+    HeldLeadership ended = unfinished;
+    if (ended == null || !ended.hasCallsLeft()) {
+      unfinished = null;
+      return;
+    }
+    if (ended.equals(overdue)) {
+      return; // The timer repeats this method if the logger throws.
+    }
+    overdue = ended;
+    calls.afterPendingCalls(() -> context.loop().execute(this::returned));
+    listener.decide();
+    LOG.log(
+        Level.WARNING,
+        ("%s cannot lead %s until its contender returns from a call for token %s, which has ended."
+                + " Take a thread dump, and give the work a timeout.")
+            .formatted(session.node(), election, ended.token()));
+  }
+
+  private void returned() {
+    if (returnLimit != null) { // Otherwise, the node has closed.
+      listener.decide();
+    }
+    LOG.log(Level.INFO, "The contender of " + session.node() + " in " + election + " has returned");
   }
 
   private static String sentence(EndReason reason) {
@@ -156,6 +208,14 @@ public final class LeadershipRunner {
   }
 
   void close() {
+    cancelDrainLimit();
+    if (returnLimit != null) {
+      returnLimit.set(Timer.NEVER);
+      returnLimit = null;
+    }
+  }
+
+  private void cancelDrainLimit() {
     if (drainLimit != null) {
       drainLimit.set(Timer.NEVER);
       drainLimit = null;

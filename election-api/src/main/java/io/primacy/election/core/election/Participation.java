@@ -218,7 +218,12 @@ public final class Participation
 
   private void advance() {
     ElectionRules rules = node.rules(); // All decisions for one event use the same snapshot.
-    Optional<Candidacy> wanted = candidacy.map(c -> backOff.apply(c, rules.now()));
+    // During a pause, nobody could replace a stuck leader, and once it gave up it could not resume.
+    boolean isStuck = runner.isStuck();
+    OptionalLong stuckMayStayUntil = isStuck ? endOfPause(rules) : OptionalLong.empty();
+    boolean stepsAside = isStuck && stuckMayStayUntil.isEmpty();
+    Optional<Candidacy> wanted =
+        candidacy.map(c -> stepsAside ? c.withEligible(false) : backOff.apply(c, rules.now()));
     // Reuses the existing object if nothing changed, which saves memory with thousands of
     // elections.
     state = state.withCandidacy(wanted.equals(candidacy) ? candidacy : wanted);
@@ -234,6 +239,7 @@ public final class Participation
               + " do not converge; please report this state: "
               + state);
     }
+    stuckMayStayUntil.ifPresent(time -> timer().atLatest(time));
     advanceHandovers(rules);
     Set<String> nodes = new HashSet<>(rules.watchedNodes(state, watchesMembers));
     handovers.target().ifPresent(nodes::add);
@@ -244,6 +250,10 @@ public final class Participation
     }
     pending.complete();
     node.settled(this);
+  }
+
+  private OptionalLong endOfPause(ElectionRules rules) {
+    return rules.pauseEnds(state, state.record().orElse(ElectionRecord.EMPTY), Set.of(node.node()));
   }
 
   /*

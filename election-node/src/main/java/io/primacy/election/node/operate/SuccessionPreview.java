@@ -141,7 +141,8 @@ record SuccessionPreview(ElectionSnapshot election) {
               + " is not eligible"
               + health(candidate)
                   .map(why -> ": health check failed: " + why + ".")
-                  .orElse(": its own setting, or a pause after 'step-down' or a failure."));
+                  .orElse(
+                      ": its own setting, work that has not stopped, or a pause after 'step-down' or a failure."));
     }
     if (!isAlive(candidate)) {
       return Optional.of(

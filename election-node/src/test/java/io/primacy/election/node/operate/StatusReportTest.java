@@ -514,7 +514,7 @@ class StatusReportTest {
         preview.whyNot(unwell));
     assertEquals(
         Optional.of(
-            "n3 is not eligible: its own setting, or a pause after 'step-down' or a failure."),
+            "n3 is not eligible: its own setting, work that has not stopped, or a pause after 'step-down' or a failure."),
         preview.whyNot(preview.view().candidate("n3").orElseThrow()));
   }
 
