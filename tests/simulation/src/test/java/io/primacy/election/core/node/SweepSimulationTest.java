@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class SweepSimulationTest {
 
-  private static final long SEEDS = Long.getLong("simulation.seeds", 12);
+  private static final long SEEDS = Long.getLong("simulation.seeds", 24);
 
   @Test
   void deadInstancesHoldUpNoSwitchover() {
