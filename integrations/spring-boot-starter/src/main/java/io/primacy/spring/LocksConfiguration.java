@@ -23,7 +23,7 @@ import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.util.ClassUtils;
 
-/** The beans for locks. An application that uses none of them is not affected. */
+/** The beans for locks. An application that uses no lock gets only the check before a commit. */
 @Configuration(proxyBeanMethods = false)
 class LocksConfiguration {
 

@@ -130,31 +130,14 @@ final class LocksTest {
   void aLostLockThatACallbackUnlocksPreventsTheCommit() {
     try (Instance instance = Instance.start(store, "n1", Plain.class, LONG_LEASE)) {
       Lock lock = coins(instance).asLock("a");
-      List<Integer> outcomes = new ArrayList<>();
-      TransactionSynchronization callback =
-          new TransactionSynchronization() {
-            @Override
-            public void beforeCommit(boolean readOnly) {
-              lock.lock();
-              store.loseLeadershipNow("n1");
-              lock.unlock();
-            }
 
-            @Override
-            public void afterCompletion(int status) {
-              outcomes.add(status);
-            }
-          };
-
-      assertThatThrownBy(
-              () ->
-                  inMemory.executeWithoutResult(
-                      status ->
-                          TransactionSynchronizationManager.registerSynchronization(callback)))
-          .isInstanceOf(IllegalMonitorStateException.class)
-          .hasMessageContaining("was lost");
-
-      assertThat(outcomes).containsExactly(TransactionSynchronization.STATUS_ROLLED_BACK);
+      assertRollsBackForALostLock(
+          inMemory,
+          () -> {
+            lock.lock();
+            store.loseLeadershipNow("n1");
+            lock.unlock();
+          });
     }
   }
 
@@ -173,32 +156,41 @@ final class LocksTest {
     try (Instance instance = Instance.start(store, "n1", WithOwnManager.class, LONG_LEASE)) {
       Lock lock = coins(instance).asLock("a");
       var transactions = new TransactionTemplate(instance.bean(JdbcTransactionManager.class));
-      List<Integer> outcomes = new ArrayList<>();
-      TransactionSynchronization callback =
-          new TransactionSynchronization() {
-            @Override
-            public void beforeCommit(boolean readOnly) {
-              lock.lock();
-              lock.unlock();
-              store.loseLeadershipNow("n1");
-            }
 
-            @Override
-            public void afterCompletion(int status) {
-              outcomes.add(status);
-            }
-          };
-
-      assertThatThrownBy(
-              () ->
-                  transactions.executeWithoutResult(
-                      status ->
-                          TransactionSynchronizationManager.registerSynchronization(callback)))
-          .isInstanceOf(IllegalMonitorStateException.class)
-          .hasMessageContaining("was lost");
-
-      assertThat(outcomes).containsExactly(TransactionSynchronization.STATUS_ROLLED_BACK);
+      assertRollsBackForALostLock(
+          transactions,
+          () -> {
+            lock.lock();
+            lock.unlock();
+            store.loseLeadershipNow("n1");
+          });
     }
+  }
+
+  private static void assertRollsBackForALostLock(
+      TransactionTemplate transactions, Runnable beforeCommit) {
+    List<Integer> outcomes = new ArrayList<>();
+    TransactionSynchronization callback =
+        new TransactionSynchronization() {
+          @Override
+          public void beforeCommit(boolean readOnly) {
+            beforeCommit.run();
+          }
+
+          @Override
+          public void afterCompletion(int status) {
+            outcomes.add(status);
+          }
+        };
+
+    assertThatThrownBy(
+            () ->
+                transactions.executeWithoutResult(
+                    status -> TransactionSynchronizationManager.registerSynchronization(callback)))
+        .isInstanceOf(IllegalMonitorStateException.class)
+        .hasMessageContaining("was lost");
+
+    assertThat(outcomes).containsExactly(TransactionSynchronization.STATUS_ROLLED_BACK);
   }
 
   @Test
