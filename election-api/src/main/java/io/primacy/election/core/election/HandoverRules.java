@@ -279,13 +279,15 @@ record HandoverRules(ElectionRules rules) {
   }
 
   /**
-   * Whether the present leader was named by a transfer. One that claimed the election counts as
-   * confirmed at once, even if it has not started.
+   * Whether the present leader was named by another node. One that claimed the election, or took a
+   * new epoch because it could not lead the last one, counts as confirmed at once, even if it has
+   * not started.
    */
   private static boolean wasTransferred(ElectionRecord record) {
     return record
         .lastTransition()
         .filter(last -> !last.cause().word().equals(Cause.CLAIM))
+        .filter(last -> !last.from().equals(last.node()))
         .isPresent();
   }
 

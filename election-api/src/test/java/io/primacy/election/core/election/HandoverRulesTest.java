@@ -192,7 +192,7 @@ class HandoverRulesTest {
         holder.isPresent()
             && !holder.get().node().equals(I)
             && target.map(holder.get().node()::equals).orElse(true)
-            && !record.get().lastTransition().orElseThrow().cause().word().equals(Cause.CLAIM);
+            && record.get().lastTransition().orElseThrow().cause().word().equals(Cause.HANDOVER);
     boolean done = transferred && holder.get().confirmed();
     boolean reported = after instanceof Handover.Ended ended && ended.outcome().isDone();
     require(done == reported, "reports a wrong result", world, after);
@@ -296,6 +296,8 @@ class HandoverRulesTest {
             List.of(
                 transferred,
                 transferred.confirmed(),
+                // The target could not lead its epoch, and has taken a new one.
+                transferred.claimedBy(other, 3, cause(Cause.TRANSFER)),
                 leading.claimedBy(other, 2, cause(Cause.CLAIM)),
                 leading.claimedBy(me, 2, cause(Cause.HANDOVER)),
                 leading.released(cause(Cause.RELEASE)));
