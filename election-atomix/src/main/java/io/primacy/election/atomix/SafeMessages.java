@@ -82,6 +82,24 @@ final class SafeMessages extends RaftServerCommunicator {
     return lag;
   }
 
+  /*
+   * A candidate votes for itself, so a voter that may not vote must lose its pre-vote. Otherwise a
+   * voter that is even further behind could elect it, and acknowledged entries would be lost.
+   */
+  @Override
+  public CompletableFuture<PollResponse> poll(MemberId whom, PollRequest request) {
+    RaftContext context = raft;
+    if (context != null && readmission.mayVote(context)) {
+      return super.poll(whom, request);
+    }
+    return CompletableFuture.completedFuture(
+        PollResponse.builder()
+            .withStatus(RaftResponse.Status.OK)
+            .withTerm(request.term())
+            .withAccepted(false)
+            .build());
+  }
+
   @Override
   public CompletableFuture<VoteResponse> vote(MemberId whom, VoteRequest request) {
     if (voteGuard.take(request.term(), self)) {

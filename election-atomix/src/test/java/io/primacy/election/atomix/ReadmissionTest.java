@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.atomix.protocols.raft.impl.RaftContext;
 import io.primacy.election.atomix.Network.StaticMembership;
+import io.primacy.election.atomix.Readmission.Reached;
 import io.primacy.election.atomix.Readmission.TermFile;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
@@ -63,6 +64,34 @@ final class ReadmissionTest {
 
       assertEquals(version, TestVoters.readAtLast(node, "a").version());
       assertFalse(node.voter().mayVote());
+    }
+  }
+
+  @Test
+  void aVoterThatHasNotCaughtUpDoesNotVoteForItself(@TempDir Path backup) throws Exception {
+    try (TestVoters voters = TestVoters.started("n1", "n2", "w")) {
+      long first = TestVoters.commit(voters.voter("n1"), "a", 0, "one");
+      voters.ids().forEach(id -> await(id + " votes").until(voters.voter(id).voter()::mayVote));
+      voters.stop("n2");
+      long second = TestVoters.commit(voters.voter("n1"), "a", first, "two");
+      voters.stop("w");
+      TestVoters.copy(voters.directory("w"), backup.resolve("w"));
+      voters.start("w");
+      long third = TestVoters.commit(voters.voter("n1"), "a", second, "three");
+      Reached reached =
+          new Reached(voters.raft("n1").getTerm(), voters.raft("n1").getLogWriter().getLastIndex());
+      voters.ids().forEach(voters::stop);
+      // As if w had lost its disk, and had then been stopped halfway through catching up.
+      TestVoters.delete(voters.directory("w"));
+      TestVoters.copy(backup.resolve("w"), voters.directory("w"));
+      new TermFile(voters.directory("w")).write(reached.toString());
+
+      voters.start("n2");
+      voters.start("w");
+      TimeUnit.MILLISECONDS.sleep(voters.raft("w").getElectionTimeout().toMillis() * 10);
+      voters.start("n1");
+
+      assertEquals(third, TestVoters.readAtLast(voters.voter("n2"), "a").version());
     }
   }
 
