@@ -100,6 +100,16 @@ final class SafeRaftContext extends RaftContext {
     return writer;
   }
 
+  /*
+   * Only a follower's failure timer calls this. With any other answer, a timer that fires while the
+   * log is being applied starts no election and is not set again. If that happens to all voters,
+   * they never elect a leader.
+   */
+  @Override
+  public long getFirstCommitIndex() {
+    return 0;
+  }
+
   @Override
   public void setTerm(long term) {
     if (term > getTerm()) {

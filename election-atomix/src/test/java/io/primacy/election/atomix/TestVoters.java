@@ -66,7 +66,10 @@ final class TestVoters extends LocalVoters<AtomixBackend> {
   @Override
   protected String states() {
     return started().keySet().stream()
-        .map(id -> id + " " + raft(id).getState())
+        .map(
+            id ->
+                "%s is %s in term %d, %s"
+                    .formatted(id, raft(id).getRole(), raft(id).getTerm(), raft(id).getState()))
         .collect(Collectors.joining("; "));
   }
 
