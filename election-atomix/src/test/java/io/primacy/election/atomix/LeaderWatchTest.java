@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.netty.channel.Channel;
+import java.io.IOException;
 import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +26,7 @@ final class LeaderWatchTest {
 
   @Test
   void theOthersElectOneOfThemWhenTheLeaderIsGone() throws Exception {
-    try (TestVoters voters = TestVoters.started("a", "b", "w")) {
+    try (TestVoters voters = startVoters()) {
       String gone = beDeafToSilence(voters);
       long version = TestVoters.commit(voters.voter(gone), "x", 0, "first");
 
@@ -40,7 +41,7 @@ final class LeaderWatchTest {
 
   @Test
   void theOthersElectOneOfThemWhenNoThreadCanBeCreatedAtFirst() throws Exception {
-    try (TestVoters voters = TestVoters.started("a", "b", "w")) {
+    try (TestVoters voters = startVoters()) {
       String gone = beDeafToSilence(voters);
       AtomicInteger refused = new AtomicInteger();
       voters
@@ -70,7 +71,7 @@ final class LeaderWatchTest {
 
   @Test
   void aConnectionThatBreaksBeginsNothingAndIsMadeAnew() throws Exception {
-    try (TestVoters voters = TestVoters.started("a", "b", "w")) {
+    try (TestVoters voters = startVoters()) {
       String leader = beDeafToSilence(voters);
       long term = voters.raft(leader).getTerm();
       for (String id : voters.ids()) {
@@ -89,7 +90,7 @@ final class LeaderWatchTest {
 
   @Test
   void theOtherVotersElectALeaderWhenTheLeaderEndsBeforeItAnswers() throws Exception {
-    try (TestVoters voters = TestVoters.started("a", "b", "w")) {
+    try (TestVoters voters = startVoters()) {
       String leader = beDeafToSilence(voters);
       for (String id : voters.ids()) {
         breakConnections(voters.voter(id));
@@ -99,6 +100,16 @@ final class LeaderWatchTest {
 
       voters.awaitLeader();
     }
+  }
+
+  /*
+   * The configured failure timeout also limits each request for a vote. These voters get only one
+   * attempt at an election, so it must not time out on a busy machine.
+   */
+  private static TestVoters startVoters() throws IOException {
+    TestVoters voters = TestVoters.of("a", "b", "w").with("failure-timeout", "2s");
+    voters.startAll();
+    return voters;
   }
 
   /* From the next heartbeat on. */
