@@ -29,7 +29,7 @@ final class LogCheck {
   private final Path log;
   private final String name;
 
-  /* Files whose creation failed because the disk was full. The library cannot open them. */
+  /* Files without entries, which a full disk or a crash has left behind. */
   private final List<Path> obsolete = new ArrayList<>();
 
   private record Segment(Path file, long first) {}
@@ -87,6 +87,12 @@ final class LogCheck {
       }
       next += entries(segment);
     }
+    // The library looks for its last entry only in the last file. If it finds none, it votes for
+    // any candidate.
+    Segment last = segments.get(segments.size() - 1);
+    if (segments.size() > 1 && last.first() == next) {
+      obsolete.add(last.file());
+    }
   }
 
   private List<Segment> segments() throws IOException {
@@ -94,7 +100,7 @@ final class LogCheck {
     for (Path file : files(path -> JournalSegmentFile.isSegmentFile(name, fileName(path)))) {
       ByteBuffer bytes = ByteBuffer.wrap(DataDirectory.read(file));
       if (isZero(bytes)) {
-        obsolete.add(file);
+        obsolete.add(file); // The library cannot open it.
         continue;
       }
       if (bytes.remaining() < JournalSegmentDescriptor.BYTES) {
