@@ -89,6 +89,8 @@ final class Readmission {
   void begin(RaftContext raft, Runnable takePart) {
     Runnable admit =
         () -> {
+          // Before any request, so that this voter cannot give a deposed leader a majority.
+          raft.getThreadContext().execute(() -> raft.setTerm(rememberedTerm()));
           takePart.run();
           awaitEntries(raft);
         };
@@ -126,6 +128,10 @@ final class Readmission {
       file.write(new Reached(term, index).toString());
       remembered = term;
     }
+  }
+
+  private synchronized long rememberedTerm() {
+    return remembered;
   }
 
   /** Whether it still waits for another voter's answer, and so takes no part yet. */

@@ -9,6 +9,8 @@ import io.atomix.protocols.raft.protocol.AppendRequest;
 import io.atomix.protocols.raft.protocol.AppendResponse;
 import io.atomix.protocols.raft.protocol.CommandRequest;
 import io.atomix.protocols.raft.protocol.CommandResponse;
+import io.atomix.protocols.raft.protocol.ConfigureRequest;
+import io.atomix.protocols.raft.protocol.ConfigureResponse;
 import io.atomix.protocols.raft.protocol.JoinRequest;
 import io.atomix.protocols.raft.protocol.JoinResponse;
 import io.atomix.protocols.raft.protocol.OpenSessionRequest;
@@ -22,9 +24,11 @@ import io.atomix.protocols.raft.storage.snapshot.Snapshot;
 import io.atomix.utils.concurrent.ThreadContext;
 import io.primacy.election.atomix.LeaderWatch.ElectionStagger;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -164,7 +168,7 @@ final class SafeMessages extends RaftServerCommunicator {
                 .apply(request)
                 .whenComplete(
                     (response, error) -> {
-                      endBackoff(request.candidate());
+                      update(request.candidate(), SafeMessages::endBackoff);
                       RaftContext context = raft;
                       if (error == null && response.accepted() && context != null) {
                         stagger.leave(System.nanoTime(), context.getElectionTimeout());
@@ -172,28 +176,50 @@ final class SafeMessages extends RaftServerCommunicator {
                     }));
   }
 
+  /*
+   * Even an inactive voter would store the leader's term and start to follow. After a restart, a
+   * new directory would then pass for one that has caught up.
+   */
+  @Override
+  public void registerConfigureHandler(
+      Function<ConfigureRequest, CompletableFuture<ConfigureResponse>> handler) {
+    super.registerConfigureHandler(
+        request ->
+            raft == null
+                ? CompletableFuture.failedFuture(
+                    new IllegalStateException(self + " does not take part yet"))
+                : handler.apply(request));
+  }
+
+  /* A voter joins after each start. It may have lost the snapshot that it was sent before. */
   @Override
   public void registerJoinHandler(Function<JoinRequest, CompletableFuture<JoinResponse>> handler) {
     super.registerJoinHandler(
         request -> {
-          endBackoff(request.member().memberId());
+          MemberId voter = request.member().memberId();
+          update(voter, state -> state.setSnapshotIndex(0));
+          update(voter, SafeMessages::endBackoff);
           return handler.apply(request);
         });
   }
 
   /* Leaves lower counts alone, because they make a leader that reaches nobody step down. */
-  private void endBackoff(MemberId voter) {
+  private static void endBackoff(RaftMemberContext state) {
+    if (state.getFailureCount() >= BACKOFF_FAILURES) {
+      state.resetFailureCount();
+    }
+  }
+
+  /* Changes what the library knows about another voter. */
+  private void update(MemberId voter, Consumer<RaftMemberContext> change) {
     RaftContext context = raft;
     if (context != null) {
       context
           .getThreadContext()
           .execute(
-              () -> {
-                RaftMemberContext state = context.getCluster().getMemberState(voter);
-                if (state != null && state.getFailureCount() >= BACKOFF_FAILURES) {
-                  state.resetFailureCount();
-                }
-              });
+              () ->
+                  Optional.ofNullable(context.getCluster().getMemberState(voter))
+                      .ifPresent(change));
     }
   }
 

@@ -5,7 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.atomix.cluster.MemberId;
+import io.atomix.protocols.raft.RaftServer.Role;
 import io.atomix.protocols.raft.impl.RaftContext;
+import io.atomix.protocols.raft.protocol.AppendRequest;
+import io.atomix.protocols.raft.protocol.AppendResponse;
+import io.atomix.protocols.raft.protocol.RaftResponse.Status;
 import io.primacy.election.atomix.Network.StaticMembership;
 import io.primacy.election.atomix.Readmission.Reached;
 import io.primacy.election.atomix.Readmission.TermFile;
@@ -20,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -92,6 +98,56 @@ final class ReadmissionTest {
       voters.start("n1");
 
       assertEquals(third, TestVoters.readAtLast(voters.voter("n2"), "a").version());
+    }
+  }
+
+  @Test
+  void aNewVoterDoesNotFollowADeposedLeader() throws Exception {
+    try (TestVoters voters = TestVoters.started("n1", "n2", "w")) {
+      long oldTerm = voters.raft(voters.awaitLeader()).getTerm();
+      voters.ids().forEach(voters::stop);
+      voters.startAll();
+      voters.awaitLeader();
+      voters.stop("w");
+      TestVoters.delete(voters.directory("w"));
+      // They still report their terms, but no current leader reaches w.
+      List<RaftContext> others = List.of(voters.raft("n1"), voters.raft("n2"));
+      for (RaftContext raft : others) {
+        raft.getProtocol().unregisterConfigureHandler();
+        raft.getProtocol().unregisterJoinHandler();
+      }
+      for (RaftContext raft : others) {
+        CompletableFuture.runAsync(() -> raft.transition(Role.INACTIVE), raft.getThreadContext())
+            .join();
+      }
+      voters.start("w");
+      AppendRequest heartbeat = new AppendRequest(oldTerm, "n1", 0, 0, new ArrayList<>(), 0);
+
+      AppendResponse response =
+          await("w answers")
+              .ignoreExceptions()
+              .until(
+                  () ->
+                      voters.raft("n1").getProtocol().append(MemberId.from("w"), heartbeat).join(),
+                  answer -> answer.status() == Status.OK);
+
+      assertFalse(response.succeeded());
+    }
+  }
+
+  @Test
+  void aNewLeaderDoesNotMakeAVoterForgetThatItsDirectoryIsNew() throws Exception {
+    try (TestVoters voters = TestVoters.started("n1", "n2", "w1", "w2", "w3")) {
+      TestVoters.commit(voters.voter("n1"), "a", 0, "one");
+      voters.ids().forEach(id -> TestVoters.readAtLast(voters.voter(id), "a"));
+      voters.ids().forEach(voters::stop);
+      TestVoters.delete(voters.directory("n2"));
+      List.of("n2", "w1", "w2", "w3").forEach(voters::start);
+      TestVoters.readAtLast(voters.voter("n2"), "a");
+
+      voters.stop("n2");
+
+      assertFalse(voters.start("n2").voter().mayVote());
     }
   }
 

@@ -86,6 +86,28 @@ final class SnapshotTest {
     }
   }
 
+  @Test
+  void aVoterThatLosesItsDirectoryAgainGetsTheSameSnapshotAgain() throws Exception {
+    try (TestVoters voters =
+        TestVoters.of("n1", "n2", "w")
+            .with("segment-size", "131072")
+            .with("failure-timeout", "2s")) {
+      voters.startAll();
+      Map<String, Long> versions = new HashMap<>();
+      writeAll(voters, "n1", versions, 0);
+      snapshot(voters);
+      String follower = voters.awaitLeader().equals("w") ? "n2" : "w";
+
+      for (int loss = 0; loss < 2; loss++) {
+        voters.stop(follower);
+        TestVoters.delete(voters.directory(follower));
+        voters.start(follower);
+
+        requireReplica(voters, follower, versions);
+      }
+    }
+  }
+
   private static void snapshot(TestVoters voters) throws Exception {
     List<CompletableFuture<Void>> taken = new ArrayList<>();
     voters.ids().forEach(id -> taken.add(voters.raft(id).compact()));
