@@ -35,7 +35,7 @@ final class SlowWrites {
   private final long leaseNanos;
   private long sessionVersion; // Of this node's session; 0 until this connection has written it.
   private long tookNanos; // The duration of the last batch that changed a record.
-  private long endedAt;
+  private long renewalExpectedBy;
   private Cost cost = Cost.UNKNOWN;
   private int renewalsOwed;
   private boolean hasSharedBatchFailed;
@@ -76,7 +76,7 @@ final class SlowWrites {
         cost == Cost.PER_ROW
             ? renewalsOwed > 0 && waiting.stream().noneMatch(QueuedWrite::grantsLease)
             : isSlow() && waiting.stream().noneMatch(this::isNextRenewal);
-    return awaitsRenewal && !waiting.isEmpty() ? endedAt + leaseNanos / 32 - now : 0;
+    return awaitsRenewal && !waiting.isEmpty() ? renewalExpectedBy - now : 0;
   }
 
   /**
@@ -84,20 +84,21 @@ final class SlowWrites {
    */
   void batchEnded(
       Collection<QueuedWrite> batch, Map<String, Long> committed, long began, long now) {
-    endedAt = now;
+    renewalExpectedBy = now + leaseNanos / 32;
     hasSharedBatchFailed &= batch.stream().noneMatch(QueuedWrite::grantsLease);
-    if (committed.isEmpty()) {
+    Optional<Long> renewed =
+        batch.stream()
+            .filter(QueuedWrite::grantsLease)
+            .findAny()
+            .map(write -> committed.get(write.path()));
+    // Only a renewal shows that the store is fast again: a trigger may spare inserts, for example.
+    if (committed.isEmpty() || (isSlow() && renewed.isEmpty() && !isLong(now - began))) {
       return;
     }
     if (isSlow() && cost == Cost.UNKNOWN && committed.size() > 1 && isOneStatement(batch)) {
       cost = now - began > tookNanos / 2 * 3 ? Cost.PER_ROW : Cost.PER_BATCH;
     }
     tookNanos = now - began;
-    Optional<Long> renewed =
-        batch.stream()
-            .filter(QueuedWrite::grantsLease)
-            .findAny()
-            .map(write -> committed.get(write.path()));
     sessionVersion = renewed.orElse(sessionVersion);
     boolean isOnlyRenewal = renewed.isPresent() && committed.size() == 1;
     renewalsOwed = isOnlyRenewal ? Math.max(0, renewalsOwed - 1) : RENEWALS_BETWEEN_SLOW_ROWS;
@@ -118,10 +119,17 @@ final class SlowWrites {
       cost = Cost.PER_ROW;
       renewalsOwed = RENEWALS_BETWEEN_SLOW_ROWS;
     }
+    if (cost == Cost.PER_ROW) {
+      renewalExpectedBy = now + leaseNanos / 8; // The node pauses before it tries again.
+    }
   }
 
   boolean isSlow() {
-    return tookNanos > leaseNanos / 8 && sessionVersion > 0;
+    return isLong(tookNanos) && sessionVersion > 0;
+  }
+
+  private boolean isLong(long nanos) {
+    return nanos > leaseNanos / 8;
   }
 
   /* Creating some records and replacing others takes two statements. */

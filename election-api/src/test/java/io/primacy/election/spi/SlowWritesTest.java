@@ -117,6 +117,25 @@ class SlowWritesTest {
     assertEquals(List.of(RENEWAL, CLAIM, JOB), next(CLAIM, JOB, RENEWAL));
   }
 
+  @Test
+  void aFastWriteOfAnotherRecordDoesNotShowThatRenewalsAreFastAgain() {
+    commit(3_000, RENEWAL);
+    commit(6_000, RENEWAL, CLAIM);
+    commit(10, NEW_JOB);
+    assertEquals(List.of(RENEWAL), next(CLAIM, JOB, RENEWAL));
+  }
+
+  @Test
+  void slowRowsWaitUntilAFailedRenewalIsSentAgain() {
+    commit(3_000, RENEWAL);
+    slow.batchFailed(List.of(RENEWAL, CLAIM), 3_000, 6_900);
+    assertEquals(1_200, slow.delayNanos(List.of(JOB), 6_900));
+
+    slow.batchFailed(List.of(RENEWAL), 7_200, 8_200); // The first batch still locks the row.
+    assertEquals(1_200, slow.delayNanos(List.of(JOB), 8_200));
+    assertEquals(0, slow.delayNanos(List.of(JOB, RENEWAL), 8_500));
+  }
+
   private List<QueuedWrite> next(QueuedWrite... waiting) {
     return slow.nextBatch(List.of(waiting), 100);
   }
