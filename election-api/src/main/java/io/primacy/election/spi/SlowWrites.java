@@ -62,8 +62,7 @@ final class SlowWrites {
     // After a batch that has used up half the lease, there is no time for another one like it.
     // And the write that made a batch fail, for example of a locked row, must not do so again.
     boolean onlySessions =
-        (tookNanos > leaseNanos / 2 || hasSharedBatchFailed)
-            && all.stream().anyMatch(QueuedWrite::isUrgent);
+        (tookHalfALease() || hasSharedBatchFailed) && all.stream().anyMatch(QueuedWrite::isUrgent);
     return all.stream()
         .filter(write -> !onlySessions || write.isUrgent())
         .limit(isSlow() && cost == Cost.UNKNOWN ? 2 : limit)
@@ -75,7 +74,7 @@ final class SlowWrites {
     boolean awaitsRenewal =
         cost == Cost.PER_ROW
             ? renewalsOwed > 0 && waiting.stream().noneMatch(QueuedWrite::grantsLease)
-            : isSlow() && waiting.stream().noneMatch(this::isNextRenewal);
+            : isSlow() && waiting.stream().noneMatch(this::endsWaitForRenewal);
     return awaitsRenewal && !waiting.isEmpty() ? renewalExpectedBy - now : 0;
   }
 
@@ -137,8 +136,15 @@ final class SlowWrites {
     return batch.stream().map(write -> write.expectedVersion() == 0).distinct().count() == 1;
   }
 
-  /* A repeated attempt that expects an older version will only conflict. */
-  private boolean isNextRenewal(QueuedWrite write) {
-    return write.grantsLease() && write.expectedVersion() == sessionVersion;
+  /*
+   * A repeated attempt that expects an older version will only conflict. But if the first attempt
+   * has timed out, the node needs that conflict before it can send the next renewal.
+   */
+  private boolean endsWaitForRenewal(QueuedWrite write) {
+    return write.grantsLease() && (write.expectedVersion() == sessionVersion || tookHalfALease());
+  }
+
+  private boolean tookHalfALease() {
+    return tookNanos > leaseNanos / 2;
   }
 }

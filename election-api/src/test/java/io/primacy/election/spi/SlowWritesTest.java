@@ -60,6 +60,12 @@ class SlowWritesTest {
   }
 
   @Test
+  void afterAVeryLongBatchARepeatedRenewalDoesNotWait() {
+    slow.batchEnded(List.of(RENEWAL), Map.of(RENEWAL.path(), 8L), 0, 6_000);
+    assertEquals(0, slow.delayNanos(List.of(CLAIM, RENEWAL), 6_000));
+  }
+
+  @Test
   void writesShareABatchOnceTwoRowsWereNoSlowerThanOne() {
     commit(3_200, RENEWAL);
     assertEquals(List.of(RENEWAL, CLAIM), next(CLAIM, JOB, RENEWAL));
