@@ -11,6 +11,7 @@ import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.embedded.VoterSettings;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.ObjectInputStream;
@@ -24,8 +25,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
@@ -75,7 +78,7 @@ final class HostileClientsTest {
   @Test
   @Tag("soak")
   void readsThatAreNeverAnsweredUseLimitedMemory() throws Exception {
-    OutputStream out = greeted("n1");
+    OutputStream out = admitted("n1");
     byte[] read = frame(Frame.Kind.READ, "tests/x/y", Long.MAX_VALUE);
 
     sendUntilClosed(out, read, 700_000);
@@ -91,7 +94,7 @@ final class HostileClientsTest {
     byte[] read = frame(Frame.Kind.READ, path("long"), 0);
 
     for (int i = 0; i < 40; i++) {
-      sendUntilClosed(greeted("n1"), read, 200); // All together have more than the voter's memory.
+      sendUntilClosed(admitted("n1"), read, 200); // All together have more than the voter's memory.
     }
 
     requireAllWork();
@@ -213,10 +216,23 @@ final class HostileClientsTest {
     return socket;
   }
 
-  private OutputStream greeted(String voter) throws IOException {
-    Socket socket = connect(voters.port(voter) + ClientEndpoint.PORT_OFFSET);
-    greet(socket);
-    return socket.getOutputStream();
+  /*
+   * A busy voter refuses a client while it is still greeting or dropping too many others from the
+   * same address. What a refused client sends would test nothing.
+   */
+  private OutputStream admitted(String voter) {
+    return await(voter + " admits a client")
+        .pollInterval(Duration.ofMillis(100))
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .until(
+            () -> {
+              Socket socket = connect(voters.port(voter) + ClientEndpoint.PORT_OFFSET);
+              socket.setSoTimeout(10_000);
+              greet(socket);
+              new DataInputStream(socket.getInputStream()).readByte(); // The voter sends its state.
+              return socket.getOutputStream();
+            },
+            Objects::nonNull);
   }
 
   private static void greet(Socket socket) throws IOException {
