@@ -2,6 +2,7 @@ package io.primacy.election.service;
 
 import io.primacy.election.EndReason;
 import io.primacy.election.Timing;
+import io.primacy.election.internal.TimeLimited;
 import io.primacy.election.service.LifecycleSettings.WhenStuck;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -91,6 +92,7 @@ final class ComponentRunner implements LeaderWork {
   private void start(Component component, Activation activation, Reports reports)
       throws StartFailedException {
     Duration limit = settings.get().startLimit();
+    announce(limit, component);
     ComponentCall call = begin("start", component, activation, () -> component.start(activation));
     boolean inTime = call.await(limit, activation.cancelled());
     if (!inTime) {
@@ -113,6 +115,12 @@ final class ComponentRunner implements LeaderWork {
     }
   }
 
+  private static void announce(Duration limit, Component component) {
+    if (component instanceof TimeLimited limited) {
+      limited.nextCallMayTake(limit);
+    }
+  }
+
   private static String late(Component component, Duration limit) {
     return component.name() + " did not start within " + limit.toMillis() + " ms";
   }
@@ -127,6 +135,7 @@ final class ComponentRunner implements LeaderWork {
 
   private void stop(Component component, Activation activation, EndReason reason, Reports reports) {
     Duration limit = stopLimit(activation);
+    announce(limit, component);
     Duration beforeInterrupt = nineTenths(limit);
     long begun = System.nanoTime();
     ComponentCall call;

@@ -10,6 +10,12 @@ import io.primacy.election.Leadership;
  * returned, and another instance leads after those of {@link Revoked} have returned, if the reason
  * is {@linkplain EndReason#isOrderly orderly}.
  *
+ * <p>While the listeners run, calls from the application's other threads wait. After {@code
+ * Granted} they run, and after {@code Revoked} they are treated as on a standby. So a listener
+ * should call such methods itself, with {@code @Async} on them for parallel work. If it blocks on
+ * one future, lock or thread for two seconds, it may be waiting for those calls, so they run, with
+ * a warning.
+ *
  * <p>A listener receives the events of all elections. {@link Leadership#election} tells them apart.
  */
 public sealed interface LeadershipEvent {

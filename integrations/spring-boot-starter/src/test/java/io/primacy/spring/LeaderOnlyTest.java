@@ -14,7 +14,6 @@ import io.primacy.election.NotLeadingException;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.spring.internal.lifecycle.PrimacyLifecycle;
-import io.primacy.spring.internal.methods.Admission;
 import io.primacy.spring.internal.methods.LeaderMethods;
 import io.primacy.testing.LogCapture;
 import io.primacy.testing.OwnThread;
@@ -179,8 +178,7 @@ final class LeaderOnlyTest {
       try (Instance second = Instance.start(store, "n2", Application.class)) {
         LeaderMethods methods = first.bean(PrimacyLifecycle.class).methods("payments");
         CompletableFuture<Void> closed = CompletableFuture.runAsync(first::close, OwnThread::start);
-        await("schedules are refused")
-            .until(() -> !methods.runIfAdmitted("probe", Admission.Source.SCHEDULE, held -> {}));
+        await("schedules are refused").until(() -> !methods.runScheduled("probe", held -> {}));
         int ticks = awaitStandstill(trace);
         assertFalse(second.leads());
         assertFalse(pool.closed);

@@ -82,7 +82,7 @@ final class JmsListenerTest extends ListenerTests {
 
     @EventListener
     void start(LeadershipEvent.Granted event) {
-      container().start();
+      startAndLoad();
     }
 
     @EventListener

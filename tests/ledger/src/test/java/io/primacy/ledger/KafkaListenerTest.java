@@ -80,7 +80,7 @@ final class KafkaListenerTest extends ListenerTests {
 
     @EventListener
     void start(LeadershipEvent.Granted event) {
-      container().start();
+      startAndLoad();
     }
 
     @EventListener

@@ -17,6 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -104,6 +106,33 @@ abstract class ListenerTests {
     gate.open();
     closed.get(2, TimeUnit.MINUTES);
 
+    assertThat(bookedInTheEnd()).containsExactlyInAnyOrderElementsOf(MESSAGES);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void messagesWaitUntilGrantedHasSucceeded(boolean failsOnce) throws Exception {
+    lease = LONG_LEASE;
+    gate.open();
+    CompletableFuture<Void> loaded = new CompletableFuture<>();
+    gate.load = loaded::join;
+    broker().send(destination, MESSAGES);
+    Application first = start("n1", recipe());
+    await("a message waits")
+        .until(() -> gate.consumer != null && gate.consumer.getState().name().endsWith("WAITING"));
+    gate.load = () -> {};
+    List<String> early = List.copyOf(first.booked());
+
+    if (failsOnce) {
+      loaded.completeExceptionally(new IllegalStateException("no state"));
+      first.context().close();
+      early = first.booked();
+      start("n2", recipe());
+    } else {
+      loaded.complete(null);
+    }
+
+    assertThat(early).isEmpty();
     assertThat(bookedInTheEnd()).containsExactlyInAnyOrderElementsOf(MESSAGES);
   }
 

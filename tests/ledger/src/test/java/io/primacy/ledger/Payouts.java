@@ -23,6 +23,11 @@ abstract class Payouts {
     books.book(message);
   }
 
+  void startAndLoad() {
+    container().start();
+    gate.load.run();
+  }
+
   /** As in the manual's recipe. */
   void stopAndWait() throws Exception {
     CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -49,6 +54,9 @@ abstract class Payouts {
    */
   static final class Gate {
 
+    volatile Runnable load = () -> {}; // What Granted does after it has started the container.
+    volatile Thread consumer;
+
     private final String held;
     private final CompletableFuture<Void> opened = new CompletableFuture<>();
     private volatile boolean reached;
@@ -58,6 +66,7 @@ abstract class Payouts {
     }
 
     void pass(String message) {
+      consumer = Thread.currentThread();
       if (message.equals(held)) {
         reached = true;
         opened.join();

@@ -7,7 +7,6 @@ import io.primacy.election.spi.TimeSource;
 import io.primacy.spring.internal.jobs.JobHost.Situation;
 import io.primacy.spring.internal.jobs.JobRules.Decision;
 import io.primacy.spring.internal.jobs.JobRules.Memory;
-import io.primacy.spring.internal.methods.Admission;
 import io.primacy.spring.internal.methods.JobCall;
 import io.primacy.spring.internal.methods.JobCall.Outcome;
 import io.primacy.spring.internal.methods.LeaderMethods;
@@ -129,7 +128,7 @@ final class Job {
   private void attempt() {
     if (busy.compareAndSet(false, true)) {
       try {
-        methods.runIfAdmitted("job " + name, Admission.Source.SCHEDULE, this::attempt);
+        methods.runScheduled("job " + name, this::attempt);
       } finally {
         busy.set(false);
       }

@@ -7,7 +7,6 @@ import io.primacy.spring.internal.annotations.LeaderOnlyMethod;
 import io.primacy.spring.internal.jobs.JobNames.Kind;
 import io.primacy.spring.internal.jobs.JobSchedule.Cron;
 import io.primacy.spring.internal.jobs.JobSchedule.Every;
-import io.primacy.spring.internal.methods.Admission;
 import io.primacy.spring.internal.methods.LeaderMethods;
 import io.primacy.spring.internal.methods.TaskOwners;
 import java.lang.System.Logger;
@@ -321,7 +320,7 @@ public final class LeaderJobs
       LeaderMethods methods = elections.methods(method.annotation().value());
       return SpringTask.like(
           task,
-          () -> methods.runIfAdmitted(task, Admission.Source.SCHEDULE, leadership -> task.run()));
+          () -> methods.runScheduled(task, leadership -> task.run()));
     }
   }
 

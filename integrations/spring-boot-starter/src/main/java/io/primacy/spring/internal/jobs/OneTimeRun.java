@@ -1,6 +1,5 @@
 package io.primacy.spring.internal.jobs;
 
-import io.primacy.spring.internal.methods.Admission;
 import io.primacy.spring.internal.methods.LeaderMethods;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -77,7 +76,7 @@ final class OneTimeRun {
   }
 
   private boolean attempt() {
-    return methods.runIfAdmitted(task.method(), Admission.Source.SCHEDULE, leadership -> runOnce());
+    return methods.runScheduled(task.method(), leadership -> runOnce());
   }
 
   private void runOnce() {

@@ -2,39 +2,94 @@ package io.primacy.spring.internal.methods;
 
 import io.primacy.spring.LeaderOnly;
 import io.primacy.spring.LeadershipEvent;
-import java.util.function.Supplier;
 
-/** The stages of a leadership, and whose calls of {@link LeaderOnly} methods each one admits. */
-public enum Admission {
+/**
+ * The stages of a leadership, and what each does with a call of a {@link LeaderOnly} method.
+ *
+ * <p>During an event, a call from an unknown thread may come from a listener's worker or from a
+ * poller. Skipping it would lose the worker's item, throwing would end the poller, and running it
+ * would show the poller half-loaded state. So it waits.
+ */
+enum Admission {
 
   /** The listeners of {@link LeadershipEvent.Granted} are running. */
   STARTING,
 
   OPEN,
 
-  /** Earlier work is finishing, or the listeners of {@link LeadershipEvent.Revoked} are running. */
+  /** The work that began before the handover is finishing. */
   DRAINING,
 
-  CLOSED;
+  /** The calls that were admitted while draining are finishing. */
+  SETTLING,
+
+  /** The listeners of {@link LeadershipEvent.Revoked} are running. */
+  REVOKING,
+
+  /** Takes the place of the last three after a start that failed or was cancelled. */
+  ABORTING,
+
+  /** What the listeners have left running is finishing. */
+  CLOSED,
+
+  ENDED;
 
   /** Where a call comes from. */
-  public enum Source {
-    /** The beginning of a run that Primacy schedules. */
+  enum Source {
+    /**
+     * An event's listener or its work, or the rest of an admitted call. The listeners of all
+     * elections count, or else two could wait for each other.
+     */
+    OWN,
+    /** A method of another election, whose handover is waiting for it. */
+    FINISHING,
+    /** A {@code @Scheduled} method, or another run that Primacy schedules. */
     SCHEDULE,
     /** The first call of an HTTP request. */
     REQUEST,
+    /** A periodic task that was scheduled in code, perhaps by a listener or a job. */
+    TIMER,
+    /** A JMS or Kafka container, which may deliver until a listener stops it. */
+    MESSAGE,
     /** Anything else, which may be part of work that is already running. */
     OTHER
   }
 
-  /**
-   * @param source evaluated only if it matters, because that can take a walk over the stack
-   */
-  boolean admits(Supplier<Source> source) {
+  enum Verdict {
+    RUN,
+    WAIT,
+    REFUSE
+  }
+
+  Verdict verdictOn(Source source) {
+    if (this == OPEN || this == ENDED) {
+      return this == OPEN ? Verdict.RUN : Verdict.REFUSE;
+    }
+    return switch (source) {
+      case OWN -> this == CLOSED ? Verdict.REFUSE : Verdict.RUN;
+      case FINISHING -> this == DRAINING || this == SETTLING ? Verdict.RUN : Verdict.WAIT;
+      case SCHEDULE, REQUEST -> Verdict.REFUSE;
+      case TIMER ->
+          switch (this) {
+            case STARTING, DRAINING, SETTLING -> Verdict.WAIT;
+            default -> Verdict.REFUSE; // A listener may be waiting for the timer to stop.
+          };
+      case MESSAGE ->
+          switch (this) {
+            case DRAINING, REVOKING -> Verdict.RUN;
+            case STARTING, SETTLING -> Verdict.WAIT;
+            default -> Verdict.REFUSE;
+          };
+      case OTHER -> this == DRAINING ? Verdict.RUN : Verdict.WAIT;
+    };
+  }
+
+  /** What a method that runs in this stage is to another election, whose method it calls. */
+  Source ofNestedCall() {
     return switch (this) {
-      case STARTING, DRAINING -> source.get() == Source.OTHER;
-      case OPEN -> true;
-      case CLOSED -> false;
+      case STARTING, REVOKING, ABORTING, CLOSED -> Source.OWN;
+      case DRAINING, SETTLING -> Source.FINISHING;
+      case OPEN, ENDED -> Source.OTHER;
     };
   }
 }

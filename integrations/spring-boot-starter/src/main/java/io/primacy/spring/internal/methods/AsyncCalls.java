@@ -4,7 +4,6 @@ import io.primacy.election.NotLeadingException;
 import io.primacy.spring.LeaderOnly;
 import io.primacy.spring.internal.Proxies;
 import io.primacy.spring.internal.methods.LeaderMethods.Origin;
-import io.primacy.spring.internal.methods.RunningWork.Ticket;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +26,7 @@ final class AsyncCalls implements MethodInterceptor {
 
   private static final String ATTRIBUTE = AsyncCalls.class.getName();
 
-  private final Function<MethodInvocation, Optional<Ticket>> admission;
+  private final Function<MethodInvocation, Optional<Origin>> admission;
 
   /** The part of a call that happens on the executor. */
   record Moved(Origin origin, CompletableFuture<Boolean> end) {
@@ -47,7 +46,7 @@ final class AsyncCalls implements MethodInterceptor {
   /**
    * @param admission calls {@link LeaderMethods#enqueue} if the method has {@link LeaderOnly}
    */
-  AsyncCalls(Function<MethodInvocation, Optional<Ticket>> admission) {
+  AsyncCalls(Function<MethodInvocation, Optional<Origin>> admission) {
     this.admission = admission;
   }
 
@@ -69,21 +68,21 @@ final class AsyncCalls implements MethodInterceptor {
 
   @Override
   public @Nullable Object invoke(MethodInvocation call) throws Throwable {
-    Ticket ticket;
+    Origin origin;
     try {
-      ticket = movedWith(call) != null ? null : admission.apply(call).orElse(null);
+      origin = movedWith(call) != null ? null : admission.apply(call).orElse(null);
     } catch (NotLeadingException e) {
       if (call.getMethod().getReturnType().isAssignableFrom(CompletableFuture.class)) {
         return CompletableFuture.failedFuture(e);
       }
       throw e;
     }
-    if (ticket == null) {
+    if (origin == null) {
       return call.proceed();
     }
-    JobCall job = JobCall.take();
-    Moved moved = new Moved(new Origin(job, ticket), new CompletableFuture<>());
-    moved.end().whenComplete((value, failure) -> ticket.release());
+    JobCall job = origin.job();
+    Moved moved = new Moved(origin, new CompletableFuture<>());
+    moved.end().whenComplete((value, failure) -> origin.releaseTicket());
     if (job != null) {
       job.include(moved.end());
     }
@@ -91,7 +90,8 @@ final class AsyncCalls implements MethodInterceptor {
     try {
       Object result = call.proceed();
       if (result instanceof CompletableFuture<?> future) {
-        future.whenComplete((value, failure) -> ticket.release()); // The caller may cancel it.
+        future.whenComplete(
+            (value, failure) -> origin.releaseTicket()); // The caller may cancel it.
       }
       return result;
     } catch (Throwable e) {

@@ -12,9 +12,10 @@ import io.primacy.spring.internal.methods.RunningWork.Call;
 import io.primacy.spring.internal.methods.RunningWork.Ticket;
 import java.lang.reflect.Method;
 import java.time.Duration;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 
@@ -23,14 +24,12 @@ public final class LeaderMethods {
 
   private static final Duration REDELIVERY_DELAY = Duration.ofSeconds(2);
 
-  /* Below the start limit, because a listener of Granted may be waiting for the timer's thread. */
-  private static final Duration TIMER_DELAY = Duration.ofSeconds(30);
+  private static final ThreadLocal<@Nullable LeadershipEvent> PUBLISHING = new ThreadLocal<>();
 
   private final String election;
   private final LeaderListeners listeners;
   private final SkippedCalls skipped;
   private volatile @Nullable RunningWork work; // Null on a plain standby.
-  private volatile @Nullable Thread revoking;
 
   public LeaderMethods(String election) {
     this.election = election;
@@ -59,15 +58,19 @@ public final class LeaderMethods {
   }
 
   /**
-   * Runs the listeners of {@link LeadershipEvent.Revoked}. Their refused void calls are skipped,
-   * because an exception would keep them from stopping their work.
+   * Runs the listeners of an event.
+   *
+   * @param limit how long they may take
    */
-  void revoke(Runnable publish) {
-    revoking = Thread.currentThread();
+  void publish(ApplicationEventPublisher events, LeadershipEvent event, Duration limit) {
+    Gate gate = requireNonNull(work).gate();
+    gate.watch(new ListenerWatch(event.getClass().getSimpleName(), limit));
+    PUBLISHING.set(event);
     try {
-      publish.run();
+      events.publishEvent(event);
     } finally {
-      revoking = null;
+      PUBLISHING.remove();
+      gate.watch(null);
     }
   }
 
@@ -81,22 +84,30 @@ public final class LeaderMethods {
    *
    * @param job the job run that it belongs to
    * @param ticket its admission, if {@code @Async} has queued it
+   * @param isRefused whether {@code @Async} has queued it only to report its refusal
    */
-  public record Origin(@Nullable JobCall job, @Nullable Ticket ticket) {}
+  public record Origin(@Nullable JobCall job, @Nullable Ticket ticket, boolean isRefused) {
+
+    void releaseTicket() {
+      if (ticket != null) {
+        ticket.release();
+      }
+    }
+  }
 
   public @Nullable Object run(Method method, Origin origin, Body body) throws Exception {
     Call outer = current();
     if (outer != null) {
       return outer.leadership().whileHeld(() -> body.run(outer.leadership()));
     }
-    RunningWork present = afterStart();
+    RunningWork present = work;
     JobCall job = origin.job();
     Call call =
-        present == null || (job != null && job.hasEnded())
+        present == null || origin.isRefused() || (job != null && job.hasEnded())
             ? null
             : present.begin(method, () -> source(present), origin.ticket());
     if (present == null || call == null) {
-      refuse(method, origin);
+      refuse(method, origin, present != null);
       return null;
     }
     Leadership leadership = call.leadership();
@@ -116,22 +127,12 @@ public final class LeaderMethods {
     }
   }
 
-  /* Primacy cannot start the application's own timers later, so their calls wait instead. */
-  private @Nullable RunningWork afterStart() {
-    RunningWork present = work;
-    if (present != null && present.isStarting(TIMER_DELAY) && CallStack.hasScheduler()) {
-      await(present, () -> !present.isStarting(TIMER_DELAY));
-      return work;
-    }
-    return present;
-  }
-
   /* The request may make further calls, or commit a transaction around this one. */
   private static void includeRequest(RunningWork present) {
     ControllerDetector.markAdmitted(
         present.leadership(),
         () -> {
-          Ticket ticket = present.reserve(() -> Source.OTHER);
+          Ticket ticket = present.reserve("a request", () -> Source.OWN);
           return ticket == null ? () -> {} : ticket::release;
         });
   }
@@ -140,11 +141,25 @@ public final class LeaderMethods {
     return ControllerDetector.isInController()
             && !present.leadership().token().equals(ControllerDetector.admittedWith(election))
         ? Source.REQUEST
-        : Source.OTHER;
+        : sourceOfThread();
+  }
+
+  private static Source sourceOfThread() {
+    if (PUBLISHING.get() != null) {
+      return Source.OWN;
+    }
+    Call ofOtherElection = RunningWork.innermost();
+    if (ofOtherElection != null) {
+      return ofOtherElection.asSource();
+    }
+    if (CallStack.hasScheduler()) {
+      return CallStack.hasScheduledMethod() ? Source.SCHEDULE : Source.TIMER;
+    }
+    return CallStack.hasListenerContainer() ? Source.MESSAGE : Source.OTHER;
   }
 
   /* Returns normally only if nobody would mistake that for work that was done. */
-  private void refuse(Method method, Origin origin) {
+  private void refuse(Method method, Origin origin, boolean wasLeading) {
     if (origin.job() != null) {
       origin.job().interrupt();
     }
@@ -152,7 +167,8 @@ public final class LeaderMethods {
     boolean maySkip =
         method.getReturnType() == void.class
             && origin.ticket() == null
-            && !ControllerDetector.isInController();
+            && !ControllerDetector.isInController()
+            && !(wasLeading && CallStack.hasListenerContainer());
     refuse(method, maySkip);
   }
 
@@ -175,14 +191,14 @@ public final class LeaderMethods {
     boolean isEnding = present != null && present.isOver();
     if (present != null && isEnding) {
       present.abandonJobs(); // The call may come from a job's worker, which may hide the exception.
-      if (CallStack.hasListenerContainer()) {
-        delayRedelivery(present);
-      }
+    }
+    if (present != null && CallStack.hasListenerContainer()) {
+      delayRedelivery(present);
     }
     // An exception would cancel the periodic task of a plain executor for good.
     boolean mayBeWork =
-        isEnding
-            && !Thread.currentThread().equals(revoking)
+        (isEnding || (present != null && Thread.currentThread().isInterrupted()))
+            && !isListenerThatMustContinue()
             && !SkippedCalls.isCalledByScheduler(method);
     if (!maySkip || mayBeWork || listeners.isDeliveringLate()) {
       // If part of a request was done, its client must not be invited to retry.
@@ -194,37 +210,49 @@ public final class LeaderMethods {
     skipped.report(method);
   }
 
+  /* An exception would keep it from stopping its work, or end another election's leadership. */
+  private boolean isListenerThatMustContinue() {
+    LeadershipEvent event = PUBLISHING.get();
+    return event instanceof LeadershipEvent.Revoked
+        || (event != null && !event.leadership().election().equals(election));
+  }
+
   /*
    * Brokers and error handlers give up after about ten immediate attempts. These must last until a
    * listener of Revoked has stopped the container.
    */
   private void delayRedelivery(RunningWork ending) {
     long deadline = System.nanoTime() + REDELIVERY_DELAY.toNanos();
-    await(ending, () -> !ending.equals(work) || System.nanoTime() - deadline > 0);
-  }
-
-  private static void await(RunningWork present, BooleanSupplier condition) {
     try {
-      present.await(condition);
+      ending.await(() -> !ending.equals(work) || System.nanoTime() - deadline > 0);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
   /**
-   * Runs a task as if it were a {@link LeaderOnly} method. Methods that it calls count as part of
-   * it.
+   * Runs a scheduled task as if it were a {@link LeaderOnly} method. Methods that it calls count as
+   * part of it.
    *
    * @param name the method or task, for the log
    * @return whether it ran
    */
-  public boolean runIfAdmitted(Object name, Source source, Consumer<Leadership> task) {
+  public boolean runScheduled(Object name, Consumer<Leadership> task) {
+    return runIfAdmitted(name, () -> Source.SCHEDULE, task);
+  }
+
+  /** Like {@link #runScheduled}, for a subscription to a method's result. */
+  boolean runSubscription(Method method, Consumer<Leadership> task) {
+    return runIfAdmitted(method, LeaderMethods::sourceOfThread, task);
+  }
+
+  private boolean runIfAdmitted(Object name, Supplier<Source> source, Consumer<Leadership> task) {
     RunningWork present = work;
     if (present == null || !present.leadership().isHeld()) {
       return false;
     }
     Call outer = present.current();
-    Call call = outer != null ? outer : present.begin(name, () -> source, null);
+    Call call = outer != null ? outer : present.begin(name, source, null);
     if (call == null) {
       return false;
     }
@@ -245,21 +273,24 @@ public final class LeaderMethods {
    * @return null if the executor's thread decides
    * @throws NotLeadingException if a controller or unfinished work makes a call that is refused
    */
-  @Nullable Ticket enqueue(Method method) {
+  @Nullable Origin enqueue(Method method) {
     // A controller that only publishes an event does not depend on its asynchronous listeners.
     boolean isRequest =
         ControllerDetector.isInController()
             && !AnnotatedElementUtils.hasAnnotation(method, EventListener.class);
-    RunningWork present = afterStart();
+    RunningWork present = work;
     Ticket ticket =
-        present == null ? null : present.reserve(() -> isRequest ? source(present) : Source.OTHER);
+        present == null
+            ? null
+            : present.reserve(method, () -> isRequest ? source(present) : sourceOfThread());
     if (present != null && ticket != null) {
       includeRequest(present);
     } else if (isRequest || current() != null || listeners.isDelivering(method)) {
       rejectMessage(method);
       refuse(method, false);
     }
-    return ticket;
+    // A refusal is final, because the executor's thread would pass for a job's worker.
+    return present == null ? null : new Origin(JobCall.take(), ticket, ticket == null);
   }
 
   /** The call that this thread runs. */

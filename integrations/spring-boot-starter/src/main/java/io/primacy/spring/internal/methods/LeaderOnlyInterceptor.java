@@ -77,7 +77,7 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
     }
   }
 
-  private Optional<RunningWork.Ticket> admit(MethodInvocation call) {
+  private Optional<Origin> admit(MethodInvocation call) {
     Method method = methodOf(call);
     return annotationOf(call, method)
         .map(annotation -> lifecycle.getObject().methods(annotation.value()).enqueue(method));
@@ -110,7 +110,7 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
           methods, method, () -> proceed(((ProxyMethodInvocation) call).invocableClone()));
     }
     AsyncCalls.Moved moved = AsyncCalls.movedWith(call);
-    Origin origin = moved != null ? moved.origin() : new Origin(JobCall.take(), null);
+    Origin origin = moved != null ? moved.origin() : new Origin(JobCall.take(), null, false);
     Callable<@Nullable Object> work =
         () ->
             instance.run(

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
+import io.primacy.election.internal.TimeLimited;
 import io.primacy.election.service.Activation;
 import io.primacy.election.service.Component;
 import io.primacy.spring.LeadershipEvent;
@@ -15,10 +16,9 @@ import org.springframework.context.ApplicationEventPublisher;
 
 /**
  * Starts and stops the leader's work, in the order that docs/develop/spring-boot.md describes.
- * Calls are admitted first and refused last, because any of them can be part of other work, on
- * whatever thread it arrives.
+ * {@link Admission} says what happens to calls meanwhile.
  */
-public final class LeaderSequence implements Component {
+public final class LeaderSequence implements Component, TimeLimited {
 
   /* An active leader normally has running listeners, but its jobs must not depend on a broker. */
   private static final Duration LISTENER_WAIT = Duration.ofSeconds(1);
@@ -28,6 +28,7 @@ public final class LeaderSequence implements Component {
   private final ApplicationEventPublisher events;
   private final Duration drainLimit;
   private volatile @Nullable RunningWork started;
+  private volatile Duration callLimit = Duration.ZERO;
 
   public LeaderSequence(
       LeaderMethods methods, ApplicationEventPublisher events, Duration drainLimit) {
@@ -43,6 +44,11 @@ public final class LeaderSequence implements Component {
   }
 
   @Override
+  public void nextCallMayTake(Duration limit) {
+    callLimit = limit;
+  }
+
+  @Override
   public void start(Activation activation) {
     Leadership leadership = activation.leadership();
     RunningWork work = methods.lead(leadership);
@@ -50,9 +56,9 @@ public final class LeaderSequence implements Component {
     // The leadership can end while the thread that starts or stops it is in application code.
     leadership.ended().thenAccept(reason -> work.interrupt(why(reason), false));
     try {
-      events.publishEvent(new LeadershipEvent.Granted(leadership));
+      methods.publish(events, new LeadershipEvent.Granted(leadership), callLimit);
       if (!activation.isCancelled()) {
-        work.enter(Admission.OPEN);
+        work.gate().enter(Admission.OPEN);
         startListeners(work);
       }
     } catch (RuntimeException | Error e) {
@@ -92,7 +98,8 @@ public final class LeaderSequence implements Component {
 
     private final RunningWork work;
     private final EndReason reason;
-    private long deadline = System.nanoTime() + drainLimit.toNanos();
+    private final long begun = System.nanoTime();
+    private long deadline = begun + drainLimit.toNanos();
 
     Stop(RunningWork work, EndReason reason) {
       this.work = work;
@@ -100,25 +107,37 @@ public final class LeaderSequence implements Component {
     }
 
     void run() {
-      work.enter(Admission.DRAINING);
+      Gate gate = work.gate();
+      boolean hasStarted = gate.stage() == Admission.OPEN;
+      gate.enter(hasStarted ? Admission.DRAINING : Admission.ABORTING);
       if (!reason.isOrderly()) {
         work.interrupt(why(reason), false); // Another instance may already be leading.
       }
       try {
         listeners.stop();
         drain(() -> listeners.haveStopped() && work.hasEarlyWorkEnded());
-        LeadershipEvent revoked = new LeadershipEvent.Revoked(work.leadership(), reason);
-        methods.revoke(() -> events.publishEvent(revoked));
+        if (hasStarted) {
+          gate.enter(Admission.SETTLING);
+          drain(work::hasEnded);
+          gate.enter(Admission.REVOKING);
+        }
+        methods.publish(events, new LeadershipEvent.Revoked(work.leadership(), reason), timeLeft());
       } finally {
         listeners.includeThoseStoppedByTheApplication();
         drain(listeners::haveStopped);
-        work.enter(Admission.CLOSED);
+        gate.enter(Admission.CLOSED);
         drain(work::hasEnded);
         work.interrupt(why(reason), false);
         // If a call ignores that, this component is reported as stuck, and does not start again.
         await(work::hasEnded);
         methods.standBy();
+        gate.enter(Admission.ENDED); // Last, so that the waiting calls find a plain standby.
       }
+    }
+
+    private Duration timeLeft() {
+      Duration limit = callLimit.compareTo(drainLimit) < 0 ? callLimit : drainLimit;
+      return limit.minusNanos(System.nanoTime() - begun);
     }
 
     /** Waits for as long as there is time to finish work. */

@@ -63,9 +63,8 @@ final class ReactiveWork {
       LeaderMethods methods, Method method, Flux<Object> work, Flux<Object> standby) {
     return Flux.from(
         subscriber -> {
-          if (!methods.runIfAdmitted(
+          if (!methods.runSubscription(
               method,
-              Admission.Source.OTHER,
               leadership -> whileHeld(methods, method, work, leadership).subscribe(subscriber))) {
             standby.subscribe(subscriber);
           }

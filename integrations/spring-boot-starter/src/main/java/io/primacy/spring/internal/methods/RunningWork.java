@@ -5,7 +5,6 @@ import io.primacy.spring.internal.methods.Admission.Source;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -21,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The calls, futures and job runs of one leadership. Work is <em>early</em> if it began before the
- * drain, or was started by such work. A drain cannot wait for the rest until admission is closed,
- * because new calls may never stop coming.
+ * drain, or was started by such work. A drain cannot wait for the rest until new calls are held
+ * back, because they may never stop coming.
  */
 public final class RunningWork {
 
@@ -32,14 +31,16 @@ public final class RunningWork {
   /* Plain futures and listener containers do not reliably report their end. */
   private static final long POLL_MILLIS = 10;
 
+  /* The innermost call that a thread runs, in any election. */
+  private static final ThreadLocal<@Nullable Call> INNERMOST = new ThreadLocal<>();
+
   private final Leadership leadership;
-  private final long since = System.nanoTime();
+  private final Gate gate;
   private final UnfinishedWork earlyFutures = new UnfinishedWork();
   private final UnfinishedWork lateFutures = new UnfinishedWork();
   private final Map<String, JobCall> jobs = new ConcurrentHashMap<>(); // The latest run of each.
 
-  /* All guarded by this. */
-  private Admission admission = Admission.STARTING;
+  /* All guarded by this. The gate takes that lock inside its own. */
   private final Map<Thread, Call> running = new HashMap<>();
   // Weak, because an executor can discard a task without telling anybody.
   private final Set<Ticket> queued = Collections.newSetFromMap(new WeakHashMap<>());
@@ -49,6 +50,7 @@ public final class RunningWork {
 
     private final Object name;
     private final boolean early;
+    private final @Nullable Call outer = INNERMOST.get();
     private volatile @Nullable String interruptedBecause;
 
     private Call(Object name, boolean early) {
@@ -58,6 +60,11 @@ public final class RunningWork {
 
     Leadership leadership() {
       return leadership;
+    }
+
+    /** What this call is to another election, whose method it calls. */
+    Source asSource() {
+      return gate.stage().ofNestedCall();
     }
 
     boolean wasInterrupted() {
@@ -83,6 +90,7 @@ public final class RunningWork {
     }
 
     void end() {
+      INNERMOST.set(outer);
       synchronized (RunningWork.this) {
         running.remove(Thread.currentThread());
         if (wasInterrupted()) {
@@ -113,26 +121,25 @@ public final class RunningWork {
 
   RunningWork(Leadership leadership) {
     this.leadership = leadership;
+    this.gate = new Gate(leadership);
   }
 
   Leadership leadership() {
     return leadership;
   }
 
-  synchronized void enter(Admission next) {
-    admission = next;
+  Gate gate() {
+    return gate;
   }
 
-  /** Whether the leadership is still starting, and has been for less than the limit. */
-  synchronized boolean isStarting(Duration limit) {
-    return admission == Admission.STARTING
-        && leadership.isHeld()
-        && System.nanoTime() - since < limit.toNanos();
+  /** Whether no call will be admitted any more, although work may still be running. */
+  boolean isOver() {
+    return gate.stage() == Admission.CLOSED || !leadership.isHeld();
   }
 
-  /** Whether no call will be admitted any more. */
-  synchronized boolean isOver() {
-    return admission == Admission.CLOSED || !leadership.isHeld();
+  /** The innermost call that this thread runs, in any election. */
+  static @Nullable Call innermost() {
+    return INNERMOST.get();
   }
 
   /** The call that this thread runs. */
@@ -141,35 +148,41 @@ public final class RunningWork {
   }
 
   /**
-   * Begins a call on this thread, unless it is refused.
+   * Begins a call on this thread, unless it is refused. May wait at the gate.
    *
    * @param name the method or task, for the log
    */
-  synchronized @Nullable Call begin(Object name, Supplier<Source> source, @Nullable Ticket ticket) {
-    if (!leadership.isHeld()) {
-      return null;
+  @Nullable Call begin(Object name, Supplier<Source> source, @Nullable Ticket ticket) {
+    synchronized (this) {
+      if (ticket != null && leadership.isHeld() && queued.remove(ticket)) {
+        return addCall(name, ticket.early);
+      }
     }
-    Call call;
-    if (ticket != null && queued.remove(ticket)) {
-      call = new Call(name, ticket.early);
-    } else if (admission.admits(source)) {
-      call = new Call(name, admission != Admission.DRAINING);
-    } else {
-      return null;
-    }
+    return gate.admit(name, source, stage -> addCall(name, stage != Admission.DRAINING));
+  }
+
+  private synchronized Call addCall(Object name, boolean early) {
+    Call call = new Call(name, early);
     running.put(Thread.currentThread(), call);
+    INNERMOST.set(call);
     return call;
   }
 
-  /** Admits work that continues later, unless it is refused. */
-  synchronized @Nullable Ticket reserve(Supplier<Source> source) {
+  /** Admits work that continues later, unless it is refused. May wait at the gate. */
+  @Nullable Ticket reserve(Object name, Supplier<Source> source) {
     Call caller = current();
-    boolean continues = caller != null && !caller.wasInterrupted();
-    if (!leadership.isHeld() || !(continues || admission.admits(source))) {
-      return null;
+    synchronized (this) {
+      if (caller != null && !caller.wasInterrupted() && leadership.isHeld()) {
+        return addTicket(caller.early);
+      }
     }
-    Ticket ticket =
-        new Ticket((caller != null && continues) ? caller.early : admission != Admission.DRAINING);
+    // An interrupted call must not wait for its own end.
+    Supplier<Source> actual = caller == null ? source : () -> Source.OWN;
+    return gate.admit(name, actual, stage -> addTicket(stage != Admission.DRAINING));
+  }
+
+  private synchronized Ticket addTicket(boolean early) {
+    Ticket ticket = new Ticket(early);
     queued.add(ticket);
     return ticket;
   }

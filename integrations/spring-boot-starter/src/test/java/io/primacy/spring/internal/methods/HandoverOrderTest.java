@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.primacy.election.JobRun.Result;
-import io.primacy.election.Leadership;
 import io.primacy.election.NotLeadingException;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
@@ -270,31 +269,6 @@ final class HandoverOrderTest {
     try (Instance next = Instance.start(store, "n2", Billing.class)) {
       await("the record is " + result)
           .until(() -> recorded(next).values().stream().anyMatch(run -> run.result() == result));
-    }
-  }
-
-  @Test
-  void aCallAdmittedDuringTheDrainDelaysTheHandoverButNotTheEvent() throws Exception {
-    try (Instance first = Instance.start(store, "n1", Billing.class, THREADS)) {
-      Trace trace = first.bean(Trace.class);
-      Payer payer = first.bean(Payer.class);
-      trace.begun.get();
-      Leadership leadership = first.awaitLeadership();
-      CompletableFuture<Void> stopped = beginShutdown(first);
-      CompletableFuture<Void> mayEnd = new CompletableFuture<>();
-      CompletableFuture<Void> late = inBackground(() -> payer.ignoreInterrupts(mayEnd));
-      await("the call").until(() -> !trace.paid.isEmpty() || late.isDone());
-      assertThat(trace.paid).containsExactly("begun");
-
-      trace.mayEnd.complete(null);
-      await("admission closes")
-          .untilAsserted(
-              () -> assertThatThrownBy(payer::probe).isInstanceOf(NotLeadingException.class));
-      assertThat(trace.paid).containsExactly("begun", "revoked");
-      assertThat(leadership.isHeld()).isTrue();
-      mayEnd.complete(null);
-      late.get();
-      stopped.get();
     }
   }
 

@@ -1,0 +1,140 @@
+package io.primacy.spring.internal.methods;
+
+import io.primacy.election.Leadership;
+import io.primacy.spring.internal.methods.Admission.Source;
+import io.primacy.spring.internal.methods.Admission.Verdict;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries out the verdicts of {@link Admission} for one leadership. A wait ends with the leadership
+ * at the latest, so the start limit and the drain limit bound it.
+ */
+final class Gate {
+
+  private static final Logger LOG = System.getLogger("io.primacy.spring.LeaderMethods");
+
+  /* Neither a listener that blocks nor a lease that expires tells anybody. */
+  private static final long POLL_MILLIS = 10;
+
+  private final Leadership leadership;
+  private final Set<Object> reported = ConcurrentHashMap.newKeySet();
+
+  /*
+   * The calls of a source all get the same verdict, so only the first in line polls. There can be
+   * thousands on virtual threads, and before Java 24 each would pin a carrier thread in wait().
+   */
+  private final Map<Source, Semaphore> lines = new ConcurrentHashMap<>();
+
+  private volatile Admission stage = Admission.STARTING;
+  private volatile @Nullable ListenerWatch watch; // Null unless an event's listeners are running.
+
+  Gate(Leadership leadership) {
+    this.leadership = leadership;
+  }
+
+  Admission stage() {
+    return stage;
+  }
+
+  /** When this returns, all calls that earlier stages admitted have been registered. */
+  synchronized void enter(Admission next) {
+    stage = next;
+    notifyAll();
+  }
+
+  void watch(@Nullable ListenerWatch next) {
+    watch = next;
+  }
+
+  /**
+   * Admits this thread's call, after a wait if necessary.
+   *
+   * @param name the method or task, for the log
+   * @param caller evaluated only if it matters, because that takes a walk over the stack
+   * @param register runs before the stage can change, and must not block
+   * @return null if the call is refused
+   */
+  <T> @Nullable T admit(Object name, Supplier<Source> caller, Function<Admission, T> register) {
+    synchronized (this) {
+      if (!leadership.isHeld()) {
+        return null;
+      }
+      if (stage == Admission.OPEN) {
+        return register.apply(stage);
+      }
+    }
+    Source source = caller.get();
+    Verdict verdict;
+    do {
+      synchronized (this) {
+        verdict = verdictOn(source);
+        if (verdict == Verdict.RUN) {
+          return register.apply(stage);
+        }
+      }
+    } while (verdict == Verdict.WAIT && await(name, source));
+    report(name, source);
+    return null;
+  }
+
+  private Verdict verdictOn(Source source) {
+    Verdict verdict = leadership.isHeld() ? stage.verdictOn(source) : Verdict.REFUSE;
+    ListenerWatch present = watch;
+    return verdict == Verdict.WAIT && present != null && present.letsPass(source)
+        ? Verdict.RUN
+        : verdict;
+  }
+
+  /** Returns false if the thread is interrupted. */
+  private boolean await(Object name, Source source) {
+    Semaphore line = lines.computeIfAbsent(source, same -> new Semaphore(1, true));
+    try {
+      line.acquire();
+      try {
+        while (stillWaits(source)) {
+          ListenerWatch present = watch;
+          if (present != null) {
+            present.check(name, source);
+          }
+        }
+      } finally {
+        line.release();
+      }
+      return true;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  @SuppressWarnings("WaitNotInLoop") // The caller loops.
+  private synchronized boolean stillWaits(Source source) throws InterruptedException {
+    if (verdictOn(source) == Verdict.WAIT) {
+      wait(POLL_MILLIS);
+    }
+    return verdictOn(source) == Verdict.WAIT;
+  }
+
+  /* A standby warns only once per process, which may have been weeks ago. */
+  private void report(Object name, Source source) {
+    boolean mayLoseWork =
+        source != Source.SCHEDULE && source != Source.REQUEST && source != Source.MESSAGE;
+    if (mayLoseWork && reported.add(name)) {
+      LOG.log(
+          Level.WARNING,
+          "Did not run {0} for {1}, because the leadership of {2} ends. That is harmless if the"
+              + " thread only polls. If it had taken an item, take that inside the method.",
+          name,
+          Thread.currentThread(),
+          leadership.election());
+    }
+  }
+}

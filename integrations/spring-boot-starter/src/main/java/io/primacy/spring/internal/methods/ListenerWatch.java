@@ -1,0 +1,82 @@
+package io.primacy.spring.internal.methods;
+
+import io.primacy.spring.internal.methods.Admission.Source;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ends the deadlock between an event's listener and the calls that wait for it. Java does not tell
+ * whom a thread is waiting for, so this is a guess, and is always logged.
+ */
+final class ListenerWatch {
+
+  private static final Logger LOG = System.getLogger("io.primacy.spring.LeaderMethods");
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+  private final Thread listener = Thread.currentThread();
+  private final long begun = System.nanoTime();
+  private final Set<Source> passing = ConcurrentHashMap.newKeySet();
+  private final String event;
+  private final Duration limit;
+
+  /* Guarded by this. */
+  private @Nullable Object awaited;
+  private Duration awaitedSince = Duration.ZERO;
+
+  /**
+   * @param limit how long the listeners, which this thread is about to run, may take
+   */
+  ListenerWatch(String event, Duration limit) {
+    this.event = event;
+    this.limit = limit;
+  }
+
+  /** Once this is true, it stays so for the rest of the event. */
+  boolean letsPass(Source source) {
+    return passing.contains(source);
+  }
+
+  /** Looks at the listener, on behalf of the call that is waiting on this thread. */
+  void check(Object name, Source source) {
+    Duration elapsed = Duration.ofNanos(System.nanoTime() - begun);
+    if (isStuck(source, listener.getState(), LockSupport.getBlocker(listener), elapsed)
+        && passing.add(source)) {
+      LOG.log(
+          Level.WARNING,
+          "A listener of {0} may be waiting for {1}, which calls {2}. Calls from other threads"
+              + " now run although the listener has not returned, and can see its state half"
+              + " done. To avoid this and the delay, call @LeaderOnly methods from the listener"
+              + " itself, with @Async on them if they are to run in parallel. Interrupt polling"
+              + " threads before you wait for them.",
+          event,
+          Thread.currentThread(),
+          name);
+    }
+  }
+
+  /* A thread that computes or reads from a socket is RUNNABLE. One that sleeps may be polling. */
+  synchronized boolean isStuck(
+      Source source, Thread.State state, @Nullable Object blocker, Duration elapsed) {
+    Object seen = Objects.requireNonNullElse(blocker, state);
+    if (seen != awaited) {
+      awaited = seen;
+      awaitedSince = elapsed;
+    }
+    if (state == Thread.State.RUNNABLE) {
+      return false;
+    }
+    boolean isUnlikely =
+        seen == Thread.State.TIMED_WAITING || source == Source.TIMER || source == Source.MESSAGE;
+    if (isUnlikely) {
+      return elapsed.compareTo(limit.dividedBy(2)) > 0;
+    }
+    Duration blocked = elapsed.minus(awaitedSince);
+    return blocked.compareTo(PATIENCE) > 0 || blocked.compareTo(limit.dividedBy(5)) > 0;
+  }
+}
