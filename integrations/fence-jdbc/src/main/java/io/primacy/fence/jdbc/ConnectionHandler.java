@@ -25,18 +25,26 @@ final class ConnectionHandler implements InvocationHandler {
 
   private final Connection target;
   private final Supplier<@Nullable Caller> callers;
+  private final boolean isShared;
   private ConnectionGuard guard;
   private boolean isConnected;
   private boolean isOuter;
 
-  private ConnectionHandler(Connection target, Supplier<@Nullable Caller> callers) {
+  private ConnectionHandler(
+      Connection target, Supplier<@Nullable Caller> callers, boolean isShared) {
     this.target = target;
     this.callers = callers;
+    this.isShared = isShared;
     this.guard = new ConnectionGuard(target, callers);
   }
 
-  static FencedConnection wrap(Connection target, Supplier<@Nullable Caller> callers) {
-    return (FencedConnection) Forwarding.proxyLike(target, new ConnectionHandler(target, callers));
+  /**
+   * @param isShared whether code that knows nothing of the fence uses the connection, too
+   */
+  static FencedConnection wrap(
+      Connection target, Supplier<@Nullable Caller> callers, boolean isShared) {
+    return (FencedConnection)
+        Forwarding.proxyLike(target, new ConnectionHandler(target, callers, isShared));
   }
 
   @Override
@@ -49,7 +57,11 @@ final class ConnectionHandler implements InvocationHandler {
       case "createStatement", "prepareStatement", "prepareCall" -> {
         Statement statement = (Statement) Forwarding.get(target, method, arguments);
         connect();
-        yield StatementHandler.wrap(statement, arguments, proxy, isOuter ? null : guard);
+        yield StatementHandler.wrap(
+            statement,
+            arguments,
+            (type, getter) -> owner(proxy, type, getter),
+            isOuter ? null : guard);
       }
       case "getMetaData" -> metaData(Forwarding.get(target, method, arguments), proxy);
       case "isWrapperFor" -> own(proxy, arguments[0]) != null ? true : call.run();
@@ -57,7 +69,9 @@ final class ConnectionHandler implements InvocationHandler {
         Object own = own(proxy, arguments[0]);
         yield own != null ? own : expose(call);
       }
-      case "getCopyAPI", "getLargeObjectAPI" -> expose(call);
+      // The last two are how Tomcat's pool and c3p0 offer the driver's connection.
+      case "getCopyAPI", "getLargeObjectAPI", "getConnection", "rawConnectionOperation" ->
+          expose(call);
       case "setSavepoint" -> {
         connect();
         yield isOuter ? call.run() : guard.savepoint(call);
@@ -66,13 +80,23 @@ final class ConnectionHandler implements InvocationHandler {
     };
   }
 
-  private static Object metaData(Object real, Object connection) {
+  private Object metaData(Object real, Object connection) {
     return Forwarding.proxyLike(
         real,
-        (proxy, method, arguments) ->
-            method.getName().equals("getConnection")
-                ? connection
-                : Forwarding.call(real, method, arguments));
+        (proxy, method, arguments) -> {
+          Call call = () -> Forwarding.call(real, method, arguments);
+          return method.getName().equals("getConnection")
+              ? owner(connection, method.getReturnType(), call)
+              : call.run();
+        });
+  }
+
+  /*
+   * Answers getConnection() of a statement or the metadata. Some pools return the driver's
+   * connection there, and code that was written for such a pool casts it.
+   */
+  private @Nullable Object owner(Object proxy, Class<?> type, Call getter) throws Throwable {
+    return type.isInstance(proxy) && (!isShared || getter.run() == target) ? proxy : expose(getter);
   }
 
   /* Not for Connection itself: callers cast that result to their driver's class. */

@@ -57,7 +57,8 @@ public final class FencedDataSource {
         (proxy, method, arguments) ->
             switch (method.getName()) {
               case "getConnection" ->
-                  wrap((Connection) Forwarding.get(source, method, arguments), () -> leader);
+                  ConnectionHandler.wrap(
+                      (Connection) Forwarding.get(source, method, arguments), () -> leader, false);
               case "createConnectionBuilder" ->
                   throw new SQLFeatureNotSupportedException(
                       "The connections of a builder would not be fenced. Call getConnection.");
@@ -77,7 +78,7 @@ public final class FencedDataSource {
   @SuppressWarnings("exports") // Callers compile without the annotation's module.
   public static FencedConnection wrap(Connection connection, Supplier<@Nullable Caller> caller) {
     return ConnectionHandler.wrap(
-        requireNonNull(connection, "connection"), requireNonNull(caller, "caller"));
+        requireNonNull(connection, "connection"), requireNonNull(caller, "caller"), true);
   }
 
   private static final class Leader implements Caller {

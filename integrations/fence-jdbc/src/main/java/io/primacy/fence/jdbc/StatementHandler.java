@@ -16,15 +16,20 @@ import org.jspecify.annotations.Nullable;
 /** Routes the executions of a statement through its connection's {@link ConnectionGuard}. */
 final class StatementHandler implements InvocationHandler {
 
+  /** Decides what {@code getConnection} returns, given its declared type and the real getter. */
+  interface Owner {
+    @Nullable Object get(Class<?> type, Call getter) throws Throwable;
+  }
+
   private final Statement target;
-  private final Object connection;
+  private final Owner connection;
   private final @Nullable ConnectionGuard guard;
   private final @Nullable String prepared;
   private final boolean isUpdatable;
   private List<String> batch = new ArrayList<>();
 
   private StatementHandler(
-      Statement target, Object[] creation, Object connection, @Nullable ConnectionGuard guard) {
+      Statement target, Object[] creation, Owner connection, @Nullable ConnectionGuard guard) {
     this.target = target;
     this.connection = connection;
     this.guard = guard;
@@ -38,7 +43,7 @@ final class StatementHandler implements InvocationHandler {
    * @param guard null if an inner wrapper guards it
    */
   static Object wrap(
-      Statement target, Object[] creation, Object connection, @Nullable ConnectionGuard guard) {
+      Statement target, Object[] creation, Owner connection, @Nullable ConnectionGuard guard) {
     return Forwarding.proxyLike(target, new StatementHandler(target, creation, connection, guard));
   }
 
@@ -49,10 +54,10 @@ final class StatementHandler implements InvocationHandler {
   @Override
   public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
     String name = method.getName();
-    if (name.equals("getConnection") && method.getReturnType().isInstance(connection)) {
-      return connection;
-    }
     Call call = () -> Forwarding.call(target, method, arguments);
+    if (name.equals("getConnection")) {
+      return connection.get(method.getReturnType(), call);
+    }
     if (guard == null) {
       return call.run();
     }

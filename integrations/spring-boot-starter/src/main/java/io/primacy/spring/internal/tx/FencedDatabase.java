@@ -13,6 +13,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
 import javax.sql.DataSource;
+import org.springframework.aop.scope.ScopedObject;
+import org.springframework.beans.BeanWrapper;
+import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
@@ -45,7 +48,10 @@ public record FencedDatabase(
       Feature feature, Elections elections, ListableBeanFactory beans) {
     DatabaseMigrations.runIn(beans);
     PlatformTransactionManager manager = beans.getBean(PlatformTransactionManager.class);
-    DataSource source = sourceOf(manager).orElseThrow(() -> unsuitable(feature, manager));
+    DataSource source =
+        scopedSourceOf(manager)
+            .or(() -> sourceOf(manager))
+            .orElseThrow(() -> unsuitable(feature, manager));
     MysqlDurability durability = durability(elections, beans.getBean(Environment.class));
     ElectionProvider store = elections.config().provider();
     boolean isTestStore =
@@ -78,6 +84,19 @@ public record FencedDatabase(
     } catch (IllegalArgumentException e) {
       throw new StartupException(key + " = '" + value + "': " + e.getMessage() + ".", e);
     }
+  }
+
+  /*
+   * A transaction shows only the pool that a scope such as @RefreshScope holds at present. The
+   * managers for JDBC, JPA and Hibernate all have this property, but no common type with it.
+   */
+  private static Optional<DataSource> scopedSourceOf(PlatformTransactionManager manager) {
+    BeanWrapper bean = new BeanWrapperImpl(manager);
+    return bean.isReadableProperty("dataSource")
+            && bean.getPropertyValue("dataSource") instanceof DataSource source
+            && source instanceof ScopedObject
+        ? Optional.of(source)
+        : Optional.empty();
   }
 
   /* The manager binds the connection to the thread, with the data source as the key. */
