@@ -18,6 +18,9 @@ import java.lang.annotation.Target;
  * interrupted, and the method throws {@code NotLeadingException} when it returns. Until that work
  * has ended, a refused call throws even if its method is {@code void}.
  *
+ * <p>While a leadership begins or ends, a call from one of the application's own threads can
+ * {@linkplain LeadershipEvent wait}.
+ *
  * <p>On a {@code @JmsListener} or {@code @KafkaListener}, the annotation starts and stops the
  * listener's container with the leadership, so that standbys receive no messages.
  *
@@ -60,6 +63,9 @@ public @interface LeaderOnly {
    * The name under which the store records the runs of a {@code @Scheduled} method whose period is
    * at least a minute. Defaults to the bean and method name, for example {@code reports.daily}. If
    * you rename either of them, set this to the old name: a job with a new name counts as never run.
+   *
+   * <p>With a name, a schedule with an endless period runs once for all instances and deployments.
+   * Without one, it runs once after each start.
    */
   String job() default "";
 

@@ -40,6 +40,7 @@ final class Job {
   private final JobHost host;
   private final LeaderMethods methods;
   private final TimeSource time;
+  private final AtomicBoolean hasReportedSkip = new AtomicBoolean();
   private volatile Definition definition;
 
   /*
@@ -111,6 +112,11 @@ final class Job {
       job.handle().submit(this::attempt, 0);
     } else if (wait <= JobHost.CHECK_EVERY) {
       job.handle().submit(this::attempt, wait + 1); // The two clocks round differently.
+    } else if (!busy.get() && lastRun == null) {
+      job.rules()
+          .skipAtStart(now.moment(), decision)
+          .filter(notice -> !hasReportedSkip.getAndSet(true))
+          .ifPresent(notice -> log(name, host, notice));
     }
   }
 

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -95,8 +96,44 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
     Evaluation evaluation = new Evaluation(moment);
     return remembered
         .or(() -> stored)
+        .filter(run -> !isUndated(run))
         .map(run -> evaluation.after(run, remembered.isPresent()))
         .orElseGet(evaluation::first);
+  }
+
+  /**
+   * Explains a decision that keeps a job with an endless period from running, where plain Spring
+   * would run it after each start.
+   */
+  Optional<Notice> skipAtStart(Moment moment, Decision decision) {
+    if (!(schedule instanceof Every every && every.isEndless())
+        || decision.nextAt() - moment.now() <= every.initialDelay()) {
+      return Optional.empty();
+    }
+    JobRun run = decision.last().orElseThrow();
+    String reason =
+        run.result() == Result.WAITING
+            ? "an earlier leader may have run it without a record"
+            : "it ran at %s on %s (%s)"
+                .formatted(
+                    time(run.startedAt()),
+                    run.node(),
+                    run.result().name().toLowerCase(Locale.ROOT));
+    return Optional.of(
+        new Notice(
+            true,
+            "It does not run after this start, because its period is endless and "
+                + reason
+                + ". To run it once more, call the method on the leader. To run it after every"
+                + " start, remove 'job' from its @LeaderOnly."));
+  }
+
+  /*
+   * A job that waits for its first run is settled up to one period before that. If this was before
+   * 1970, the record could not hold it, and says nothing about when the job is due.
+   */
+  private static boolean isUndated(JobRun run) {
+    return run.result() == Result.WAITING && run.settledAt() == 0;
   }
 
   /** Whether the store is missing a run or its outcome, because the write failed or was lost. */
@@ -123,7 +160,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
 
   /** When the job runs next if nothing happens; in the past if it is overdue. */
   long nextAfter(JobRun run) {
-    if (countsFromEnd() && isRunning(run)) {
+    if (isUndated(run) || (countsFromEnd() && isRunning(run))) {
       return JobSchedule.NEVER;
     }
     // A standby with a newer schedule must not report a run as overdue that the leader's schedule
@@ -139,7 +176,8 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
       return schedule.next(now);
     }
     long delayed = now - startedFor + every.initialDelay();
-    return last.map(this::nextAfter)
+    return last.filter(run -> !isUndated(run))
+        .map(this::nextAfter)
         .map(next -> every.initialDelay() < every.period() ? Math.max(next, delayed) : next)
         .orElse(delayed);
   }
@@ -174,7 +212,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
 
   /** Settles the job up to a time, and records the schedule that applies from then on. */
   private JobRun settle(JobRun run, long moreMissed, long at) {
-    long next = schedule.next(at);
+    long next = at == 0 ? JobSchedule.NEVER : schedule.next(at);
     return new JobRun(
         run.node(),
         run.token(),
@@ -256,7 +294,10 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
       }
       boolean isWholePeriod = every.initialDelay() >= every.period();
       long first = isWholePeriod ? now + every.initialDelay() - moment.startedFor() : notBefore;
-      long unrecordedUntil = moment.afterUnrecorded() ? now : uncertainUntil;
+      // Waiting for an endless period would mean never. Leaders that kept no record of such a job
+      // ran it after each start, so it can bear one more run.
+      boolean afterUnrecorded = moment.afterUnrecorded() && !every.isEndless();
+      long unrecordedUntil = afterUnrecorded ? now : uncertainUntil;
       if (unrecordedUntil > 0 && unrecordedUntil + every.period() > now) {
         // Running late is safer than running twice.
         first = Math.max(first, unrecordedUntil + every.period());
@@ -264,7 +305,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
             "Its first recorded run is at "
                 + time(first)
                 + ", and not now: "
-                + (moment.afterUnrecorded()
+                + (afterUnrecorded
                     ? "an earlier leader may have run it without a record."
                     : recovered() + ", and may have lost an earlier run."));
       }

@@ -55,7 +55,7 @@ public sealed interface JobSchedule {
     }
 
     /** Before Spring had one-time tasks, they were written with a period that never ends. */
-    boolean isOncePerStart() {
+    boolean isEndless() {
       return meansNever(period);
     }
 

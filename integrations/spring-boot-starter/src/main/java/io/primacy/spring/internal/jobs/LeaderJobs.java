@@ -154,10 +154,15 @@ public final class LeaderJobs
         .ifPresent(
             method -> {
               names(method).reserve(method, kind);
-              if (!(schedule instanceof Every every && every.isOncePerStart())) {
+              if (!(schedule instanceof Every every && isOncePerStart(method, every))) {
                 attributes.recorded(method);
               }
             });
+  }
+
+  /* A name asks for a record, which makes an endless period mean once for all instances. */
+  private static boolean isOncePerStart(LeaderOnlyMethod method, Every every) {
+    return every.isDisabled() || (every.isEndless() && method.annotation().job().isEmpty());
   }
 
   private JobNames names(LeaderOnlyMethod method) {
@@ -260,7 +265,7 @@ public final class LeaderJobs
       if (method == null || !every.isLong()) {
         return Optional.empty();
       }
-      if (!every.isOncePerStart() && !every.isDisabled()) {
+      if (!isOncePerStart(method, every)) {
         return asJob(task, kind, clock -> every);
       }
       TaskHandle handle = oncePerStart(task, method, initialDelay, period);
@@ -318,9 +323,7 @@ public final class LeaderJobs
           "runs are recorded only for a fixed rate, fixed delay or cron schedule with at least a"
               + " minute between them. Remove that, or change the schedule.");
       LeaderMethods methods = elections.methods(method.annotation().value());
-      return SpringTask.like(
-          task,
-          () -> methods.runScheduled(task, leadership -> task.run()));
+      return SpringTask.like(task, () -> methods.runScheduled(task, leadership -> task.run()));
     }
   }
 
