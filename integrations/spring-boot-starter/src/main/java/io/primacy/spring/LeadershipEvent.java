@@ -31,7 +31,9 @@ public sealed interface LeadershipEvent {
 
   /**
    * The leadership ends. If the reason is orderly, the work that was running has finished or was
-   * interrupted at the drain limit, and listeners can still call {@link LeaderOnly} methods.
+   * interrupted at the drain limit, and listeners can still call {@link LeaderOnly} methods. This
+   * event also follows a {@link Granted} whose listeners failed or were interrupted, so save only
+   * state that was loaded.
    */
   record Revoked(Leadership leadership, EndReason reason) implements LeadershipEvent {}
 }

@@ -8,6 +8,8 @@ import io.primacy.election.internal.TimeLimited;
 import io.primacy.election.service.Activation;
 import io.primacy.election.service.Component;
 import io.primacy.spring.LeadershipEvent;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
@@ -19,6 +21,8 @@ import org.springframework.context.ApplicationEventPublisher;
  * {@link Admission} says what happens to calls meanwhile.
  */
 public final class LeaderSequence implements Component, TimeLimited {
+
+  private static final Logger LOG = System.getLogger("io.primacy.spring.LeaderMethods");
 
   /* An active leader normally has running listeners, but its jobs must not depend on a broker. */
   private static final Duration LISTENER_WAIT = Duration.ofSeconds(1);
@@ -62,8 +66,23 @@ public final class LeaderSequence implements Component, TimeLimited {
         startListeners(work);
       }
     } catch (RuntimeException | Error e) {
-      new Stop(work, EndReason.CONTENDER_FAILED).run(); // Other listeners may have started work.
+      undoStart(work, e);
       throw e;
+    }
+  }
+
+  /* Other listeners may have started work. A failure here must not hide that of the start. */
+  private void undoStart(RunningWork work, Throwable cause) {
+    LOG.log(
+        Level.WARNING,
+        "A listener of Granted for {0} did not finish: {1}. The listeners of Revoked run now, and"
+            + " must not save state that was never loaded.",
+        methods.election(),
+        cause.toString());
+    try {
+      new Stop(work, EndReason.CONTENDER_FAILED).run();
+    } catch (RuntimeException | Error e) {
+      LOG.log(Level.WARNING, "A listener of Revoked for " + methods.election() + " failed too", e);
     }
   }
 
@@ -121,7 +140,8 @@ public final class LeaderSequence implements Component, TimeLimited {
           drain(work::hasEnded);
           gate.enter(Admission.REVOKING);
         }
-        methods.publish(events, new LeadershipEvent.Revoked(work.leadership(), reason), timeLeft());
+        LeadershipEvent revoked = new LeadershipEvent.Revoked(work.leadership(), reason);
+        methods.publish(new EveryListener(events), revoked, timeLeft());
       } finally {
         listeners.includeThoseStoppedByTheApplication();
         drain(listeners::haveStopped);
