@@ -34,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.jdbc.PgConnection;
 import org.springframework.beans.factory.ObjectFactory;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.config.CustomScopeConfigurer;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -41,12 +42,16 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Primary;
 import org.springframework.context.annotation.Scope;
 import org.springframework.context.annotation.ScopedProxyMode;
 import org.springframework.context.support.SimpleThreadScope;
+import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** What an application can do with its pool stays possible when it gets a fenced method. */
@@ -120,6 +125,15 @@ final class FencedPoolsTest {
     @Scope(scopeName = "refresh", proxyMode = ScopedProxyMode.TARGET_CLASS)
     DataSource source() {
       return Refreshable.pool();
+    }
+  }
+
+  @Import(RefreshedJdbc.class)
+  static class RefreshedBehindADelegate {
+    @Bean
+    @Primary
+    DataSource stable(@Qualifier("source") DataSource source) {
+      return new DelegatingDataSource(source);
     }
   }
 
@@ -210,7 +224,31 @@ final class FencedPoolsTest {
 
       assertFenced(leader, List.of(insert));
       assertThat(database.queryForList("table entry")).hasSize(3);
-      assertThat(output).doesNotContain("fenced = true");
+      assertThat(output).doesNotContain("fenced = true").contains("@Primary DelegatingDataSource");
+    }
+  }
+
+  @Test
+  void behindADelegateARefreshSplitsNoTransaction(CapturedOutput output) throws Exception {
+    try (Instance instance = start(RefreshedBehindADelegate.class)) {
+      Leader leader = instance.bean(Leader.class);
+      var transactions = new TransactionTemplate(instance.bean(PlatformTransactionManager.class));
+      JdbcTemplate jdbc = new JdbcTemplate(instance.bean(DataSource.class));
+      Executable transfer =
+          () ->
+              transactions.executeWithoutResult(
+                  status -> {
+                    jdbc.update("insert into entry values (-1)");
+                    scope.refresh();
+                    jdbc.update("insert into entry values (1)");
+                  });
+
+      assertThatThrownBy(() -> leader.work(transfer))
+          .isInstanceOfAny(DataAccessException.class, TransactionException.class);
+
+      assertFenced(leader, List.of(transfer));
+      assertThat(database.queryForList("table entry")).isEmpty();
+      assertThat(output).doesNotContain("scoped data source");
     }
   }
 

@@ -9,6 +9,8 @@ import io.primacy.spring.internal.config.DatabaseMigrations;
 import io.primacy.spring.internal.config.MemoryStore;
 import io.primacy.spring.internal.config.StoreChoice;
 import io.primacy.spring.internal.testing.SpringTest;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -34,6 +36,8 @@ public record FencedDatabase(
     MysqlDurability durability,
     boolean hasFence) {
 
+  private static final Logger LOG = System.getLogger("io.primacy.spring.FencedDatabase");
+
   /**
    * What needs the fence, and what to remove from an application to do without it; for messages.
    */
@@ -52,6 +56,14 @@ public record FencedDatabase(
         scopedSourceOf(manager)
             .or(() -> sourceOf(manager))
             .orElseThrow(() -> unsuitable(feature, manager));
+    if (source instanceof ScopedObject) {
+      LOG.log(
+          Level.WARNING,
+          "The transaction manager uses a scoped data source, such as one with @RefreshScope. A"
+              + " refresh makes Spring lose track of open transactions, so their remaining"
+              + " statements commit one by one, outside the fence. To prevent that, declare a"
+              + " @Primary DelegatingDataSource bean around it.");
+    }
     MysqlDurability durability = durability(elections, beans.getBean(Environment.class));
     ElectionProvider store = elections.config().provider();
     boolean isTestStore =
