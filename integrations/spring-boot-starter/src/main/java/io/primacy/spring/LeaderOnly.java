@@ -64,8 +64,8 @@ public @interface LeaderOnly {
    * at least a minute. Defaults to the bean and method name, for example {@code reports.daily}. If
    * you rename either of them, set this to the old name: a job with a new name counts as never run.
    *
-   * <p>With a name, a schedule with an endless period runs once for all instances and deployments.
-   * Without one, it runs once after each start.
+   * <p>With a name, a schedule with an endless period, such as {@code Long.MAX_VALUE}, runs once
+   * for all instances and deployments. Without one, it runs once after each start.
    */
   String job() default "";
 

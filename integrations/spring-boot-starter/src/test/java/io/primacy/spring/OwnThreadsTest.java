@@ -33,6 +33,9 @@ import org.junit.jupiter.api.function.Executable;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.task.VirtualThreadTaskExecutor;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** Calls of {@link LeaderOnly} methods from an application's threads, around the two events. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -88,6 +91,29 @@ final class OwnThreadsTest {
 
     assertThat(app.trace).containsExactly("granted", "call", "call", "call");
     assertThat(output).doesNotContain(GUESS, "Did not run");
+  }
+
+  @Test
+  void aCallThatWaitsInsideATransactionIsReported(CapturedOutput output) {
+    Hold loading = startAndHoldGranted();
+    var transactions =
+        new TransactionTemplate(
+            new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
+    Caller caller = thread(() -> transactions.executeWithoutResult(status -> app.pay("call")));
+
+    await("the warning").until(() -> output.getAll().contains("waits inside a transaction"));
+    loading.open();
+    caller.end().join();
+
+    assertThat(app.trace).containsExactly("granted", "call");
+  }
+
+  @Test
+  void aPollerIsSkippedAfterTheContextHasClosed() {
+    app.startAndLead();
+    app.close();
+    app.pay("poller");
+    assertThat(app.trace).containsExactly("granted", "revoked");
   }
 
   @Test

@@ -124,6 +124,8 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
             true,
             "It does not run after this start, because its period is endless and "
                 + reason
+                + ". It is next due at "
+                + time(decision.nextAt())
                 + ". To run it once more, call the method on the leader. To run it after every"
                 + " start, remove 'job' from its @LeaderOnly."));
   }

@@ -12,6 +12,8 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
 
 /**
  * Carries out the verdicts of {@link Admission} for one leadership. A wait ends with the leadership
@@ -24,7 +26,13 @@ final class Gate {
   /* Neither a listener that blocks nor a lease that expires tells anybody. */
   private static final long POLL_MILLIS = 10;
 
+  private static final boolean HAS_TRANSACTIONS =
+      ClassUtils.isPresent(
+          "org.springframework.transaction.support.TransactionSynchronizationManager",
+          Gate.class.getClassLoader());
+
   private final Leadership leadership;
+  private final Set<Object> reportedTransactions = ConcurrentHashMap.newKeySet();
   private final Set<Object> reported = ConcurrentHashMap.newKeySet();
 
   /*
@@ -95,6 +103,7 @@ final class Gate {
 
   /** Returns false if the thread is interrupted. */
   private boolean await(Object name, Source source) {
+    warnOfTransaction(name);
     Semaphore line = lines.computeIfAbsent(source, same -> new Semaphore(1, true));
     try {
       line.acquire();
@@ -121,6 +130,22 @@ final class Gate {
       wait(POLL_MILLIS);
     }
     return verdictOn(source) == Verdict.WAIT;
+  }
+
+  /* A listener that waits for one of its rows only seems to be reading from the database. */
+  private void warnOfTransaction(Object name) {
+    if (HAS_TRANSACTIONS
+        && TransactionSynchronizationManager.isActualTransactionActive()
+        && reportedTransactions.add(name)) {
+      LOG.log(
+          Level.WARNING,
+          "{0} waits inside a transaction to call {1}, while the leadership of {2} begins or ends."
+              + " Work that needs its rows is blocked until the start limit or the drain limit."
+              + " Put @LeaderOnly on the method that begins the transaction.",
+          Thread.currentThread(),
+          name,
+          leadership.election());
+    }
   }
 
   /* A standby warns only once per process, which may have been weeks ago. */

@@ -44,6 +44,7 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
   private final ConfigurableBeanFactory properties;
   private final Map<MethodClassKey, Optional<LeaderOnly>> annotations = new ConcurrentHashMap<>();
   private final Set<Method> reported = ConcurrentHashMap.newKeySet();
+  private volatile @Nullable LeaderCalls calls;
 
   /**
    * @param lifecycle resolved at the first call, because post-processors are created before other
@@ -77,10 +78,20 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
     }
   }
 
+  /* Kept, because the application's threads may still call while its beans are destroyed. */
+  private LeaderCalls calls() {
+    LeaderCalls known = calls;
+    if (known == null) {
+      known = lifecycle.getObject();
+      calls = known;
+    }
+    return known;
+  }
+
   private Optional<Origin> admit(MethodInvocation call) {
     Method method = methodOf(call);
     return annotationOf(call, method)
-        .map(annotation -> lifecycle.getObject().methods(annotation.value()).enqueue(method));
+        .map(annotation -> calls().methods(annotation.value()).enqueue(method));
   }
 
   private static Method methodOf(MethodInvocation call) {
@@ -102,7 +113,7 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
   public @Nullable Object invoke(MethodInvocation call) throws Exception {
     Method method = methodOf(call);
     LeaderOnly annotation = annotationOf(call, method).orElseThrow();
-    LeaderCalls instance = lifecycle.getObject();
+    LeaderCalls instance = calls();
     LeaderMethods methods = instance.methods(annotation.value());
     if (isReactive(method) && LeaderOnlyAnnotations.isScheduled(method)) {
       // Spring calls it only once, before any instance leads, and subscribes for each run.

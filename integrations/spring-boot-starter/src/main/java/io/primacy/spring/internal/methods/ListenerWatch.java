@@ -52,8 +52,8 @@ final class ListenerWatch {
           "A listener of {0} may be waiting for {1}, which calls {2}. Calls from other threads"
               + " now run although the listener has not returned, and can see its state half"
               + " done. To avoid this and the delay, call @LeaderOnly methods from the listener"
-              + " itself, with @Async on them if they are to run in parallel. Interrupt polling"
-              + " threads before you wait for them.",
+              + " itself, with @Async on them if they are to run in parallel. Let polled methods"
+              + " return early while their state is not loaded.",
           event,
           Thread.currentThread(),
           name);
