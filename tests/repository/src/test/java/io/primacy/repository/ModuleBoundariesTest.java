@@ -15,7 +15,11 @@ import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 import io.primacy.election.spi.jdbc.MysqlDurability;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -29,6 +33,7 @@ class ModuleBoundariesTest {
   private static final String OURS = "io.primacy..";
   private static final String API = "io.primacy.election";
   private static final String SPI = "io.primacy.election.spi..";
+  private static final String HELPERS = "io.primacy.election.internal";
   private static final String CORE = "io.primacy.election.core..";
 
   private static final String TCK = "io.primacy.election.tck..";
@@ -134,14 +139,14 @@ class ModuleBoundariesTest {
 
   @ParameterizedTest
   @MethodSource("backends")
-  void aBackendKnowsOnlyTheApiAndTheSpi(String backend) {
+  void aBackendKnowsOnlyTheApiTheSpiAndTheHelpers(String backend) {
     String shared = backend.equals(POSTGRES) || backend.equals(MYSQL) ? JDBC : backend;
     noClasses()
         .that()
         .resideInAPackage(backend)
         .should()
         .dependOnClassesThat(
-            resideInAPackage(OURS).and(not(resideInAnyPackage(API, SPI, shared, backend))))
+            resideInAPackage(OURS).and(not(resideInAnyPackage(API, SPI, HELPERS, shared, backend))))
         .check(CLASSES);
   }
 
@@ -160,14 +165,14 @@ class ModuleBoundariesTest {
 
   /* The fence and the MySQL store must judge a server alike, so they share that one rule. */
   @Test
-  void theFenceKnowsOnlyTheApiAndTheRuleForDurability() {
+  void theFenceKnowsOnlyTheApiTheHelpersAndTheRuleForDurability() {
     noClasses()
         .that()
         .resideInAPackage(FENCE)
         .should()
         .dependOnClassesThat(
             resideInAPackage(OURS)
-                .and(not(resideInAnyPackage(API, FENCE)))
+                .and(not(resideInAnyPackage(API, HELPERS, FENCE)))
                 .and(not(type(MysqlDurability.class))))
         .check(CLASSES);
   }
@@ -179,8 +184,7 @@ class ModuleBoundariesTest {
         .resideInAPackage(SERVICE)
         .should()
         .dependOnClassesThat(
-            resideInAPackage(OURS)
-                .and(not(resideInAnyPackage(API, API + ".internal", SPI, SERVICE))))
+            resideInAPackage(OURS).and(not(resideInAnyPackage(API, HELPERS, SPI, SERVICE))))
         .check(CLASSES);
   }
 
@@ -195,6 +199,24 @@ class ModuleBoundariesTest {
         .dependOnClassesThat()
         .resideInAnyPackage("io.micrometer..", "io.primacy.election.service.metrics")
         .check(CLASSES);
+  }
+
+  /* A missing export would show only in an application on the module path. */
+  @Test
+  void theHelpersAreExportedToEachOfOurNamedModules() throws IOException {
+    Path root = Path.of("../..");
+    String exports = Files.readString(root.resolve("election-api/src/main/java/module-info.java"));
+    Pattern name = Pattern.compile("<automatic.module.name>(.+)</");
+    for (Path folder : List.of(root, root.resolve("integrations"))) {
+      try (Stream<Path> modules = Files.list(folder)) {
+        for (Path pom :
+            modules.map(each -> each.resolve("pom.xml")).filter(Files::exists).toList()) {
+          name.matcher(Files.readString(pom))
+              .results()
+              .forEach(found -> assertThat(exports).containsPattern(found.group(1) + "[,;]"));
+        }
+      }
+    }
   }
 
   @Test

@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  * are on the class path.
  *
  * <p>A folder contains the jar of a backend and all jars that it needs. It has its own class
- * loader, which shares only the JDK, the API, the SPI and SLF4J with the program. So two backends
- * can need different versions of the same library. A folder whose jars are on the class path, too,
- * uses the classes of the program: Java starts faster with them.
+ * loader, which shares only the JDK, the API, the SPI, our shared helpers and SLF4J with the
+ * program. So two backends can need different versions of the same library. A folder whose jars are
+ * on the class path, too, uses the classes of the program: Java starts faster with them.
  */
 public final class InstalledBackends {
 
@@ -258,6 +258,7 @@ public final class InstalledBackends {
     private static final Set<String> PACKAGES =
         Set.of(
             "io.primacy.election",
+            "io.primacy.election.internal",
             "io.primacy.election.spi",
             "io.primacy.election.spi.embedded",
             "io.primacy.election.spi.jdbc");

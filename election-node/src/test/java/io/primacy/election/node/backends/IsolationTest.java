@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.Providers;
+import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.ElectionProvider;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,8 +83,12 @@ class IsolationTest {
   }
 
   @Test
-  void aBackendSharesTheSpiAndWhereToLogTo() throws ClassNotFoundException {
-    for (String shared : List.of(ElectionProvider.class.getName(), "org.slf4j.LoggerFactory")) {
+  void aBackendSharesTheSpiTheHelpersAndWhereToLogTo() throws ClassNotFoundException {
+    for (String shared :
+        List.of(
+            ElectionProvider.class.getName(),
+            RecordKinds.class.getName(),
+            "org.slf4j.LoggerFactory")) {
       assertSame(Class.forName(shared), loader("zookeeper").loadClass(shared), shared);
     }
   }
