@@ -135,6 +135,20 @@
               <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
             </configuration>
           </execution>
+          <!-- Not a test dependency, because all tests would then use it instead of the bundled driver. -->
+          <execution>
+            <id>test-drivers</id>
+            <phase>process-test-resources</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <skip>${maven.test.skip}</skip>
+              <artifact>com.mysql:mysql-connector-j:${mysql-driver.version}</artifact>
+              <stripVersion>true</stripVersion>
+              <outputDirectory>${project.build.directory}/test-drivers</outputDirectory>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <!-- Runs before the tests, so that they load the backends just as the program does. The profiles select

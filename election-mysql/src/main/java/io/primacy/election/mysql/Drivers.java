@@ -1,15 +1,16 @@
 package io.primacy.election.mysql;
 
+import io.primacy.election.internal.ImpliedTls;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.jdbc.ApplicationDataSource;
 import io.primacy.election.spi.jdbc.JdbcLogin;
+import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.Driver;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
@@ -95,10 +96,7 @@ final class Drivers {
       if (driver.isPresent()) {
         String host = i == 0 ? Hosts.forMariadb(url.group("hosts")) : url.group("hosts");
         Connection connection =
-            connect(
-                driver.get(),
-                SCHEMES.get(i) + "//" + host + url.group("database"),
-                login.options());
+            connect(driver.get(), SCHEMES.get(i) + "//" + host + url.group("database"), login);
         if (connection != null) {
           return connection;
         }
@@ -123,22 +121,38 @@ final class Drivers {
    * MariaDB Connector/J lacks MySQL's sslMode=PREFERRED. Verification is tried first, because that
    * driver refuses some ways of logging in without it.
    */
-  private static @Nullable Connection connect(Driver driver, String url, Properties options)
+  private static @Nullable Connection connect(Driver driver, String url, JdbcLogin login)
       throws SQLException {
     Matcher mode = PREFERS_TLS.matcher(url);
-    if (!url.startsWith("jdbc:mariadb:") || !mode.find()) {
-      return driver.connect(url, options);
+    String used = url;
+    if (url.startsWith("jdbc:mariadb:") && mode.find()) {
+      try {
+        return driver.connect(mode.replaceAll("verify-full"), login.options());
+      } catch (SQLException e) {
+        if (!MysqlErrors.lacksTls(e) && !MysqlErrors.isUntrusted(e)) {
+          throw e;
+        }
+        used = mode.replaceAll(MysqlErrors.lacksTls(e) ? "disable" : "trust");
+      }
     }
-    try {
-      return driver.connect(mode.replaceAll("verify-full"), options);
-    } catch (SQLException e) {
-      if (MysqlErrors.lacksTls(e)) {
-        return driver.connect(mode.replaceAll("disable"), options);
-      }
-      if (MysqlErrors.isUntrusted(e)) {
-        return driver.connect(mode.replaceAll("trust"), options);
-      }
-      throw e;
+    Connection connection = driver.connect(used, login.options());
+    warnIfImplied(login); // No implied mode verifies the server by itself.
+    return connection;
+  }
+
+  private static void warnIfImplied(JdbcLogin login) {
+    if (!MysqlServerChecks.isLoopback(login)
+        && ImpliedTls.takeWarning(url -> all(url).contains(login.url()))) {
+      // Commands print the warnings of no other logger.
+      System.getLogger("primacy.config")
+          .log(
+              Level.WARNING,
+              "The database at "
+                  + address(login)
+                  + " was not verified, so an attacker on the network could impersonate it."
+                  + " Add sslMode=verify-full to the URL (VERIFY_IDENTITY with MySQL Connector/J),"
+                  + " or accept the risk with sslMode="
+                  + (PREFERS_TLS.matcher(login.url()).find() ? "PREFERRED." : "REQUIRED."));
     }
   }
 

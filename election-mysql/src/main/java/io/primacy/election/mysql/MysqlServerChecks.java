@@ -82,13 +82,17 @@ final class MysqlServerChecks {
     boolean isEncrypted =
         database.pairs("SHOW SESSION STATUS LIKE 'Ssl_cipher'").values().stream()
             .anyMatch(cipher -> !cipher.isEmpty());
-    if (!(isEncrypted && isVerified(login)) && !LOOPBACK.matcher(login.url()).matches()) {
+    if (!(isEncrypted && isVerified(login)) && !isLoopback(login)) {
       found.add(
           "The connection to MySQL does not verify the server's certificate: an attacker on"
               + " the network can impersonate the database. Add sslMode=verify-full (MariaDB"
               + " Connector/J) or sslMode=VERIFY_IDENTITY (MySQL Connector/J) to its URL.");
     }
     return found;
+  }
+
+  static boolean isLoopback(JdbcLogin login) {
+    return LOOPBACK.matcher(login.url()).matches();
   }
 
   /* MariaDB Connector/J 4 verifies by default. Earlier versions do not even encrypt. */

@@ -31,6 +31,11 @@ final class MysqlTlsMode {
     return with(url, demandsTls ? "REQUIRED" : "PREFERRED");
   }
 
+  /** Whether the mode may accept an unverified server, although the URL does not ask for that. */
+  static boolean isImplied(String url) {
+    return !has(url, "ssl-?mode=") && has(makeExplicit(url), "sslMode=(PREFERRED|REQUIRED)");
+  }
+
   private static boolean has(String url, String parameter) {
     return Pattern.compile("(?i)[?&(,](" + parameter + ")").matcher(url).find();
   }

@@ -1,6 +1,7 @@
 package io.primacy.election.node.operate;
 
 import io.primacy.election.Providers;
+import io.primacy.election.internal.ImpliedTls;
 import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.election.node.config.CommandConfig;
 import io.primacy.election.node.config.NodeConfig;
@@ -177,6 +178,8 @@ public final class StoreOptions {
 
   private CommandConfig ofUrl(String address, Map<String, String> environment, String prompt) {
     StoreUrl store = parse(address, environment);
+    // 'exec' does not need this, because a node logs all warnings of its store.
+    store.withImpliedTls().ifPresent(ImpliedTls::watch);
     Providers providers = InstalledBackends.providers();
     Console terminal = terminal();
     if (terminal != null

@@ -154,6 +154,13 @@ record StoreUrl(String provider, Map<String, String> settings) {
     return (isDatabase() || settings.containsKey(USER)) && !settings.containsKey(PASSWORD);
   }
 
+  /** The URL as the store gets it, if it has a TLS mode that the user did not choose. */
+  Optional<String> withImpliedTls() {
+    return Optional.ofNullable(settings.get("url"))
+        .filter(url -> provider.equals(MYSQL) && MysqlTlsMode.isImplied(url))
+        .map(MysqlTlsMode::makeExplicit);
+  }
+
   /** The keys and values of a configuration. */
   Map<String, String> keys() {
     Map<String, String> own = new TreeMap<>(settings);
