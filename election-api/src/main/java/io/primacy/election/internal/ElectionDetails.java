@@ -4,6 +4,7 @@ import io.primacy.election.Actor;
 import io.primacy.election.ElectionView;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * An election with the notes in its record, which are only for operators.
@@ -13,6 +14,7 @@ import java.util.Optional;
  * @param retiredBy empty once a candidate has joined again
  * @param onDemand whether its candidates join only for one run, as with {@code exec --once}
  * @param used whether it has ever had a candidate
+ * @param finished the token of the last single run that succeeded after a requested handover
  */
 public record ElectionDetails(
     ElectionView view,
@@ -20,10 +22,14 @@ public record ElectionDetails(
     Map<String, CoolDown> coolDowns,
     Optional<Actor> retiredBy,
     boolean onDemand,
-    boolean used) {
+    boolean used,
+    OptionalLong finished) {
 
   /** The attribute of a candidate that leaves after one run. */
   public static final String ONCE = "primacy.once";
+
+  /** The attribute that such a candidate adds when its run has succeeded. */
+  public static final String SUCCEEDED = "primacy.succeeded";
 
   /** An election without notes. */
   public static ElectionDetails of(ElectionView view) {
@@ -33,7 +39,8 @@ public record ElectionDetails(
         Map.of(),
         Optional.empty(),
         false,
-        view.token().isPresent() || !view.candidates().isEmpty());
+        view.token().isPresent() || !view.candidates().isEmpty(),
+        OptionalLong.empty());
   }
 
   /**

@@ -15,6 +15,7 @@ import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.internal.WorkState;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -147,7 +148,13 @@ final class HandoverCall implements RecordClient.Listener<ElectionRecord> {
     boolean confirmed =
         content.flatMap(ElectionRecord::holder).filter(Holder::confirmed).isPresent();
     transferred = outcome.filter(HandoverOutcome::isDone).isPresent();
-    if (!transferred || confirmed) {
+    // A single run can confirm, succeed and leave between two reads.
+    boolean finished =
+        content
+            .filter(
+                election -> election.notes().finished().equals(OptionalLong.of(election.epoch())))
+            .isPresent();
+    if (!transferred || confirmed || finished) {
       end(outcome.orElse(HandoverOutcome.OVERTAKEN));
     }
   }

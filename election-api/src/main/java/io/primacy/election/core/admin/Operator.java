@@ -147,7 +147,8 @@ public final class Operator implements Administration {
         coolDowns,
         record.retiredBy(),
         notes.isOnDemand(record.epoch()),
-        record.isUsed());
+        record.isUsed(),
+        notes.finished());
   }
 
   @Override

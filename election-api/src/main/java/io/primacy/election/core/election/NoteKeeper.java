@@ -1,10 +1,12 @@
 package io.primacy.election.core.election;
 
 import io.primacy.election.Actor;
+import io.primacy.election.Candidacy;
 import io.primacy.election.core.loop.BackOff;
 import io.primacy.election.core.loop.Timer;
 import io.primacy.election.core.record.ElectionRecord;
 import io.primacy.election.core.session.Self;
+import io.primacy.election.internal.ElectionDetails;
 import io.primacy.election.internal.ElectionDetails.CoolDown;
 import io.primacy.election.internal.WorkState;
 import io.primacy.election.spi.TimeSource;
@@ -20,6 +22,7 @@ final class NoteKeeper {
   private final BackOff backOff;
   private boolean alwaysPublishes;
   private long epoch;
+  private boolean succeeded;
   private WorkState work = WorkState.STARTING;
   private long stoppingFrom = Timer.NEVER;
   private Optional<CoolDown> coolDown = Optional.empty();
@@ -34,12 +37,18 @@ final class NoteKeeper {
 
   void starting(long newEpoch) {
     epoch = newEpoch;
+    succeeded = false;
     work = WorkState.STARTING;
     stoppingFrom = Timer.NEVER;
   }
 
   void active() {
     work = WorkState.ACTIVE;
+  }
+
+  /** The node may leave before its candidacy is written, and the result has to outlast it. */
+  void candidacyChanged(Candidacy candidacy) {
+    succeeded = candidacy.attributes().containsKey(ElectionDetails.SUCCEEDED);
   }
 
   void stopping(long now) {
@@ -91,6 +100,7 @@ final class NoteKeeper {
         me.incarnation(),
         epoch,
         isStopping(now) ? WorkState.STOPPING : work,
+        succeeded,
         alwaysPublishes,
         coolDown.filter(any -> backOff.remaining(now) > 0));
   }

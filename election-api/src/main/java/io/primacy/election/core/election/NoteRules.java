@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
  *
  * @param epoch of the node's present or last leadership
  * @param work the state of that leadership's work
+ * @param succeeded whether that work was a single run, and has succeeded
  * @param alwaysPublishes false if the node publishes its work only after an operator's request
  */
 record NoteRules(
@@ -24,6 +25,7 @@ record NoteRules(
     long incarnation,
     long epoch,
     WorkState work,
+    boolean succeeded,
     boolean alwaysPublishes,
     Optional<CoolDown> coolDown) {
 
@@ -39,6 +41,11 @@ record NoteRules(
             .withWork(after.epoch(), workIn(after))
             .withCoolDownsOnlyOf(ineligible)
             .withCoolDown(node, incarnation, coolDownIn(after));
+    // Only if a command is waiting, so that the next run in a queue does not replace the note.
+    if (succeeded
+        && before.filter(record -> record.epoch() == epoch && wasRequested(record)).isPresent()) {
+      notes = notes.withFinished(epoch);
+    }
     List<Candidate> candidates = new ArrayList<>(after.candidates());
     before.ifPresent(record -> candidates.addAll(record.candidates()));
     if (!candidates.isEmpty()) {
@@ -83,11 +90,15 @@ record NoteRules(
     boolean publishes =
         alwaysPublishes
             || record.work().isPresent()
-            || record.lastTransition().filter(last -> last.cause().answersRequest()).isPresent()
+            || wasRequested(record)
             || (work == WorkState.STOPPING && record.request().isPresent());
     return publishes
         ? Optional.of(record.epoch() == epoch ? work : WorkState.STARTING)
         : Optional.empty();
+  }
+
+  private static boolean wasRequested(ElectionRecord record) {
+    return record.lastTransition().filter(last -> last.cause().answersRequest()).isPresent();
   }
 
   private Optional<CoolDown> coolDownIn(ElectionRecord record) {

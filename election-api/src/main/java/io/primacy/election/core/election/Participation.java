@@ -133,6 +133,7 @@ public final class Participation
   void change(UnaryOperator<Candidacy> change, CompletableFuture<Void> recorded) {
     pending.add(Result.CANDIDATE, () -> isOut() || isRecorded(), recorded);
     candidacy = candidacy.map(change);
+    candidacy.ifPresent(notes::candidacyChanged);
     advance();
   }
 

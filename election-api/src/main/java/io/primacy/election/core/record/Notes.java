@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
  * <pre>
  * work token=17 state=active
  * cool-down node=n1 incarnation=4 cause=step-down until=1766383200000
+ * finished token=17
  * on-demand token=17
  * retired token=17 by=alice reason=replaced
  * used token=0
@@ -35,13 +37,15 @@ public record Notes(List<Line> lines) {
   private static final String WORK = "work";
   private static final String COOL_DOWN = "cool-down";
   private static final String ON_DEMAND = "on-demand";
+  private static final String FINISHED = "finished";
   private static final String RETIRED = "retired";
   private static final String USED = "used";
   private static final String UNUSED = "unused";
   private static final String TOKEN = "token";
   private static final String FAILURE = "failure";
 
-  static final Set<String> WORDS = Set.of(WORK, COOL_DOWN, ON_DEMAND, RETIRED, USED, UNUSED);
+  static final Set<String> WORDS =
+      Set.of(WORK, COOL_DOWN, FINISHED, ON_DEMAND, RETIRED, USED, UNUSED);
 
   public Notes {
     lines = List.copyOf(lines);
@@ -61,6 +65,20 @@ public record Notes(List<Line> lines) {
         ? this
         : replace(
             WORK, work.map(state -> line(WORK, TOKEN, epoch, "state", RecordFormat.word(state))));
+  }
+
+  /** The epoch of a single run that succeeded. It may be an earlier one than the record's. */
+  public OptionalLong finished() {
+    return lines.stream()
+        .filter(line -> line.word().equals(FINISHED))
+        .map(line -> line.values().getOrDefault(TOKEN, ""))
+        .filter(token -> token.matches("[0-9]{1,18}"))
+        .mapToLong(Long::parseLong)
+        .findFirst();
+  }
+
+  public Notes withFinished(long epoch) {
+    return withFlag(FINISHED, epoch, true);
   }
 
   public boolean isOnDemand(long epoch) {

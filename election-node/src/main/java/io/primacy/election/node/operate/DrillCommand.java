@@ -86,7 +86,7 @@ public final class DrillCommand implements Callable<Integer> {
     }
 
     boolean isChecked() {
-      return start.filter(work -> work.result() == WorkStart.Result.ACTIVE).isPresent();
+      return start.filter(WorkStart::hasRun).isPresent();
     }
 
     String sentence() {
@@ -275,7 +275,7 @@ public final class DrillCommand implements Callable<Integer> {
           .put("took_ms", change.tookMillis())
           .put("without_leader_ms", change.withoutLeaderMillis())
           .put("limit_ms", change.limitMillis())
-          .put("work", change.start().map(WorkStart::result).map(Json::word).orElse(null))
+          .put("work", change.start().map(WorkStart::word).orElse(null))
           .put("start_ms", change.start().map(WorkStart::millis).orElse(null));
     }
     options.print(text.toString(), object);

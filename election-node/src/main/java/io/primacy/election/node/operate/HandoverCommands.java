@@ -198,7 +198,7 @@ public final class HandoverCommands {
         Json.done(election, "handover")
             .put("done", done)
             .put("outcome", outcome.name())
-            .put("work", start.map(WorkStart::result).map(Json::word).orElse(null))
+            .put("work", start.map(WorkStart::word).orElse(null))
             .put("leader", after.leader().map(ElectionView.Holder::node).orElse(null))
             .put("token", after.token().map(token -> token.value()).orElse(null)));
     return done ? ExitCode.OK : ExitCode.NO;

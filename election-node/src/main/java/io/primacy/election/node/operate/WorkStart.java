@@ -3,10 +3,12 @@ package io.primacy.election.node.operate;
 import io.primacy.election.ElectionView;
 import io.primacy.election.FencingToken;
 import io.primacy.election.internal.WorkState;
+import io.primacy.election.node.console.Json;
 import io.primacy.election.node.run.NodeCommand;
 import io.primacy.election.service.internal.ElectionSnapshot;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import picocli.CommandLine.Option;
 
 /**
@@ -21,6 +23,8 @@ record WorkStart(
 
   enum Result {
     ACTIVE,
+    /** A single run has already succeeded. */
+    FINISHED,
     /** The command stopped waiting. */
     STARTING,
     /** The leadership ended before the work was seen to be active. */
@@ -35,6 +39,15 @@ record WorkStart(
     return result == Result.STARTING || result == Result.FAILED || result == Result.ENDED;
   }
 
+  boolean hasRun() {
+    return result == Result.ACTIVE || result == Result.FINISHED;
+  }
+
+  /** For JSON, where the answer must not depend on how quickly a successful run ends. */
+  String word() {
+    return Json.word(hasRun() ? Result.ACTIVE : result);
+  }
+
   String sentence() {
     return switch (result) {
       case ACTIVE ->
@@ -46,6 +59,7 @@ record WorkStart(
               + (isProgram
                   ? " Unless it sets exec.ready, this only means that its program was launched."
                   : "");
+      case FINISHED -> "The program of " + node + " has run once and succeeded.";
       case ENDED -> node + " lost the election after " + millis + " ms" + why() + ". See its log.";
       case STARTING -> "The work of " + node + " is still starting after " + millis + " ms.";
       case FAILED ->
@@ -81,6 +95,11 @@ record WorkStart(
     Result result;
     if (elected.isEmpty()) {
       result = view.exists() ? Result.STARTING : Result.FAILED; // The read may be stale.
+    } else if (election
+        .details()
+        .finished()
+        .equals(OptionalLong.of(elected.get().token().value()))) {
+      result = Result.FINISHED;
     } else if (!election.isLed() || !view.token().equals(Optional.of(elected.get().token()))) {
       result = Result.FAILED;
     } else {

@@ -37,6 +37,11 @@ public enum NodeCommand {
     return with(candidacy, ElectionDetails.ONCE, "true");
   }
 
+  /** Marks a single run as successful, so that a handover to it does not count as failed. */
+  public static Candidacy markSucceeded(Candidacy candidacy) {
+    return with(candidacy, ElectionDetails.SUCCEEDED, "true");
+  }
+
   private static Candidacy with(Candidacy candidacy, String attribute, String value) {
     Map<String, String> attributes = new TreeMap<>(candidacy.attributes());
     attributes.put(attribute, value);
