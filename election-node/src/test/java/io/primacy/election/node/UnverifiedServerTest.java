@@ -81,7 +81,7 @@ class UnverifiedServerTest {
   void execAndTheOldStoreOfAMoveWarnOnce() throws Exception {
     aServerWithoutTls("exec job --once -n old --url mysql://SERVER -- true", 1);
     assertWarnings(
-        "move --wait=1m -n new --url mysql://SERVER&useSSL=false --from mysql://SERVER --from-namespace old",
+        "move --yes --wait=1m -n new --url mysql://SERVER&useSSL=false --from mysql://SERVER --from-namespace old",
         1);
   }
 
