@@ -254,25 +254,26 @@ public final class ProcessGroup {
     return found;
   }
 
-  /** Sends SIGTERM to all processes. Does not wait. */
-  void terminate() {
+  /** The processes at this moment. */
+  List<ProcessHandle> members() {
     if (cgroup.isEmpty()) {
       scan();
-      known.forEach(ProcessHandle::destroy);
-      return;
+      return known.stream().filter(ProcessGroup::isRunning).toList();
     }
+    Set<ProcessHandle> found = new LinkedHashSet<>();
     try (Stream<Path> files = Files.walk(cgroup.get())) { // The program may have created subgroups.
       for (Path members : files.filter(file -> file.endsWith("cgroup.procs")).toList()) {
-        signal(members, ProcessHandle::destroy);
+        forEach(members, found::add);
       }
     } catch (IOException | UncheckedIOException e) {
-      LOG.log(Level.WARNING, "Cannot send SIGTERM to the processes in " + cgroup.get(), e);
+      LOG.log(Level.WARNING, "Cannot list the processes in " + cgroup.get(), e);
     }
+    return List.copyOf(found);
   }
 
-  private static void signal(Path members, Consumer<ProcessHandle> signal) throws IOException {
+  private static void forEach(Path members, Consumer<ProcessHandle> action) throws IOException {
     for (String pid : Files.readAllLines(members)) {
-      ProcessHandle.of(Long.parseLong(pid)).ifPresent(signal);
+      ProcessHandle.of(Long.parseLong(pid)).ifPresent(action);
     }
   }
 
@@ -292,7 +293,7 @@ public final class ProcessGroup {
         return;
       }
       // Linux has cgroup.kill only since 5.14.
-      signal(cgroup.get().resolve("cgroup.procs"), ProcessHandle::destroyForcibly);
+      forEach(cgroup.get().resolve("cgroup.procs"), ProcessHandle::destroyForcibly);
     } catch (NoSuchFileException e) {
       // The group was removed, so it was empty.
     } catch (IOException e) {

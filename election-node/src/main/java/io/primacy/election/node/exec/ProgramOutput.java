@@ -71,9 +71,13 @@ final class ProgramOutput {
     byte[] buffer = new byte[BUFFER];
     Line line = new Line();
     try (from) {
-      for (int length = from.read(buffer); length >= 0; length = from.read(buffer)) {
-        to.write(buffer, 0, length);
-        search(buffer, length, line);
+      // The JDK closes the pipe when the main process exits, although its children may still print.
+      // It needs this lock for that.
+      synchronized (from) {
+        for (int length = from.read(buffer); length >= 0; length = from.read(buffer)) {
+          to.write(buffer, 0, length);
+          search(buffer, length, line);
+        }
       }
     } catch (IOException e) {
       // The program has ended.

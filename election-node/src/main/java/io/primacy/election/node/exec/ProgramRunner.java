@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +88,7 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
   private volatile Runnable refresh = () -> {}; // Set once.
   private volatile int exitCode;
   private volatile boolean hasRun;
+  private volatile boolean succeeded; // Whether a single run has exited by itself with 0.
 
   /*
    * Set after the program has exited successfully. That is not a health failure, but this node must
@@ -169,7 +171,8 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
   public Candidacy adjust(Candidacy configured) {
     Candidacy candidacy =
         NodeCommand.EXEC.mark(configured.withEligible(configured.eligible() && !resting));
-    return exit.isPresent() ? NodeCommand.markOnce(candidacy) : candidacy;
+    Candidacy marked = exit.isPresent() ? NodeCommand.markOnce(candidacy) : candidacy;
+    return succeeded ? NodeCommand.markSucceeded(marked) : marked;
   }
 
   @Override
@@ -290,10 +293,15 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
     private final ReadyCheck ready = new ReadyCheck(config.ready(), this::outputLost);
     private final long begun = System.nanoTime();
     private @Nullable Process process;
+    private @Nullable RemainingProcesses remaining;
     private @Nullable Thread watch;
     private boolean began; // Whether the shell was told to exec the program.
     private volatile boolean stopping;
     private volatile boolean killed;
+
+    // Both guarded by this, and set once the main process has exited by itself.
+    private @Nullable Long outputEnd;
+    private boolean sparesOutput;
 
     Program(Leadership leadership) {
       this.leadership = leadership;
@@ -306,6 +314,7 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
       }
       Process shell = launch(config.command());
       process = shell;
+      remaining = new RemainingProcesses(group, shell);
       group.add(shell.toHandle());
       SupervisorConnection guard =
           supervisor.orElseThrow(() -> new IOException("the supervisor has ended"));
@@ -319,6 +328,7 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
       }
       began = true;
       hasRun = true;
+      ready.follow(shell);
       confirm(shell);
       events.accept(ProgramEvents.started(election, token, shell.pid()));
       awaitReady(shell);
@@ -357,11 +367,16 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
     }
 
     private void awaitReady(Process running) throws IOException, InterruptedException {
-      ready.follow(running);
       var ending = leadership.ending().toCompletableFuture();
       while (!ready.isReady()) {
         if (running.waitFor(POLL.toMillis(), TimeUnit.MILLISECONDS)) {
           if (isDone()) {
+            // Returning would publish a failed run as active, just before the node closes.
+            if (running.exitValue() != 0 && options.minHold().isZero()) {
+              CountDownLatch closing = new CountDownLatch(1);
+              ending.thenRun(closing::countDown);
+              closing.await(lease.toNanos(), TimeUnit.NANOSECONDS);
+            }
             return;
           }
           throw new IOException(
@@ -392,8 +407,9 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
           boolean hasExited = !running.isAlive() && !stopping;
           if (!hasExited) {
             lastAlive = System.nanoTime();
+            requireNonNull(remaining).noteOutputs();
           } else if (!options.waitsForChildren()) {
-            killChildren();
+            limitChildren(running);
           }
           if (!mayRun() && (!hasExited || (options.waitsForChildren() && group.isRunning()))) {
             kill("the lease could not be renewed, or the leadership has ended");
@@ -415,11 +431,52 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
       }
     }
 
-    private void killChildren() {
-      if (isDone() && !group.isEmpty()) {
-        kill("it exited while its child processes were still running");
+    /*
+     * After the main process has exited by itself, only the processes that handle its output may
+     * finish. Call this repeatedly: it returns whether they still have time.
+     */
+    private synchronized boolean limitChildren(Process exited) {
+      if (outputEnd == null) {
+        outputEnd = System.nanoTime() + drainLimit.toNanos();
+        killAllButOutput(exited);
+      }
+      if (!sparesOutput) {
+        group.kill();
+      } else if (!mayRun() && group.isRunning()) {
+        kill("the lease could not be renewed, or the leadership has ended");
+      } else if (System.nanoTime() - outputEnd >= 0 && !group.isEmpty()) {
+        kill(
+            "its output was not processed within the drain limit of "
+                + drainLimit.toMillis()
+                + " ms");
+      }
+      return sparesOutput && !killed;
+    }
+
+    private void killAllButOutput(Process exited) {
+      boolean crashed = exit.isEmpty() && exited.exitValue() != 0;
+      boolean killedAny = group.isRunning();
+      if (mayRun()) {
+        if (!crashed) {
+          group.awaitEmpty(untilCheck()); // A new child needs a moment to connect its pipe.
+        }
+        RemainingProcesses.Killing killing = requireNonNull(remaining).killAllButOutput(crashed);
+        sparesOutput = killing.sparedAny();
+        killedAny = killing.killedAny();
       } else {
         group.kill();
+      }
+      if (killedAny && isDone() && !killed) {
+        events.accept(
+            ProgramEvents.killed(
+                election, token, "it exited while its child processes were still running"));
+      }
+    }
+
+    private void awaitOutput(Process exited) {
+      boolean done = false;
+      while (!done && limitChildren(exited)) {
+        done = group.awaitEmpty(untilCheck()) || Thread.currentThread().isInterrupted();
       }
     }
 
@@ -433,6 +490,10 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
     /** Gives up the leadership. Returns the pause before this node starts the program again. */
     private Optional<Duration> endedByItself(int code) {
       if (isDone()) {
+        if (code == 0) {
+          succeeded = true;
+          refresh.run();
+        }
         long hold = options.minHold().toNanos() - (System.nanoTime() - begun);
         exit.ifPresent(
             CompletableFuture.delayedExecutor(hold, TimeUnit.NANOSECONDS, Runnable::run)::execute);
@@ -476,11 +537,13 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
       }
       boolean ranUntilNow = running.isAlive();
       if (orderly && !killed && (ranUntilNow || (options.waitsForChildren() && !group.isEmpty()))) {
-        group.scan();
+        requireNonNull(remaining).noteAll();
         events.accept(ProgramEvents.stopping(election, token, drainLimit.toMillis()));
         if (!drain(running)) {
           kill("it did not end within the drain limit of " + drainLimit.toMillis() + " ms");
         }
+      } else if (orderly && !killed) {
+        awaitOutput(running);
       }
       endAll();
       ready.close();
@@ -493,8 +556,7 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
 
     /**
      * Returns whether all processes have exited within the drain limit. The main process gets to
-     * stop its children in its own order. A start script just dies, so whatever it leaves is
-     * signalled next.
+     * stop its children in its own order. Whatever it leaves is signalled next.
      */
     private boolean drain(Process running) {
       long end = System.nanoTime() + drainLimit.toNanos();
@@ -502,15 +564,17 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
           config.stopCommand().isEmpty() && isShell(running)
               ? running.descendants().toList()
               : List.of();
+      boolean wasRunning = running.isAlive();
+      RemainingProcesses others = requireNonNull(remaining);
       Process stopper = askToStop(running);
       try {
         // A shell with a trap does nothing until its foreground child has exited.
         if (!running.waitFor(drainLimit.toNanos() / 2, TimeUnit.NANOSECONDS)) {
-          behindScript.forEach(ProcessHandle::destroy);
+          others.terminateBehindScript(behindScript, end);
         }
         if (running.waitFor(end - System.nanoTime(), TimeUnit.NANOSECONDS)
             && stopper.waitFor(end - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-          group.terminate();
+          others.terminate(wasRunning && !STOPPED_BY_SIGNAL.contains(running.exitValue()), end);
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
