@@ -15,8 +15,8 @@ import javax.sql.DataSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /**
- * Brings the database with a JDBC URL into a named state, prints the last token that it was
- * granted, and ends like a killed process.
+ * Brings the store with a JDBC URL or a kubeconfig into a named state, prints the last token that
+ * it was granted, and ends like a killed process.
  */
 class Features {
 
@@ -28,8 +28,10 @@ class Features {
 
   public static void main(String[] arguments) throws Exception {
     url = arguments[0];
-    store = url.startsWith("jdbc:postgresql:") ? "postgres" : "mysql";
+    String database = url.startsWith("jdbc:postgresql:") ? "postgres" : "mysql";
+    store = url.startsWith("jdbc:") ? database : "kubernetes";
     switch (arguments[1]) {
+      case "led" -> lead("demo");
       case "locked" -> lock();
       case "moving" -> move(false);
       case "moved" -> move(true);
@@ -109,7 +111,7 @@ class Features {
         .namespace(namespace)
         .lease(Duration.ofSeconds(5))
         .provider(store)
-        .set("election." + store + ".url", url);
+        .set("election." + store + (store.equals("kubernetes") ? ".kubeconfig" : ".url"), url);
   }
 
   private static DataSource dataSource() {

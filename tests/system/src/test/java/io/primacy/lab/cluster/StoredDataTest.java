@@ -60,7 +60,14 @@ class StoredDataTest {
 
   /** They describe the sessions of the processes that have ended, not the election. */
   private static final Set<String> OF_SESSIONS =
-      Set.of("session", "session_state", "leader_state", "confirmed", "may_lead", "successors");
+      Set.of(
+          "session",
+          "session_state",
+          "leader_state",
+          "confirmed",
+          "may_lead",
+          "successors",
+          "work");
 
   @TempDir Path directory;
 

@@ -13,6 +13,10 @@ import io.primacy.election.HeldLock;
 import io.primacy.election.LastRecovery;
 import io.primacy.election.LockSetView;
 import io.primacy.election.StoreMove;
+import io.primacy.election.core.record.RaiseRecord;
+import io.primacy.election.internal.Administration;
+import io.primacy.election.internal.ElectionDetails;
+import io.primacy.election.internal.WorkState;
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.fence.jdbc.LockFence;
 import io.primacy.mysql.MysqlServer;
@@ -25,22 +29,28 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /**
- * This build continues the locks, moves and recoveries of a released version that was killed. The
- * script {@code stored/write} wrote the dumps, with {@code stored/programs/Features.java}.
+ * This build continues the locks, moves, recoveries and notes of a released version that was
+ * killed. The script {@code stored/write} wrote the dumps, with {@code
+ * stored/programs/Features.java}.
  */
 @Tag("service")
 class StoredFeaturesTest {
 
-  private static final Path DUMPS = Path.of("src/test/resources/stored/98c6c141/features");
+  static final List<String> RELEASES = List.of("98c6c141", "b138b42c");
+
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final Actor OPERATOR = new Actor("operator", "upgraded");
 
@@ -48,9 +58,11 @@ class StoredFeaturesTest {
 
   @TempDir Path directory;
 
-  @Test
-  void aLockStaysHeldUntilItsLeaseHasExpiredAndThenItsHolderIsFenced() throws Exception {
-    long token = restore("locked");
+  @ParameterizedTest
+  @FieldSource("RELEASES")
+  void aLockStaysHeldUntilItsLeaseHasExpiredAndThenItsHolderIsFenced(String release)
+      throws Exception {
+    long token = restore(release, "locked");
     long fenced = fenceOfN1();
     try (Elections n3 = open(store("demo"))) {
       assertThat(get(n3.operations().locks("coins")).keys())
@@ -73,9 +85,10 @@ class StoredFeaturesTest {
     }
   }
 
-  @Test
-  void anInterruptedMoveIsCompleted() throws Exception {
-    long token = restore("moving");
+  @ParameterizedTest
+  @FieldSource("RELEASES")
+  void anInterruptedMoveIsCompleted(String release) throws Exception {
+    long token = restore(release, "moving");
     try (Elections both = open(store("demo") + ", move-from { " + store("old") + " }")) {
       assertEquals(
           StoreMove.Phase.MOVING, get(both.operations().pendingMove()).orElseThrow().phase());
@@ -85,9 +98,10 @@ class StoredFeaturesTest {
     assertHasMoved(token);
   }
 
-  @Test
-  void aCompletedMoveStillClosesTheOldStore() throws Exception {
-    assertHasMoved(restore("moved"));
+  @ParameterizedTest
+  @FieldSource("RELEASES")
+  void aCompletedMoveStillClosesTheOldStore(String release) throws Exception {
+    assertHasMoved(restore(release, "moved"));
   }
 
   private void assertHasMoved(long token) throws Exception {
@@ -100,14 +114,16 @@ class StoredFeaturesTest {
     }
   }
 
-  @Test
-  void anInterruptedRecoveryOfPostgresIsCompleted() throws Exception {
-    assertRecovers(store("demo"), restore("recovering"));
+  @ParameterizedTest
+  @FieldSource("RELEASES")
+  void anInterruptedRecoveryOfPostgresIsCompleted(String release) throws Exception {
+    assertRecovers(store("demo"), restore(release, "recovering"));
   }
 
-  @Test
-  void anInterruptedRecoveryOfMysqlIsCompleted() throws Exception {
-    Path dump = DUMPS.resolve("recovering-mysql.sql");
+  @ParameterizedTest
+  @FieldSource("RELEASES")
+  void anInterruptedRecoveryOfMysqlIsCompleted(String release) throws Exception {
+    Path dump = dump(release, "recovering-mysql.sql");
     try (MysqlServer mysql = MysqlServer.start()) {
       StoredDataTest.restoreMysql(mysql.port(), dump);
 
@@ -129,9 +145,10 @@ class StoredFeaturesTest {
     }
   }
 
-  @Test
-  void aCompletedRecoveryIsRememberedAndNotRepeated() throws Exception {
-    long token = restore("recovered");
+  @ParameterizedTest
+  @FieldSource("RELEASES")
+  void aCompletedRecoveryIsRememberedAndNotRepeated(String release) throws Exception {
+    long token = restore(release, "recovered");
     try (Elections n3 = open(store("demo"))) {
       long next = lead(n3);
 
@@ -141,9 +158,71 @@ class StoredFeaturesTest {
     }
   }
 
+  @Test
+  void tokensStayAboveARaiseOfPostgres() throws Exception {
+    long token = restore("b138b42c", "raised");
+
+    assertContinuesARaise(postgres.dataSource(), "primacy.record", store("demo"), token);
+  }
+
+  @Test
+  void tokensStayAboveARaiseOfMysql() throws Exception {
+    Path dump = dump("b138b42c", "raised-mysql.sql");
+    try (MysqlServer mysql = MysqlServer.start()) {
+      StoredDataTest.restoreMysql(mysql.port(), dump);
+
+      assertContinuesARaise(
+          mysql.dataSource(),
+          "primacy_record",
+          "namespace = demo, provider = mysql, mysql.url = \"" + mysql.url() + "\"",
+          lastToken(dump));
+    }
+  }
+
+  /* Nodes ignore a raise that they cannot read, so only decoding it shows that they still can. */
+  private void assertContinuesARaise(DataSource database, String table, String store, long token)
+      throws Exception {
+    try (Connection connection = database.getConnection();
+        Statement statement = connection.createStatement();
+        ResultSet row =
+            statement.executeQuery("select value from " + table + " where path = 'raised'")) {
+      assertThat(row.next()).isTrue();
+      RaiseRecord raise = RaiseRecord.decode(row.getBytes(1));
+      assertThat(raise.floor())
+          .isStrictlyBetween(raise.versions().get("demo/elections/ledger"), token);
+    }
+    try (Elections n3 = open(store)) {
+      assertThat(lead(n3)).isGreaterThan(token);
+      assertThat(get(n3.operations().lastRecovery())).isEmpty();
+    }
+  }
+
+  /* No command shows the work or the cool-down of a node that has been killed. */
+  @Test
+  void workCoolDownsSingleRunsAndRetirementsAreRead() throws Exception {
+    StoredDataTest.restore(postgres.url(), dump("b138b42c", "notes-postgres.sql"));
+    try (Elections n3 = open(store("demo"))) {
+      Administration records = Administration.of(n3);
+      ElectionDetails ledger = get(records.details("ledger"));
+      assertThat(ledger.work()).contains(WorkState.ACTIVE);
+      assertThat(ledger.coolDowns()).containsOnlyKeys("n1");
+      assertThat(get(records.details("billing")).onDemand()).isTrue();
+      assertThat(get(records.details("legacy")).retiredBy())
+          .contains(new Actor("Jörg", "test = 100 %, ok?"));
+
+      get(n3.election("legacy").campaign(Candidacy.plain(), Contender.withoutWork()));
+
+      assertThat(get(records.details("legacy")).retiredBy()).isEmpty();
+    }
+  }
+
+  private static Path dump(String release, String name) {
+    return Path.of("src/test/resources/stored", release, "features", name);
+  }
+
   /** Returns the last token that the released version granted. */
-  private static long restore(String state) throws IOException, SQLException {
-    Path dump = DUMPS.resolve(state + "-postgres.sql");
+  private static long restore(String release, String state) throws IOException, SQLException {
+    Path dump = dump(release, state + "-postgres.sql");
     StoredDataTest.restore(postgres.url(), dump);
     return lastToken(dump);
   }
