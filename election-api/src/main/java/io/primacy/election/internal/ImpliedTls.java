@@ -21,6 +21,6 @@ public final class ImpliedTls {
 
   /** Whether a warning is due for a matching URL. True only once for each. */
   public static boolean takeWarning(Predicate<String> matches) {
-    return URLS.stream().filter(matches).anyMatch(URLS::remove);
+    return Set.copyOf(URLS).stream().filter(matches).anyMatch(URLS::remove);
   }
 }
