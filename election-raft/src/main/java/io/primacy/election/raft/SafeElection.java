@@ -226,8 +226,9 @@ final class SafeElection extends ELECTION2 {
     }
   }
 
+  /* Null if nobody is elected; the library then begins another round. */
   @Override
-  protected Address determineLeader() {
+  protected @Nullable Address determineLeader() {
     int withoutLog;
     synchronized (safe.gate()) {
       withoutLog = newcomersTerm == safe.currentTerm() ? newcomers.size() : 0;
@@ -239,7 +240,12 @@ final class SafeElection extends ELECTION2 {
               + " is left. If that voter was behind, the latest tokens and job records are gone; see"
               + " docs/operate/runbooks.md#the-store-is-lost");
     }
-    return super.determineLeader();
+    // The library compares only the logs of voters that are still in the view. Unless those are a
+    // majority by themselves, the best of them may lack committed entries.
+    synchronized (views) {
+      long present = getVotes().getValidResults().stream().filter(view::containsMember).count();
+      return present >= safe.majority() ? super.determineLeader() : null;
+    }
   }
 
   /*

@@ -1,0 +1,80 @@
+package io.primacy.election.raft;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jgroups.Address;
+import org.jgroups.EmptyMessage;
+import org.jgroups.Message;
+import org.jgroups.View;
+import org.jgroups.protocols.raft.RAFT;
+import org.jgroups.protocols.raft.RaftHeader;
+import org.jgroups.stack.Protocol;
+import org.jgroups.util.ExtendedUUID;
+import org.jgroups.util.Util;
+
+/** The voter "a", connected to nobody. A test supplies its views and the messages of the others. */
+final class LoneVoter implements AutoCloseable {
+
+  final Address self = address("a");
+  final DurableLog log;
+  final SafeRaft raft;
+  final SafeElection election;
+  private final List<Message> sent = new CopyOnWriteArrayList<>();
+
+  LoneVoter(Path directory, String... members) throws Exception {
+    log = DurableLog.open(directory, Formats.NEWEST);
+    LogApplier machine =
+        new LogApplier(new ReplicatedRecords(Formats.NEWEST), new SingleVoterTest.Silent());
+    log.replayInto(machine);
+    raft = new SafeRaft(machine, log, () -> {});
+    raft.raftId("a").members(List.of(members)).synchronous(true).resendInterval(100);
+    election = new SafeElection(raft, Admission.in(directory), Duration.ofHours(1));
+    raft.setAddress(self);
+    raft.setDownProtocol(election);
+    election.setAddress(self);
+    election.setUpProtocol(raft);
+    election.setDownProtocol(
+        new Protocol() {
+          @Override
+          public Object down(Message message) {
+            sent.add(message);
+            return null;
+          }
+        });
+    raft.init();
+    election.init();
+    raft.start();
+    election.start();
+  }
+
+  static Address address(String id) {
+    return ExtendedUUID.randomUUID(id).put(RAFT.raft_id_key, Util.stringToBytes(id));
+  }
+
+  /** The first member coordinates the elections. */
+  void see(long viewId, Address... members) {
+    View view = View.create(members[0], viewId, members);
+    election.handleView(view);
+    raft.handleView(view);
+  }
+
+  void receiveAboutElection(Address from, RaftHeader header) {
+    election.up(new EmptyMessage(self).src(from).putHeader(election.getId(), header));
+  }
+
+  /** The messages with such a header that it has sent. */
+  List<Message> sent(Class<? extends RaftHeader> type) {
+    return sent.stream()
+        .filter(message -> message.getHeaders().values().stream().anyMatch(type::isInstance))
+        .toList();
+  }
+
+  @Override
+  public void close() {
+    election.stop();
+    raft.stop();
+    log.closeFiles();
+  }
+}
