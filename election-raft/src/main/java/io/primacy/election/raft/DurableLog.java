@@ -103,9 +103,7 @@ final class DurableLog implements Log {
     }
     long done = machine.records().index();
     if (done > commitIndex() && metadata.hasChecksum()) {
-      // The process died while it was replacing its log with a leader's snapshot.
-      LogEntry last = get(lastAppended());
-      reinitializeTo(done, new LogEntry(last == null ? 1 : last.term(), null));
+      completeInstallation(done);
     }
     if (firstAppended() > Math.max(done, 0) + 1 || commitIndex() < done) {
       throw DamagedLog.exception(
@@ -123,6 +121,17 @@ final class DurableLog implements Log {
         throw DamagedLog.exception(directory, "entry " + index + " is missing");
       }
       machine.replay(index, entry);
+    }
+  }
+
+  /* The voter stopped before all steps of installing a leader's snapshot had reached the disk. */
+  private void completeInstallation(long index) {
+    LogEntry placeholder = get(index);
+    if (placeholder != null && placeholder.length() == 0) {
+      commitAndSync(index); // The log was replaced, and later entries may have been acknowledged.
+    } else {
+      LogEntry last = get(lastAppended());
+      reinitializeTo(index, new LogEntry(last == null ? 1 : last.term(), null));
     }
   }
 
@@ -208,7 +217,8 @@ final class DurableLog implements Log {
     positions.clear();
     positions.add(0L);
     first = index;
-    commitIndex(index);
+    // After a rollback, an earlier release would otherwise drop the entries that follow.
+    commitAndSync(index);
     currentTerm(entry.term());
   }
 

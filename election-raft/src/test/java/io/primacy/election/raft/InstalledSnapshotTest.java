@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.primacy.election.raft.Command.RequestId;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.jgroups.protocols.raft.FileBasedLog;
 import org.jgroups.protocols.raft.Log;
 import org.jgroups.protocols.raft.LogEntries;
 import org.jgroups.protocols.raft.LogEntry;
+import org.jgroups.util.ByteArrayDataOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -69,6 +72,30 @@ final class InstalledSnapshotTest {
     assertEquals(INDEX + 1, again.lastAppended());
     assertEquals(TERM, again.get(INDEX).term());
     again.closeFiles();
+  }
+
+  /* Earlier releases did not sync the commit index of an installation. */
+  @Test
+  void entriesAfterTheSnapshotSurviveTheLossOfTheCommitIndex() throws Exception {
+    DurableLog log = DurableLog.open(directory, Formats.NEWEST);
+    log.currentTerm(TERM);
+    ReplicatedRecords records = new ReplicatedRecords(Formats.NEWEST);
+    records.skip(INDEX);
+    ByteArrayDataOutputStream snapshot = new ByteArrayDataOutputStream(64, true);
+    snapshot.writeInt(0); // The library's own part: no members.
+    records.writeTo(snapshot);
+    log.setSnapshot(ByteBuffer.wrap(snapshot.buffer(), 0, snapshot.position()));
+    byte[] synced = Files.readAllBytes(directory.resolve(Metadata.FILE));
+    install(log);
+    log.append(INDEX + 1, entry());
+    log.closeFiles();
+    Files.write(directory.resolve(Metadata.FILE), synced);
+
+    LogFile.recover(directory, Formats.NEWEST);
+    try (LoneVoter again = new LoneVoter(directory, "a", "b", "c")) {
+      assertEquals(INDEX + 1, again.log.lastAppended());
+      assertEquals(INDEX, again.log.commitIndex());
+    }
   }
 
   /* The library can still install a snapshot while the next voter opens the log. */
