@@ -154,6 +154,7 @@ final class DurableLog implements Log {
       bytes += LogFile.HEADER + entry.length();
       term = Math.max(term, entry.term());
     }
+    currentTerm(term); // First, because an entry beyond the stored term counts as damage.
     ByteBuffer out = ByteBuffer.allocate(end + bytes > size ? bytes + AHEAD : bytes);
     List<Long> starts = new ArrayList<>();
     for (LogEntry entry : added) {
@@ -168,7 +169,6 @@ final class DurableLog implements Log {
     positions.addAll(starts);
     size = Math.max(size, end + out.capacity());
     end += bytes;
-    currentTerm(term);
     return lastAppended();
   }
 
@@ -211,6 +211,7 @@ final class DurableLog implements Log {
   /** Replaces all entries by one that represents a leader's snapshot. */
   @Override
   public synchronized void reinitializeTo(long index, LogEntry entry) {
+    currentTerm(entry.term());
     ByteBuffer only = ByteBuffer.allocate(LogFile.HEADER + entry.length());
     LogFile.put(only, index, entry);
     write(() -> replaceEntries(only.array()));
@@ -219,7 +220,6 @@ final class DurableLog implements Log {
     first = index;
     // After a rollback, an earlier release would otherwise drop the entries that follow.
     commitAndSync(index);
-    currentTerm(entry.term());
   }
 
   private void replaceEntries(byte[] content) throws IOException {

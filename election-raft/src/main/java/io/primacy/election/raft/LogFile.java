@@ -29,16 +29,17 @@ final class LogFile {
   private final Path directory;
   private final byte[] array;
   private final ByteBuffer bytes;
-  private final long commitIndex;
+  private final Metadata metadata;
   private final int newest;
 
   private long lastIndex;
+  private long lastTerm = 1;
 
-  private LogFile(Path directory, byte[] array, long commitIndex, int newest) {
+  private LogFile(Path directory, byte[] array, Metadata metadata, int newest) {
     this.directory = directory;
     this.array = array;
     this.bytes = ByteBuffer.wrap(array);
-    this.commitIndex = commitIndex;
+    this.metadata = metadata;
     this.newest = newest;
   }
 
@@ -61,9 +62,9 @@ final class LogFile {
         throw DamagedLog.exception(
             directory, ENTRIES + " or " + Metadata.FILE + " is missing or too short");
       }
-      long commitIndex = Metadata.read(directory).commitIndex();
+      Metadata metadata = Metadata.read(directory);
       requireKnownSnapshot(directory, newest);
-      new LogFile(directory, DataDirectory.read(entries), commitIndex, newest).recover();
+      new LogFile(directory, DataDirectory.read(entries), metadata, newest).recover();
     } catch (IOException e) {
       throw new BackendException(
           "The log in " + directory + " cannot be read: " + e + ". Check the disk.", e);
@@ -115,9 +116,12 @@ final class LogFile {
     int at = 0;
     while (isWholeAt(at)) {
       lastIndex = indexAt(bytes, at);
-      requireKnownAt(at);
+      LogEntry entry = entry(bytes.slice(at, totalAt(bytes, at)));
+      requireKnown(entry);
+      requirePossible(entry);
       at += totalAt(bytes, at);
     }
+    long commitIndex = metadata.commitIndex();
     if (lastIndex < commitIndex) {
       throw DamagedLog.exception(
           directory,
@@ -143,11 +147,28 @@ final class LogFile {
   /*
    * Applies to uncommitted entries too, because this voter may have acknowledged them.
    */
-  private void requireKnownAt(int at) {
-    int format = Command.format(entry(bytes.slice(at, totalAt(bytes, at))));
+  private void requireKnown(LogEntry entry) {
+    int format = Command.format(entry);
     if (!Formats.isKnown(format, newest)) {
       throw new BackendException(
           Formats.unknown("Entry " + lastIndex + " of the log in " + directory, format));
+    }
+  }
+
+  /*
+   * The checksum covers only the command. But terms never fall within a log, a voter stores a term
+   * before any entry of it, and the members never change, which is what internal entries are for.
+   */
+  private void requirePossible(LogEntry entry) {
+    if (entry.term() < lastTerm || (metadata.hasChecksum() && entry.term() > metadata.term())) {
+      throw DamagedLog.exception(
+          directory, "entry " + lastIndex + " has the impossible term " + entry.term());
+    }
+    if (entry.internal()) {
+      throw DamagedLog.exception(directory, "entry " + lastIndex + " has an impossible type");
+    }
+    if (entry.length() > 0) { // After a crash, the term of a snapshot's placeholder is an estimate.
+      lastTerm = entry.term();
     }
   }
 

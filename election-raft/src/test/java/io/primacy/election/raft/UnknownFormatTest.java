@@ -98,7 +98,7 @@ final class UnknownFormatTest {
           log.append(index, new LogEntries().add(longest.get(index)));
         }
         byte[] unknownKind = {format, 'x', 0, 0, 0, 0, 0, 0};
-        log.append(next, new LogEntries().add(withChecksum(unknownKind)));
+        log.append(next, new LogEntries().add(withChecksum(longest.currentTerm(), unknownKind)));
         log.commitIndex(next);
       }
       logs.forEach(DurableLog::closeFiles);
@@ -112,14 +112,14 @@ final class UnknownFormatTest {
   private static LogEntry entry(byte format) {
     byte[] command = Command.barrier(new RequestId(1, format)).encode(Formats.NEWEST);
     command[0] = format;
-    return withChecksum(command);
+    return withChecksum(1, command);
   }
 
   /* Replaces the last four bytes. */
-  private static LogEntry withChecksum(byte[] command) {
+  private static LogEntry withChecksum(long term, byte[] command) {
     CRC32C crc = new CRC32C();
     crc.update(command, 0, command.length - Integer.BYTES);
     ByteBuffer.wrap(command).putInt(command.length - Integer.BYTES, (int) crc.getValue());
-    return new LogEntry(1, command);
+    return new LogEntry(term, command);
   }
 }
