@@ -215,7 +215,10 @@ final class RaftGroup {
         + (ignored.isEmpty() ? "" : "; the logs of " + ignored + " belong to another cluster")
         + (admission.isAdmitted()
             ? ""
-            : "; its log is new, so its vote counts only if the logs of most voters are new");
+            : "; its log is new, so its vote counts only if the logs of most voters are new")
+        + (now.election().mayFollow()
+            ? ""
+            : ", and it follows no leader until it has heard from more voters");
   }
 
   /** The voters in this voter's view, sorted. */

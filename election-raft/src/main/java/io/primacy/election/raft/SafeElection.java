@@ -4,6 +4,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.Map;
 import org.jgroups.Address;
 import org.jgroups.EmptyMessage;
@@ -14,6 +15,8 @@ import org.jgroups.protocols.raft.RaftHeader;
 import org.jgroups.protocols.raft.election.LeaderElected;
 import org.jgroups.protocols.raft.election.VoteRequest;
 import org.jgroups.protocols.raft.election.VoteResponse;
+import org.jgroups.raft.util.Utils;
+import org.jgroups.util.MessageBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A voter that is not {@linkplain Admission admitted} marks its votes by a negative term. Such
  * votes count only if a majority of all voters is not admitted, which means that the cluster starts
- * for the first time.
+ * for the first time. It hears no leader until its {@link TermSurvey} is complete.
  */
 final class SafeElection extends ELECTION2 {
 
@@ -33,6 +36,7 @@ final class SafeElection extends ELECTION2 {
 
   private final SafeRaft safe;
   private final Admission admission;
+  private final TermSurvey terms = new TermSurvey();
   private final Duration leaderlessTimeout;
   private final Map<Address, VoteResponse> newcomers = new HashMap<>(); // Guarded by safe's gate.
   private final Object views = new Object(); // Held while a new view is handled.
@@ -69,6 +73,7 @@ final class SafeElection extends ELECTION2 {
    * that is the elected voter itself, there is no leader until the view changes.
    */
   void tend() {
+    askForTerms();
     View now = view;
     Address leader = safe.leader();
     long time = System.nanoTime();
@@ -120,6 +125,62 @@ final class SafeElection extends ELECTION2 {
   }
 
   @Override
+  public @Nullable Object up(Message message) {
+    return isOfUnconfirmedLeader(message) ? null : super.up(message);
+  }
+
+  @Override
+  public void up(MessageBatch batch) {
+    for (Iterator<Message> messages = batch.iterator(); messages.hasNext(); ) {
+      if (isOfUnconfirmedLeader(messages.next())) {
+        messages.remove();
+      }
+    }
+    super.up(batch);
+  }
+
+  /* Such a message can be dropped, because a leader resends what is not acknowledged. */
+  private boolean isOfUnconfirmedLeader(Message message) {
+    RaftHeader header = message.getHeader(safe.getId());
+    if (!SafeRaft.isOfLeader(header) || mayFollow()) {
+      return false;
+    }
+    terms.heardLeader(header.currTerm(), LogOrigin.of(message).orElse(LogOrigin.EMPTY).committed());
+    return !mayFollow();
+  }
+
+  /** False while this voter cannot tell the current leader from a deposed one. */
+  boolean mayFollow() {
+    return admission.isAdmitted() || terms.isComplete(safe.members().size());
+  }
+
+  /* All releases answer a message about an earlier term with their current term. */
+  private void askForTerms() {
+    View now = view;
+    if (now == null || mayFollow()) {
+      return;
+    }
+    for (Address other : now) {
+      if (!other.equals(local_addr) && terms.awaits(Utils.extractRaftId(other))) {
+        down_prot.down(new EmptyMessage(other).putHeader(id, new LeaderElected(null).currTerm(-1)));
+      }
+    }
+  }
+
+  /* A broadcast does not count, because it may have been sent before this voter lost its log. */
+  private void noteAnswer(Message message, RaftHeader header) {
+    if (header instanceof LeaderElected
+        && header.currTerm() >= 0
+        && message.getDest() != null
+        && !mayFollow()) {
+      String voter = Utils.extractRaftId(message.getSrc());
+      if (safe.members().contains(voter) && !voter.equals(safe.raftId())) {
+        terms.answeredBy(voter);
+      }
+    }
+  }
+
+  @Override
   public void stop() {
     over = true;
     super.stop();
@@ -155,6 +216,7 @@ final class SafeElection extends ELECTION2 {
         super.handleView(next);
       }
     }
+    askForTerms();
   }
 
   @Override
@@ -169,6 +231,7 @@ final class SafeElection extends ELECTION2 {
           adoptTerm(header);
           super.handleMessage(message, header);
         }
+        noteAnswer(message, header);
       }
     }
   }
@@ -200,6 +263,7 @@ final class SafeElection extends ELECTION2 {
   @Override
   protected void sendVoteResponse(Address to, long term, long lastTerm, long lastIndex) {
     admission.votedIn(term);
+    terms.votedIn(term);
     super.sendVoteResponse(to, admission.isAdmitted() ? term : -term, lastTerm, lastIndex);
   }
 

@@ -202,8 +202,9 @@ final class ReturningVotersTest extends ReturningVoters<TestVoters> {
         new LogApplier(new ReplicatedRecords(Formats.NEWEST), new SingleVoterTest.Silent());
     log.replayInto(machine);
     SafeRaft raft = new SafeRaft(machine, log, () -> {});
-    SafeElection election =
-        new SafeElection(raft, Admission.in(logOf(voters, "n1")), TestVoters.LEASE);
+    Admission admission = Admission.in(voters.directory("n1"));
+    admission.admit(); // Nor does it ask the others for their terms.
+    SafeElection election = new SafeElection(raft, admission, TestVoters.LEASE);
     List<VoterAddress> members =
         voters.ids().stream()
             .map(id -> new VoterAddress(id, "127.0.0.1", voters.port(id)))

@@ -1,0 +1,98 @@
+package io.primacy.election.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.primacy.election.raft.Command.RequestId;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.jgroups.Address;
+import org.jgroups.Message;
+import org.jgroups.ObjectMessage;
+import org.jgroups.protocols.raft.AppendEntriesRequest;
+import org.jgroups.protocols.raft.AppendEntriesResponse;
+import org.jgroups.protocols.raft.LogEntries;
+import org.jgroups.protocols.raft.LogEntry;
+import org.jgroups.protocols.raft.election.LeaderElected;
+import org.jgroups.protocols.raft.election.VoteRequest;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A voter with an empty directory hears from the leader of term 5, which may have been deposed. */
+final class DeposedLeaderTest {
+
+  private static final long TERM = 5;
+
+  private final Address leader = LoneVoter.address("b");
+  private final Address third = LoneVoter.address("c");
+  private LoneVoter voter;
+
+  @BeforeEach
+  void join(@TempDir Path directory) throws Exception {
+    voter = new LoneVoter(directory, "a", "b", "c");
+    voter.see(1, leader, voter.self);
+  }
+
+  @AfterEach
+  void close() {
+    voter.close();
+  }
+
+  @Test
+  void itDoesNotGiveADeposedLeaderAMajority() {
+    reportTerm(leader, TERM);
+    assertFalse(acknowledgesEntry(1));
+
+    reportTerm(third, TERM + 1);
+    assertFalse(acknowledgesEntry(1));
+  }
+
+  @Test
+  void itFollowsOnceTheOthersHaveConfirmedTheTerm() {
+    reportTerm(leader, TERM);
+    voter.see(2, leader, voter.self, third);
+    assertThat(voter.sent(LeaderElected.class))
+        .extracting(Message::getDest)
+        .containsExactly(leader, third);
+
+    reportTerm(third, TERM);
+
+    assertTrue(acknowledgesEntry(1));
+  }
+
+  @Test
+  void aFounderDoesNotWaitForTheThirdVoter() {
+    voter.receiveAboutElection(leader, new VoteRequest(TERM));
+
+    assertTrue(acknowledgesEntry(0));
+    assertTrue(acknowledgesEntry(1));
+  }
+
+  @Test
+  void aVoteInAnotherElectionDoesNotMakeItAFounder() {
+    voter.receiveAboutElection(third, new VoteRequest(TERM - 1));
+    assertFalse(acknowledgesEntry(0));
+
+    voter.receiveAboutElection(third, new VoteRequest(TERM));
+    assertFalse(acknowledgesEntry(1));
+  }
+
+  private void reportTerm(Address from, long term) {
+    voter.receiveAboutElection(from, new LeaderElected(null).currTerm(term));
+  }
+
+  private boolean acknowledgesEntry(long committed) {
+    int before = voter.sent(AppendEntriesResponse.class).size();
+    byte[] command = Command.barrier(new RequestId(1, 1)).encode(Formats.NEWEST);
+    Message message =
+        new ObjectMessage(voter.self, new LogEntries().add(new LogEntry(TERM, command)))
+            .src(leader)
+            .putHeader(
+                voter.raft.getId(), new AppendEntriesRequest(leader, TERM, 0, 0, TERM, committed));
+    voter.election.up(new LogOrigin(Optional.empty(), committed).addTo(message));
+    return voter.sent(AppendEntriesResponse.class).size() > before;
+  }
+}
