@@ -287,6 +287,20 @@ final class DurableLog implements Log {
     return end;
   }
 
+  /** The bytes of the entries from one index up to and including another. */
+  synchronized long sizeOf(long from, long to) {
+    return positionOf(to + 1) - positionOf(from);
+  }
+
+  private long positionOf(long index) {
+    long at = Math.max(0, index - first);
+    return at < positions.size() ? positions.get((int) at) : end;
+  }
+
+  long snapshotSize() {
+    return directory.resolve(SnapshotFile.NAME).toFile().length();
+  }
+
   @Override
   public synchronized long commitIndex() {
     return metadata.commitIndex();

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  *       entries when it receives a snapshot.
  *   <li>A voter does not accept an entry from one leader while it votes for another.
  *   <li>A voter that was away catches up even under load.
- *   <li>Entries in flight to a slow voter are not constantly resent.
+ *   <li>Entries and snapshots in flight to a slow voter are not constantly resent.
  *   <li>A leader never gives two commands the same index in one term.
  *   <li>A voter whose disk has failed no longer takes part, and neither does one that could not
  *       apply an entry.
@@ -65,6 +65,7 @@ final class SafeRaft extends RAFT {
   private long resentAt; // Used by the library's runner only.
   private long caughtUpAt; // Used by the library's runner only.
   private final Map<Address, Stall> stalls = new HashMap<>(); // Used by the library's runner only.
+  private final Map<Address, Transfer> transfers = new HashMap<>(); // Used by the runner only.
   private @Nullable CommitTable stallsIn; // Used by the library's runner only.
   private volatile Optional<ClusterId> proposed = Optional.empty(); // Sent, but not appended yet.
   private volatile boolean failed;
@@ -366,9 +367,14 @@ final class SafeRaft extends RAFT {
   protected void sendAppendEntriesMessage(Address follower, CommitTable.Entry state) {
     if (stallsIn != commit_table) { // A new leadership.
       stalls.clear();
+      transfers.clear();
       stallsIn = commit_table;
     }
     long now = System.nanoTime();
+    Transfer transfer = transfers.get(follower);
+    if (transfer != null && transfer.isUnderWay(state, now)) {
+      return;
+    }
     boolean isSnapshot = needsSnapshot(state);
     Stall stall = stalls.get(follower);
     if (stall == null || stall.isOver(state)) {
@@ -385,7 +391,7 @@ final class SafeRaft extends RAFT {
       stall.pause = Math.min(2 * stall.pause, LONGEST_PAUSE_NANOS);
     }
     if (isSnapshot) {
-      sendSnapshot(follower);
+      sendSnapshot(follower, state);
     } else {
       super.sendAppendEntriesMessage(follower, state);
     }
@@ -412,11 +418,17 @@ final class SafeRaft extends RAFT {
     LogEntry common =
         state != null && state.commitIndex() == from - 1 ? log_impl.get(from - 1) : null;
     super.resend(follower, common != null && common.length() > 0 ? from - 1 : from, to);
+    if (state != null) {
+      transfers.put(
+          follower, new Transfer(state, from, to, disk.sizeOf(from, to), System.nanoTime()));
+    }
   }
 
-  private void sendSnapshot(Address follower) {
+  private void sendSnapshot(Address follower, CommitTable.Entry state) {
     try {
       sendSnapshotTo(follower);
+      transfers.put(
+          follower, new Transfer(state, 0, commit_index, disk.snapshotSize(), System.nanoTime()));
     } catch (Exception e) {
       log.error("%s: cannot send a snapshot to %s: %s", local_addr, follower, e);
     }

@@ -14,9 +14,14 @@ final class Sent extends Protocol {
 
   private final List<Header> headers = new CopyOnWriteArrayList<>();
   private final LongAdder bytes = new LongAdder();
+  private final int others;
+
+  private Sent(int others) {
+    this.others = others;
+  }
 
   static Sent by(JChannel channel) throws Exception {
-    Sent sent = new Sent();
+    Sent sent = new Sent(channel.getView().size() - 1);
     channel
         .getProtocolStack()
         .insertProtocol(sent, ProtocolStack.Position.BELOW, SafeElection.class);
@@ -33,7 +38,9 @@ final class Sent extends Protocol {
 
   @Override
   public Object down(Message message) {
-    bytes.add(message.size());
+    // The transport sends a broadcast to each of the others.
+    long copies = message.getDest() == null ? others : 1;
+    bytes.add(copies * message.size());
     headers.addAll(message.getHeaders().values());
     return super.down(message);
   }
