@@ -180,7 +180,11 @@ final class DurableLog implements Log {
     if (index <= lastAppended()) {
       int kept = (int) (index - first);
       long from = positions.get(kept);
-      write(() -> entries.setLength(from));
+      write(
+          () -> {
+            entries.setLength(from);
+            entries.getFD().sync(); // Or a torn write could mix the next entries with these.
+          });
       positions.subList(kept, positions.size()).clear();
       end = from;
       size = from;

@@ -25,6 +25,7 @@ final class LogFile {
 
   static final String ENTRIES = "entries.raft";
   static final int HEADER = 1 + Integer.BYTES + 2 * Long.BYTES + 1 + Integer.BYTES;
+  private static final int SECTOR = 512;
 
   private final Path directory;
   private final byte[] array;
@@ -127,8 +128,12 @@ final class LogFile {
           directory,
           "entry " + (lastIndex + 1) + " cannot be read, and " + commitIndex + " were committed");
     }
-    if (!isZeroFrom(at)) {
+    if (!isZero(at, bytes.limit())) {
       requireEndFrom(at);
+      if (metadata.hasChecksum() && !isTornAt(at)) {
+        throw DamagedLog.exception(
+            directory, "entry " + (lastIndex + 1) + " was written completely, but cannot be read");
+      }
       truncate(at);
     }
   }
@@ -197,6 +202,28 @@ final class LogFile {
     }
   }
 
+  /*
+   * An entry is written over zeros. So an interrupted write leaves a short file, zeros up to the
+   * end, or a sector of zeros. Any other entry may have been acknowledged before it was damaged.
+   */
+  private boolean isTornAt(int at) {
+    if (bytes.limit() - at <= HEADER) {
+      return true;
+    }
+    int length = bytes.getInt(at + HEADER - Integer.BYTES);
+    boolean hasLength = length > 0 && totalAt(bytes, at) == HEADER + length;
+    long end = (long) at + HEADER + (hasLength ? length : 1); // No command begins with a zero.
+    if (end > bytes.limit() || isZero((int) end - 1, bytes.limit())) {
+      return true;
+    }
+    for (int sector = at - at % SECTOR; sector < end; sector += SECTOR) {
+      if (isZero(Math.max(at, sector), Math.min(sector + SECTOR, bytes.limit()))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private void truncate(int at) throws IOException {
     LOG.log(
         Level.WARNING,
@@ -212,8 +239,8 @@ final class LogFile {
     }
   }
 
-  private boolean isZeroFrom(int at) {
-    for (int i = at; i < bytes.limit(); i++) {
+  private boolean isZero(int from, int to) {
+    for (int i = from; i < to; i++) {
       if (bytes.get(i) != 0) {
         return false;
       }

@@ -8,6 +8,7 @@ import io.primacy.election.spi.BackendException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import org.jgroups.protocols.raft.LogEntries;
 import org.jgroups.protocols.raft.LogEntry;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,6 +56,37 @@ final class DamagedEntryTest {
   @Test
   void anEntryThatIsMarkedAsTheLibrarysOwnIsRefused() throws IOException {
     requireRefusal(INTERNAL_AT, 0);
+  }
+
+  @Test
+  void aDamagedLastEntryIsNotCutOff() throws IOException {
+    for (int at = last; at < last + 2 * LogFile.HEADER; at++) {
+      requireRefusal(at, 0);
+    }
+    requireRefusal(end - 1, 0);
+  }
+
+  @Test
+  void aTornLastEntryIsDropped() throws IOException {
+    for (int at = last + 1; at < end; at += at < last + LogFile.HEADER ? 1 : 400) {
+      requireRecovery(Arrays.copyOf(whole, at));
+      requireRecovery(without(at, end));
+    }
+    for (int sector = last / 512 * 512; sector < end; sector += 512) {
+      requireRecovery(without(Math.max(sector, last), sector + 512));
+    }
+  }
+
+  private byte[] without(int from, int to) {
+    byte[] torn = whole.clone();
+    Arrays.fill(torn, from, to, (byte) 0);
+    return torn;
+  }
+
+  private void requireRecovery(byte[] torn) throws IOException {
+    Files.write(file, torn);
+    LogFile.recover(directory, Formats.NEWEST);
+    assertArrayEquals(Arrays.copyOf(whole, last), Files.readAllBytes(file));
   }
 
   private void requireRefusal(int at, int bit) throws IOException {
