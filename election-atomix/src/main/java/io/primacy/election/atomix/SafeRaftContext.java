@@ -110,9 +110,16 @@ final class SafeRaftContext extends RaftContext {
     return 0;
   }
 
+  /*
+   * The library lets a leader adopt the term of a configuration or a snapshot and go on leading.
+   * Its entries would then pass for those of the leader that was elected in that term.
+   */
   @Override
   public void setTerm(long term) {
     if (term > getTerm()) {
+      if (getRole() == RaftServer.Role.LEADER) {
+        transition(RaftServer.Role.FOLLOWER);
+      }
       use(
           () -> {
             readmission.remember(term);
