@@ -90,6 +90,9 @@ final class AtomixVoter implements AutoCloseable {
       Files.createDirectories(directory.log());
       directory.restrictLog();
       LogCheck.requireWhole(directory.log(), GROUP);
+      if (LogCheck.isMissing(directory.log(), GROUP)) {
+        markNew(directory.path());
+      }
       return directory;
     } catch (IOException e) {
       directory.close();
@@ -99,6 +102,15 @@ final class AtomixVoter implements AutoCloseable {
       directory.close();
       throw e;
     }
+  }
+
+  /*
+   * These files lie beside the log, and remain if an operator moves only the log away. They must
+   * not vouch for the empty one that the library is about to create.
+   */
+  private static void markNew(Path directory) throws IOException {
+    Files.deleteIfExists(directory.resolve(ClusterId.NAME));
+    DataDirectory.replace(directory, TermFile.NAME, new byte[0]);
   }
 
   /** Starts the voter. Does not wait for the others. */

@@ -54,6 +54,15 @@ final class LogCheck {
     }
   }
 
+  /** Whether a log that was checked has no file for entries, which every start creates. */
+  static boolean isMissing(Path log, String name) throws IOException {
+    return new LogCheck(log, name).segmentFiles().isEmpty();
+  }
+
+  private List<Path> segmentFiles() throws IOException {
+    return files(path -> JournalSegmentFile.isSegmentFile(name, fileName(path)));
+  }
+
   private void check() throws IOException {
     List<Segment> segments = segments();
     if (!segments.isEmpty()) {
@@ -97,7 +106,7 @@ final class LogCheck {
 
   private List<Segment> segments() throws IOException {
     List<Segment> found = new ArrayList<>();
-    for (Path file : files(path -> JournalSegmentFile.isSegmentFile(name, fileName(path)))) {
+    for (Path file : segmentFiles()) {
       ByteBuffer bytes = ByteBuffer.wrap(DataDirectory.read(file));
       if (isZero(bytes)) {
         obsolete.add(file); // The library cannot open it.

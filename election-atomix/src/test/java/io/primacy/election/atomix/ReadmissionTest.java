@@ -33,6 +33,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A voter with an empty directory. */
 @Tag("service")
@@ -98,6 +100,29 @@ final class ReadmissionTest {
       voters.start("n1");
 
       assertEquals(third, TestVoters.readAtLast(voters.voter("n2"), "a").version());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aVoterThatLostOnlyItsLogIsNewToo(boolean keepsFolder) throws Exception {
+    try (TestVoters voters = TestVoters.started("n1", "n2", "w")) {
+      long version = TestVoters.commit(voters.voter("n1"), "a", 0, "one");
+      voters.ids().forEach(id -> TestVoters.readAtLast(voters.voter(id), "a"));
+      voters.ids().forEach(voters::stop);
+      Path log = voters.directory("w").resolve("log");
+      TestVoters.delete(log);
+      if (keepsFolder) {
+        Files.createDirectory(log);
+      }
+
+      assertFalse(voters.start("w").voter().mayVote());
+      voters.stop("w");
+      assertFalse(voters.start("w").voter().mayVote(), "after a restart");
+
+      List.of("n1", "n2").forEach(voters::start);
+      assertEquals(version, TestVoters.readAtLast(voters.voter("w"), "a").version());
+      assertTrue(voters.voter("w").voter().mayVote());
     }
   }
 
