@@ -145,6 +145,7 @@ final class Readmission {
       return false;
     }
     if (index > 0 && raft.getLogWriter().getLastIndex() >= index) {
+      raft.getLogWriter().flush(); // The mark must not reach the disk before the entries.
       markCaughtUp();
     }
     return index == 0;
@@ -232,9 +233,7 @@ final class Readmission {
     }
   }
 
-  /*
-   * Checks on the voter's thread, because only there is a log entry known to be on disk too.
-   */
+  /* Checks on the voter's thread, which writes the log. */
   private void awaitEntries(RaftContext raft) {
     if (index == 0) {
       usable.complete(null);

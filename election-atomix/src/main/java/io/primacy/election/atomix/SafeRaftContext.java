@@ -16,6 +16,7 @@ import io.atomix.storage.journal.Indexed;
 import io.atomix.storage.journal.JournalSegmentDescriptor;
 import io.atomix.storage.journal.SegmentedJournalWriter;
 import io.atomix.utils.concurrent.ThreadContextFactory;
+import io.primacy.election.spi.BackendException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
@@ -80,6 +81,18 @@ final class SafeRaftContext extends RaftContext {
     this.readmission = readmission;
     this.snapshots = new ReadableSnapshots(storage);
     this.writer = new Writer(LogReaders.journal(getLog()).writer());
+    try {
+      writer.syncNewSegment();
+    } catch (IOException e) {
+      close();
+      throw new BackendException(
+          "The log in "
+              + storage.directory()
+              + " cannot be written: "
+              + e
+              + ". Free or repair the disk.",
+          e);
+    }
   }
 
   /** Why this voter has left the others, as a sentence; empty while it takes part. */
@@ -157,7 +170,14 @@ final class SafeRaftContext extends RaftContext {
   /* Commits nothing after a failure; otherwise an answer that was already queued would count. */
   @Override
   public long setCommitIndex(long index) {
-    return use(() -> super.setCommitIndex(index));
+    return use(
+        () -> {
+          // Entries are otherwise synced when they are sent, and a single voter sends none.
+          if (index > getCommitIndex() && getCluster().getQuorum() == 1) {
+            writer.flush();
+          }
+          return super.setCommitIndex(index);
+        });
   }
 
   /**
@@ -175,6 +195,13 @@ final class SafeRaftContext extends RaftContext {
     } catch (IOException e) {
       getThreadContext().execute(() -> failed(e));
       throw new UncheckedIOException(e);
+    }
+  }
+
+  /* The library syncs the content of its files, but never their names. */
+  private void syncDirectory() throws IOException {
+    try (FileChannel directory = FileChannel.open(getStorage().directory().toPath())) {
+      directory.force(true);
     }
   }
 
@@ -259,6 +286,13 @@ final class SafeRaftContext extends RaftContext {
             "the snapshot of entry " + snapshot.index() + " cannot be read (" + e + ")",
             "Install the version of Primacy that the leader has; nothing was changed");
       }
+      if (isOpen) { // Before the previous snapshot and the entries are deleted.
+        use(
+            () -> {
+              syncDirectory();
+              return true;
+            });
+      }
       super.completeSnapshot(snapshot);
     }
   }
@@ -294,6 +328,9 @@ final class SafeRaftContext extends RaftContext {
             if (missing != 0) {
               remove(appended.index(), missing);
             }
+            if (file != before) {
+              syncNewSegment();
+            }
             return appended;
           });
     }
@@ -319,6 +356,7 @@ final class SafeRaftContext extends RaftContext {
       use(
           () -> {
             super.reset(index);
+            syncNewSegment();
             return true;
           });
     }
@@ -328,9 +366,27 @@ final class SafeRaftContext extends RaftContext {
       synced = null;
       use(
           () -> {
+            FileChannel before = channel();
             super.truncate(index);
+            if (channel() != before) {
+              syncDirectory(); // A deleted segment must not return behind the next entries.
+            }
             return true;
           });
+    }
+
+    @Override
+    public void flush() {
+      use(
+          () -> {
+            super.flush();
+            return true;
+          });
+    }
+
+    private void syncNewSegment() throws IOException {
+      channel().force(true);
+      syncDirectory();
     }
 
     /*
