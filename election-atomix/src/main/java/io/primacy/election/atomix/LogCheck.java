@@ -15,11 +15,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks a voter's log before the library opens it. The library would drop all entries after the
  * first damaged one, including acknowledged ones, and continue. It would also skip commands of a
- * later version.
+ * later version. Only a {@link TornEntry} is dropped here.
  */
 final class LogCheck {
 
@@ -31,6 +32,8 @@ final class LogCheck {
 
   /* Files without entries, which a full disk or a crash has left behind. */
   private final List<Path> obsolete = new ArrayList<>();
+
+  private @Nullable TornEntry torn;
 
   private record Segment(Path file, long first) {}
 
@@ -70,6 +73,9 @@ final class LogCheck {
     } else if (hasTerm()) {
       throw damaged("this voter has taken part, but there are no entries");
     }
+    if (torn != null) {
+      torn.erase();
+    }
     for (Path file : obsolete) {
       Files.delete(file);
     }
@@ -89,16 +95,16 @@ final class LogCheck {
     if (first > snapshot() + 1) {
       throw damaged("it begins with entry " + first + ", and no snapshot leads up to that");
     }
+    Segment last = segments.get(segments.size() - 1);
     long next = first;
     for (Segment segment : segments) {
       if (segment.first() != next) {
         throw damaged("entry " + next + " is missing before " + segment.file().getFileName());
       }
-      next += entries(segment);
+      next += entries(segment, segment.equals(last));
     }
     // The library looks for its last entry only in the last file. If it finds none, it votes for
     // any candidate.
-    Segment last = segments.get(segments.size() - 1);
     if (segments.size() > 1 && last.first() == next) {
       obsolete.add(last.file());
     }
@@ -138,17 +144,22 @@ final class LogCheck {
   /*
    * Reads the file again, because all segments together may not fit in memory.
    */
-  private long entries(Segment segment) throws IOException {
+  private long entries(Segment segment, boolean isLast) throws IOException {
     ByteBuffer bytes = ByteBuffer.wrap(DataDirectory.read(segment.file()));
     bytes.position(JournalSegmentDescriptor.BYTES);
     long count = 0;
     while (bytes.remaining() >= HEAD) {
+      int at = bytes.position();
       int length = bytes.getInt();
       int checksum = bytes.getInt();
-      if (length == 0) {
+      if (length == 0 && !TornEntry.isWholeButForLength(bytes, at)) {
         return count;
       }
-      if (length < 0 || length > bytes.remaining() || !matches(bytes, length, checksum)) {
+      if (length <= 0 || length > bytes.remaining() || !matches(bytes, length, checksum)) {
+        if (isLast && TornEntry.isAt(bytes, at)) {
+          torn = new TornEntry(segment.file(), segment.first() + count, at, at + HEAD + length);
+          return count;
+        }
         throw damaged("entry " + (segment.first() + count) + " has a wrong length or checksum");
       }
       requireKnown(segment.first() + count, bytes.slice(bytes.position(), length));
