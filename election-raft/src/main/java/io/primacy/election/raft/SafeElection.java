@@ -225,7 +225,7 @@ final class SafeElection extends ELECTION2 {
       synchronized (safe.gate()) {
         if (header instanceof VoteResponse vote) {
           count(message.getSrc(), vote);
-        } else if (isOfAnEarlierTerm(header)) {
+        } else if (isOfAnEarlierTerm(header) || isOfADecidedElection(header)) {
           sendCurrentTerm(message.getSrc());
         } else {
           adoptTerm(header);
@@ -239,6 +239,13 @@ final class SafeElection extends ELECTION2 {
   private boolean isOfAnEarlierTerm(RaftHeader header) {
     return (header instanceof LeaderElected || header instanceof VoteRequest)
         && header.currTerm() < safe.currentTerm();
+  }
+
+  /* An entry proves that its term has a leader, even if this voter has lost its vote for it. */
+  private boolean isOfADecidedElection(RaftHeader header) {
+    return header instanceof VoteRequest
+        && header.currTerm() == safe.currentTerm() // A later term must not wait for the disk.
+        && header.currTerm() == safe.termAt(safe.lastAppended());
   }
 
   /*

@@ -1,12 +1,16 @@
 package io.primacy.election.raft;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.raft.Command.RequestId;
+import io.primacy.testing.OwnThread;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jgroups.Address;
 import org.jgroups.Message;
 import org.jgroups.ObjectMessage;
@@ -16,6 +20,7 @@ import org.jgroups.protocols.raft.LogEntries;
 import org.jgroups.protocols.raft.LogEntry;
 import org.jgroups.protocols.raft.election.LeaderElected;
 import org.jgroups.protocols.raft.election.VoteRequest;
+import org.jgroups.protocols.raft.election.VoteResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -78,6 +83,39 @@ final class DeposedLeaderTest {
 
     voter.receiveAboutElection(third, new VoteRequest(TERM));
     assertFalse(acknowledgesEntry(1));
+  }
+
+  /* It may have voted in that term before it lost its log. */
+  @Test
+  void itDoesNotHelpToElectASecondLeaderInTheTerm() {
+    reportTerm(leader, TERM);
+    reportTerm(third, TERM - 1);
+    assertTrue(acknowledgesEntry(1));
+
+    voter.receiveAboutElection(third, new VoteRequest(TERM));
+    assertThat(voter.sent(VoteResponse.class)).isEmpty();
+
+    voter.receiveAboutElection(third, new VoteRequest(TERM + 1));
+    assertThat(voter.sent(VoteResponse.class)).hasSize(1);
+  }
+
+  /* Otherwise it would go on answering reads for a leader that is being replaced. */
+  @Test
+  void aStalledDiskDoesNotHideTheNextElection() {
+    reportTerm(leader, TERM);
+    reportTerm(third, TERM);
+    assertTrue(acknowledgesEntry(1));
+
+    CompletableFuture<Void> vote;
+    synchronized (voter.log) {
+      vote =
+          CompletableFuture.runAsync(
+              () -> voter.receiveAboutElection(third, new VoteRequest(TERM + 1)), OwnThread::start);
+      await("it gives up its leader")
+          .atMost(Duration.ofSeconds(30))
+          .until(() -> voter.raft.leader() == null);
+    }
+    vote.join();
   }
 
   private void reportTerm(Address from, long term) {
