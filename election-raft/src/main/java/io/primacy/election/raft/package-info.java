@@ -1,4 +1,49 @@
-/** Election records kept by the nodes themselves: a replicated state machine on JGroups-raft. */
+/**
+ * Election records kept by the nodes themselves: a replicated state machine on JGroups-raft. Begin
+ * with {@code Voter}; docs/internals/stores.md lists the corrected rules and their tests.
+ *
+ * <h2>Corrections to the library</h2>
+ *
+ * <ul>
+ *   <li>Raft's rules: {@code SafeRaft}, {@code SafeElection}, {@code Transfer}, {@code
+ *       NoDuplicates}
+ *   <li>Voters that have lost their log: {@code Admission}, {@code TermSurvey}
+ *   <li>Logs of another cluster: {@code ClusterId}, {@code LogOrigin}, {@code ClusterFilter},
+ *       {@code ForeignVoters}
+ *   <li>Connections between voters: {@code Stack}, {@code ParallelTcp}, {@code PlainMessages},
+ *       {@code VerifyByPort}
+ *   <li>Its log messages: {@code LibraryLog}
+ * </ul>
+ *
+ * <h2>The log</h2>
+ *
+ * <ul>
+ *   <li>On disk: {@code DurableLog}, {@code LogFile}, {@code Metadata}, {@code SnapshotFile},
+ *       {@code DamagedLog}
+ *   <li>Its content: {@code Command}, {@code Formats}, {@code LogApplier}, {@code
+ *       ReplicatedRecords}
+ * </ul>
+ *
+ * <h2>The client protocol</h2>
+ *
+ * <ul>
+ *   <li>The client's side: {@code RemoteStore}, {@code ClientEndpoint}
+ *   <li>The voter's side: {@code ClientListener}, {@code ClientService}
+ *   <li>Messages: {@code Wire}, {@code VoterState}
+ *   <li>Virtual records: {@code Listing}, {@code StorageUsage}, {@code VoterReport}
+ *   <li>Access to both ports: {@code ConnectionGuard}, {@code RaftTls}
+ * </ul>
+ *
+ * <h2>The store</h2>
+ *
+ * <ul>
+ *   <li>Entry points and setup: {@code RaftProvider}, {@code RaftSettings}, {@code RaftBackend},
+ *       {@code RecordStore}, {@code RaftThreads}
+ *   <li>A running voter: {@code Voter}, {@code RaftGroup}, {@code PendingWrites}, {@code
+ *       AddressTracker}
+ *   <li>The state of the others: {@code VoterSurvey}, {@code VoterProbe}
+ * </ul>
+ */
 @NullMarked
 package io.primacy.election.raft;
 
