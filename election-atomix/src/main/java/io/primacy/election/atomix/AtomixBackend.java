@@ -84,6 +84,10 @@ final class AtomixBackend implements EmbeddedBackend {
   }
 
   static AtomixBackend open(BackendContext context) {
+    return open(context, Tap.NONE);
+  }
+
+  static AtomixBackend open(BackendContext context, Tap tap) {
     Optional<VoterAddress> self = VoterSettings.self(context, "atomix", AtomixSettings.DATA_DIR);
     Optional<AtomixTls> tls = AtomixTls.of(context.settings());
     EventLoop loop = context.environment().newLoop("atomix-" + context.node());
@@ -109,7 +113,8 @@ final class AtomixBackend implements EmbeddedBackend {
               StaticMembership.ofVoter(self.get(), settings.get(VoterSettings.MEMBERS)),
               tls,
               context.callTimeout(),
-              loop);
+              loop,
+              tap);
       opened.push(network::close);
       network.identify(cluster::value);
       VoterPort port = new VoterPort(network, settings, self.get());

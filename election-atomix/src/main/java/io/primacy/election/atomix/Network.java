@@ -44,12 +44,14 @@ final class Network implements AutoCloseable {
   private final NettyTransport connections;
   private final StaticMembership membership;
   private final Duration defaultTimeout;
+  private final Tap tap;
 
   private Network(
-      NettyTransport connections, StaticMembership membership, Duration defaultTimeout) {
+      NettyTransport connections, StaticMembership membership, Duration defaultTimeout, Tap tap) {
     this.connections = connections;
     this.membership = membership;
     this.defaultTimeout = defaultTimeout;
+    this.tap = tap;
   }
 
   /**
@@ -66,7 +68,7 @@ final class Network implements AutoCloseable {
       Optional<AtomixTls> tls,
       Duration defaultTimeout,
       EventLoop loop) {
-    Network network = create(cluster, membership, tls, defaultTimeout, loop);
+    Network network = create(cluster, membership, tls, defaultTimeout, loop, Tap.NONE);
     try {
       network.listen(bind);
     } catch (BackendException e) {
@@ -82,9 +84,11 @@ final class Network implements AutoCloseable {
       StaticMembership membership,
       Optional<AtomixTls> tls,
       Duration defaultTimeout,
-      EventLoop loop) {
+      EventLoop loop,
+      Tap tap) {
     Address self = membership.getLocalMember().address();
-    return new Network(new NettyTransport(cluster, self, tls, loop), membership, defaultTimeout);
+    return new Network(
+        new NettyTransport(cluster, self, tls, loop), membership, defaultTimeout, tap);
   }
 
   /**
@@ -212,9 +216,14 @@ final class Network implements AutoCloseable {
         return unknown(to);
       }
       try {
-        return connections
-            .ask(member.address(), subject, encoder.apply(message), given == null ? timeout : given)
-            .thenApply(decoder);
+        byte[] content = encoder.apply(message);
+        Duration limit = given == null ? timeout : given;
+        return tap.asking(
+            to,
+            subject,
+            message,
+            limit,
+            () -> connections.ask(member.address(), subject, content, limit).thenApply(decoder));
       } catch (RuntimeException e) {
         return CompletableFuture.failedFuture(e);
       }
@@ -241,7 +250,17 @@ final class Network implements AutoCloseable {
         Function<M, CompletableFuture<R>> handler,
         Function<R, byte[]> encoder) {
       connections.receive(
-          subject, content -> handler.apply(decoder.apply(content)).thenApply(encoder));
+          subject,
+          content -> {
+            M request = decoder.apply(content);
+            return handler
+                .apply(request)
+                .thenApply(
+                    answer -> {
+                      tap.answering(request, answer);
+                      return encoder.apply(answer);
+                    });
+          });
       return CompletableFuture.completedFuture(null);
     }
 

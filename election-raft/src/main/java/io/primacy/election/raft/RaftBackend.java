@@ -31,6 +31,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jgroups.stack.Protocol;
 
 /** Reads, writes and watches records, with a time limit for each call. */
 final class RaftBackend implements EmbeddedBackend {
@@ -58,12 +60,19 @@ final class RaftBackend implements EmbeddedBackend {
    * @param newest the newest {@linkplain Formats format} that a voter reads
    */
   static RaftBackend open(BackendContext context, int newest) {
+    return open(context, newest, UnaryOperator.identity());
+  }
+
+  /**
+   * @param tap lets a test add protocols to each of a voter's channels
+   */
+  static RaftBackend open(BackendContext context, int newest, UnaryOperator<List<Protocol>> tap) {
     Optional<VoterAddress> self = RaftSettings.self(context);
     Optional<RaftTls> tls =
         RaftTls.of(context.settings(), self.isPresent() ? RaftTls.Role.VOTER : RaftTls.Role.READER);
     RecordStore store =
         self.isPresent()
-            ? Voter.open(context, self.get(), tls, newest)
+            ? Voter.open(context, self.get(), tls, newest, tap)
             : RemoteStore.open(context, tls);
     return new RaftBackend(context, tls, store);
   }

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.jgroups.Address;
 import org.jgroups.BytesMessage;
 import org.jgroups.Event;
@@ -54,6 +55,7 @@ final class RaftGroup {
   private final Admission admission;
   private final ConnectionGuard guard;
   private final Optional<RaftTls> tls;
+  private final UnaryOperator<List<Protocol>> tap;
   private final Runnable leaderMayHaveChanged;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread joining;
@@ -84,6 +86,7 @@ final class RaftGroup {
       Admission admission,
       ConnectionGuard guard,
       Optional<RaftTls> tls,
+      UnaryOperator<List<Protocol>> tap,
       Runnable leaderMayHaveChanged) {
     this.stack = stack;
     this.ownAddress = ownAddress;
@@ -94,6 +97,7 @@ final class RaftGroup {
     this.admission = admission;
     this.guard = guard;
     this.tls = tls;
+    this.tap = tap;
     this.leaderMayHaveChanged = leaderMayHaveChanged;
     this.joining = RaftThreads.daemon("raft-join-" + stack.self().id(), this::keepJoined);
   }
@@ -317,7 +321,7 @@ final class RaftGroup {
     inbox.raft = raft;
     List<Protocol> protocols = new ArrayList<>(stack.protocols(raft, election, address));
     protocols.add(1, new ClusterFilter(machine.records()::origin, foreign, election.getId()));
-    JChannel channel = new JChannel(protocols);
+    JChannel channel = new JChannel(tap.apply(protocols));
     try {
       channel.name(stack.self().id());
       channel.setDiscardOwnMessages(true);

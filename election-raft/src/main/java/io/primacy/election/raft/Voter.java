@@ -31,6 +31,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.jgroups.stack.Protocol;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,7 +82,8 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
       VoterAddress self,
       DataDirectory directory,
       Optional<RaftTls> tls,
-      int newest)
+      int newest,
+      UnaryOperator<List<Protocol>> tap)
       throws Exception {
     Settings settings = context.settings();
     this.silence = RaftSettings.failureTimeout(settings, context.lease());
@@ -122,6 +125,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
             admission,
             guard,
             tls,
+            tap,
             () -> this.loop.execute(this::checkLeader));
     this.barriers = new Barriers(context.environment().nonce(), group::submit, sending);
     this.writes = new PendingWrites(group::submit, sending, barriers);
@@ -154,7 +158,12 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
    *
    * @param newest the newest {@linkplain Formats format} that it reads
    */
-  static Voter open(BackendContext context, VoterAddress self, Optional<RaftTls> tls, int newest) {
+  static Voter open(
+      BackendContext context,
+      VoterAddress self,
+      Optional<RaftTls> tls,
+      int newest,
+      UnaryOperator<List<Protocol>> tap) {
     LibraryLog.install();
     Settings settings = context.settings();
     DataDirectory.Owner owner =
@@ -171,7 +180,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
     DataDirectory directory =
         DataDirectory.open(Path.of(settings.get(RaftSettings.LOG_DIR)), owner, List.of());
     try {
-      Voter voter = new Voter(context, self, directory, tls, newest);
+      Voter voter = new Voter(context, self, directory, tls, newest, tap);
       voter.listen();
       voter.group.start();
       voter.loop.execute(voter::tend);
