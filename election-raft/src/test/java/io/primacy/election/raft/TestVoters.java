@@ -138,7 +138,7 @@ final class TestVoters extends LocalVoters<RaftBackend> {
     return new RaftProvider().open(context(node, raw, callTimeout, lease));
   }
 
-  private static BackendContext context(
+  static BackendContext context(
       String node, Map<String, String> raw, Duration callTimeout, Duration lease) {
     List<String> problems = new ArrayList<>();
     Settings settings = Settings.check("election.raft.", RaftSettings.ALL, raw, problems);

@@ -1,0 +1,18 @@
+package io.primacy.voters.seeded;
+
+import io.primacy.election.spi.ElectionBackend;
+import java.util.concurrent.CompletableFuture;
+
+/** A running voter that reports to a {@link Probe}. */
+public interface ObservedVoter {
+
+  ElectionBackend backend();
+
+  /** True only if its votes count. */
+  boolean isAdmitted();
+
+  /** Keeps its disk from answering, without blocking the caller. */
+  void stallDisk(CompletableFuture<?> until);
+
+  void breakConnections();
+}
