@@ -72,6 +72,7 @@ class ExecScriptsTest {
         "echo password | service | archive",
         "mkfifo fifo; archive <fifo & exec >fifo; seq 1000; idle",
         "mkfifo fifo; archive fifo & exec >fifo; service",
+        "mkfifo fifo; (trap 'head -1000 >archive; exit' TERM; idle) <>fifo & exec >fifo; service",
         "seq 1000 >lines; trap 'archive lines & exit 0' TERM; idle"
       })
   void aStopDeliversAllOutput(String script) throws Exception {
@@ -124,11 +125,9 @@ class ExecScriptsTest {
 
   @Tag("soak")
   @ParameterizedTest
-  @ValueSource(ints = {0, 3})
-  void aServiceThatExitsDeliversAllOutputBeforeItIsRestarted(int code) throws Exception {
-    exec(
-        "n1",
-        "mkdir first || idle; exec > >(archive); sleep 600 & seq 1000; sleep 3; exit " + code);
+  @ValueSource(strings = {"sleep 3; exit 0", "sleep 3; exit 3", "exit 3"})
+  void aServiceThatExitsDeliversAllOutputBeforeItIsRestarted(String end) throws Exception {
+    exec("n1", "mkdir first || idle; exec > >(archive); sleep 600 & seq 1000; " + end);
 
     awaitFile("up");
     assertArchived();

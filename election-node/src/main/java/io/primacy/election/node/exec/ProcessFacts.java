@@ -17,7 +17,8 @@ import java.util.stream.Stream;
  * What {@code /proc} says about a process. Whatever cannot be read is empty: the process may have
  * ended or belong to another user, or this may not be Linux.
  *
- * @param input the pipe or file that is its standard input
+ * @param input the pipe or file that is its standard input; empty if that is open for writing too,
+ *     and so never ends
  * @param outputs the same for its standard output and standard error
  * @param written all pipes and files that it has open for writing
  */
@@ -39,7 +40,9 @@ record ProcessFacts(
     return new ProcessFacts(
         pid,
         process.parent().map(ProcessHandle::pid).orElse(0L),
-        target(file(pid, "fd/0")),
+        Optional.of(file(pid, "fd/0"))
+            .filter(input -> !isWritable(input))
+            .flatMap(ProcessFacts::target),
         outputsOf(pid),
         writtenBy(pid),
         hasHandler(pid));

@@ -454,7 +454,9 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
     }
 
     private void killAllButOutput(Process exited) {
-      boolean crashed = exit.isEmpty() && exited.exitValue() != 0;
+      // After a very short run, its output is unknown, and any pipeline may have the error message.
+      boolean crashed =
+          exit.isEmpty() && exited.exitValue() != 0 && requireNonNull(remaining).knowsOutputs();
       boolean killedAny = group.isRunning();
       if (mayRun()) {
         if (!crashed) {

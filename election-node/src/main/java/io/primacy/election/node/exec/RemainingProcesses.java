@@ -9,9 +9,14 @@ import java.util.function.Consumer;
 /** Signals the processes that a main process leaves, as {@link StopRules} decides. Thread-safe. */
 final class RemainingProcesses {
 
+  /* How long a script may take to redirect its output. */
+  private static final Duration SETUP = Duration.ofSeconds(1);
+
+  private final long begun = System.nanoTime();
   private final ProcessGroup group;
   private final Process main;
   private volatile Set<String> outputs = Set.of();
+  private volatile boolean knowsOutputs;
   private volatile List<ProcessFacts> before = List.of();
 
   RemainingProcesses(ProcessGroup group, Process main) {
@@ -24,7 +29,12 @@ final class RemainingProcesses {
     Set<String> found = main.isAlive() ? ProcessFacts.outputsOf(main.pid()) : Set.of();
     if (!found.isEmpty()) {
       outputs = found;
+      knowsOutputs = System.nanoTime() - begun > SETUP.toNanos();
     }
+  }
+
+  boolean knowsOutputs() {
+    return knowsOutputs;
   }
 
   /** Call this before asking the program to stop. */
