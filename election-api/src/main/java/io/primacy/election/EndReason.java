@@ -18,7 +18,7 @@ public enum EndReason {
   /** An operator drained this node. */
   DRAINED,
 
-  /** {@link Contender#granted} threw an exception. */
+  /** {@link Contender#granted} threw an exception, or a component reported its failure. */
   CONTENDER_FAILED,
 
   /** No renewal was confirmed within the lease: the store, the network or this process stopped. */

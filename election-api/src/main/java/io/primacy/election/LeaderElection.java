@@ -59,7 +59,8 @@ public interface LeaderElection {
 
   /**
    * Sets whether this node may lead at present. A leader that is no longer eligible hands over. Has
-   * no effect if this node is not a candidate.
+   * no effect if this node is not a candidate. Health checks are a separate veto: they do not undo
+   * this call, and it does not overrule them.
    *
    * @return completes when the store contains this change or a later one
    */

@@ -17,6 +17,9 @@ public interface Administration extends Operations {
 
   CompletionStage<ElectionDetails> details(String election);
 
+  /** This node's own part in an election. */
+  ManagedElection managed(String election);
+
   /** Reads the plan of a shard group. It has no shards if the election is not a group. */
   CompletionStage<ShardPlan> plan(String group);
 
@@ -30,6 +33,6 @@ public interface Administration extends Operations {
    */
   CompletionStage<ElectionView> retire(ElectionView seen, Actor by);
 
-  /** Asks a node to end its present cool-down, if it has one. */
+  /** Asks a node to end its present cool-down, and to forget that its work has failed. */
   CompletionStage<ElectionView> endCoolDown(String election, String node, Actor by);
 }

@@ -4,17 +4,21 @@ import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.Contender;
+import io.primacy.election.Elections;
 import io.primacy.election.LeaderElection;
+import io.primacy.election.internal.ManagedElection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * Keeps the candidacy of this node in one election up to date: the configured candidacy, combined
- * with failed health checks, stuck components and boosts.
+ * Adjusts the candidacy of this node in one election for failed health checks, stuck components and
+ * boosts. The election applies that on top of whatever the application chooses.
  *
  * <p>While a health check fails, this node is not eligible, and a leader hands over. The same
  * applies while a component is stuck, because this node could only refuse to lead. The candidate
@@ -34,6 +38,7 @@ final class CandidacyController implements LifecycleListener {
   private static final int MAX_ATTRIBUTES = 16;
 
   private final LeaderElection election;
+  private final Optional<ManagedElection> managed;
 
   // All guarded by this.
   private final Map<String, String> failures = new TreeMap<>();
@@ -44,8 +49,9 @@ final class CandidacyController implements LifecycleListener {
   private boolean campaigning;
 
   /** Creates the controller. The node becomes a candidate only with {@link #campaign}. */
-  CandidacyController(LeaderElection election, Candidacy configured) {
-    this.election = requireNonNull(election, "election");
+  CandidacyController(Elections elections, String name, Candidacy configured) {
+    this.election = elections.election(name);
+    this.managed = ManagedElection.of(elections, name);
     this.configured = requireNonNull(configured, "configured");
   }
 
@@ -56,7 +62,8 @@ final class CandidacyController implements LifecycleListener {
    */
   public synchronized CompletionStage<Void> campaign(Contender contender) {
     campaigning = true;
-    return election.campaign(candidacy(), contender);
+    managed.ifPresent(own -> own.adjust(adjustment()));
+    return election.campaign(choice(), contender);
   }
 
   /**
@@ -121,33 +128,54 @@ final class CandidacyController implements LifecycleListener {
   /** Replaces the configured candidacy. */
   synchronized void configure(Candidacy candidacy) {
     configured = requireNonNull(candidacy, "candidacy");
-    update();
+    if (campaigning) {
+      election.change(choice());
+    }
   }
 
-  /** The resulting candidacy. */
+  /** The configured candidacy with the adjustment. */
   synchronized Candidacy candidacy() {
-    Map<String, String> attributes = new TreeMap<>(configured.attributes());
-    put(attributes, HEALTH_ATTRIBUTE, joined(failures, (who, why) -> who + ": " + why));
-    put(attributes, BOOST_ATTRIBUTE, joined(boosts, (who, by) -> who + (by < 0 ? "" : "+") + by));
-    if (attributes.size() < MAX_ATTRIBUTES) {
+    return adjustment().apply(configured);
+  }
+
+  /* An application's test double cannot apply the adjustment itself. */
+  private Candidacy choice() {
+    return managed.isPresent() ? configured : candidacy();
+  }
+
+  private Adjustment adjustment() {
+    return new Adjustment(
+        joined(failures, (who, why) -> who + ": " + why),
+        joined(boosts, (who, by) -> who + (by < 0 ? "" : "+") + by),
+        boosts.values().stream().mapToLong(by -> by).sum(),
+        work,
+        givesWayTo);
+  }
+
+  private record Adjustment(
+      String vetoes, String boosts, long boost, String work, OptionalInt givesWayTo)
+      implements UnaryOperator<Candidacy> {
+
+    @Override
+    public Candidacy apply(Candidacy chosen) {
+      Map<String, String> attributes = new TreeMap<>(chosen.attributes());
+      put(attributes, HEALTH_ATTRIBUTE, vetoes);
+      put(attributes, BOOST_ATTRIBUTE, boosts);
       put(attributes, WorkRules.ATTRIBUTE, work);
+      int priority =
+          (int) Math.max(Candidacy.LOWEST, Math.min(Candidacy.HIGHEST, chosen.priority() + boost));
+      if (givesWayTo.isPresent()) {
+        priority = WorkRules.lowered(priority, givesWayTo.getAsInt());
+      }
+      return new Candidacy(
+          priority, chosen.eligible() && vetoes.isEmpty(), attributes, chosen.failback());
     }
-    long sum = configured.priority();
-    for (int boost : boosts.values()) {
-      sum += boost;
-    }
-    int priority = (int) Math.max(Candidacy.LOWEST, Math.min(Candidacy.HIGHEST, sum));
-    if (givesWayTo.isPresent()) {
-      priority = WorkRules.lowered(priority, givesWayTo.getAsInt());
-    }
-    return new Candidacy(
-        priority, configured.eligible() && failures.isEmpty(), attributes, configured.failback());
   }
 
   private void update() {
     if (campaigning) {
       // The result shows in the election's views. An unchanged candidacy causes no write.
-      election.change(candidacy());
+      managed.ifPresentOrElse(own -> own.adjust(adjustment()), () -> election.change(candidacy()));
     }
   }
 
@@ -158,7 +186,7 @@ final class CandidacyController implements LifecycleListener {
   }
 
   private static void put(Map<String, String> attributes, String key, String value) {
-    if (!value.isEmpty()) {
+    if (!value.isEmpty() && (attributes.size() < MAX_ATTRIBUTES || attributes.containsKey(key))) {
       attributes.put(key, shortened(value));
     }
   }

@@ -11,7 +11,7 @@ import io.primacy.election.EndReason;
  * has returned.
  *
  * <p>{@link #stop} is called once for each {@link #start} that returned. If {@code start} throws,
- * it must clean up itself.
+ * it must clean up itself. If the component dies later, it calls {@link Activation#fail}.
  */
 public interface Component {
 

@@ -7,6 +7,7 @@ import io.primacy.election.ConfigurationException;
 import io.primacy.election.Contender;
 import io.primacy.election.Elections;
 import io.primacy.election.Names;
+import io.primacy.election.internal.FailureText;
 import io.primacy.election.service.health.DatabaseAffinity;
 import io.primacy.election.service.health.DatabaseConfig;
 import io.primacy.election.service.health.HealthCheck;
@@ -54,6 +55,7 @@ public final class ElectionService implements AutoCloseable {
   private final HealthMonitor health;
   private final Optional<DatabaseAffinity> database;
   private final Extensions extensions;
+  private final HealthLog healthLog;
   private final EventLoop loop;
   private final NodeStatus status;
   private final AtomicBoolean partsClosed = new AtomicBoolean();
@@ -63,12 +65,12 @@ public final class ElectionService implements AutoCloseable {
     this.elections = builder.elections;
     this.components = Map.copyOf(builder.components);
     this.extensions = new Extensions(builder.extensions);
+    this.healthLog = new HealthLog(elections::node);
     this.settings = builder.settings;
     requireTimeToStop(settings);
     builder.candidacies.forEach(
         (election, candidacy) -> {
-          CandidacyController controller =
-              new CandidacyController(elections.election(election), candidacy);
+          CandidacyController controller = new CandidacyController(elections, election, candidacy);
           Lifecycle lifecycle = create(election, builder.contenders.get(election));
           lifecycle.onChange(controller);
           candidacies.put(election, controller);
@@ -158,7 +160,8 @@ public final class ElectionService implements AutoCloseable {
   }
 
   /**
-   * Replaces the candidacy in an election. Failed health checks and boosts stay in force.
+   * Replaces the candidacy in an election, including what {@code eligible} and {@code change} have
+   * set there. Failed health checks and boosts stay in force.
    *
    * @throws IllegalArgumentException if this node is not a candidate in that election
    */
@@ -223,12 +226,15 @@ public final class ElectionService implements AutoCloseable {
   }
 
   private void reject(String check, Predicate<String> elections, String reason) {
-    affected(elections).forEach(candidacy -> candidacy.reject(check, reason));
+    String redacted = FailureText.redact(reason);
+    affected(elections).forEach(candidacy -> candidacy.reject(check, redacted));
+    healthLog.failed(check, redacted);
     extensions.report(extension -> extension.healthChanged(check, false, reason));
   }
 
   private void accept(String check, Predicate<String> elections) {
     affected(elections).forEach(candidacy -> candidacy.accept(check));
+    healthLog.passed(check);
     extensions.report(extension -> extension.healthChanged(check, true, ""));
   }
 

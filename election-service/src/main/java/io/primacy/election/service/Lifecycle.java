@@ -8,6 +8,11 @@ import io.primacy.election.ElectionView;
 import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
+import io.primacy.election.internal.FailureText;
+import io.primacy.election.internal.ManagedElection;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
@@ -24,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * another node can lead. Work that hangs cannot prolong a leadership.
  */
 final class Lifecycle implements Contender, ElectionObserver {
+
+  private static final Logger LOG = System.getLogger(Lifecycle.class.getName());
 
   private final Elections elections;
   private final String election;
@@ -103,7 +110,7 @@ final class Lifecycle implements Contender, ElectionObserver {
   @Override
   public void granted(Leadership leadership) throws Exception {
     long token = leadership.token().value();
-    Activation begun = new Activation(leadership);
+    Activation begun = new Activation(leadership, this::died);
     activation = begun;
     board.leads(leadership);
     board.post(new LifecycleStateMachine.Input.Elected(token, "elected"));
@@ -115,13 +122,37 @@ final class Lifecycle implements Contender, ElectionObserver {
         board.post(new LifecycleStateMachine.Input.Started(token, what));
       }
     } catch (StartFailedException e) {
-      board.post(
-          new LifecycleStateMachine.Input.StartFailed(token, String.valueOf(e.getMessage())));
+      String why = String.valueOf(e.getMessage());
+      board.post(new LifecycleStateMachine.Input.StartFailed(token, FailureText.redact(why)));
+      // Operators should read the component's exception, not the name of this wrapper.
+      ManagedElection.of(elections, election)
+          .ifPresent(own -> own.noteFailure(begun.token(), FailureText.of(why, e)));
       throw e;
     } catch (Exception | Error e) {
-      board.post(new LifecycleStateMachine.Input.StartFailed(token, "the contender threw " + e));
+      board.post(
+          new LifecycleStateMachine.Input.StartFailed(
+              token, FailureText.redact("the contender threw " + e)));
       throw e;
     }
+  }
+
+  private void died(Activation dead, Throwable cause) {
+    String error = FailureText.of(cause);
+    if (dead.isCancelled()) {
+      Callbacks.runSafely(
+          () ->
+              LOG.log(Level.INFO, "A component failed after " + dead + " was cancelled: " + error));
+      return;
+    }
+    Callbacks.runSafely(() -> LOG.log(Level.WARNING, "A component has died in " + dead, cause));
+    board.post(
+        new LifecycleStateMachine.Input.StartFailed(
+            dead.token().value(), "a component died: " + error));
+    ManagedElection.of(elections, election)
+        .ifPresentOrElse(
+            own -> own.fail(dead.token(), error),
+            () -> elections.election(election).stepDown(Duration.ZERO));
+    dead.cancel(EndReason.CONTENDER_FAILED);
   }
 
   @Override

@@ -41,7 +41,7 @@ public record LifecycleState(Phase phase, OptionalLong token, Instant since, Str
     /** The components are stopping. */
     DRAINING,
 
-    /** A component did not start, or does not stop. */
+    /** A component did not start, has died, or does not stop. */
     FAILED;
 
     /** The name in JSON and in metrics. */

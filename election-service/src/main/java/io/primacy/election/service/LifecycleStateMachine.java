@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param held whether that leadership is still held
  * @param started whether all components have started
  * @param ending whether the components are stopping
- * @param failed whether a component failed to start, until the backoff that follows is over
+ * @param failed whether a component has failed, until the backoff that follows is over
  * @param backsOff whether the store has shown, since that failure, that this node may not lead
  * @param stuck how many components did not return in time and still have not, of all leaderships
  * @param mayLead whether the store last showed that this node may lead but does not
@@ -130,7 +130,7 @@ record LifecycleStateMachine(
     /** All components have started. */
     record Started(long token, String reason) implements OfLeadership {}
 
-    /** A component failed to start. */
+    /** A component failed to start, or has died. */
     record StartFailed(long token, String reason) implements OfLeadership {}
 
     /** The node was asked to hand over. It still leads. */

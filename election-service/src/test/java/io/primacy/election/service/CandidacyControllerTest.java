@@ -31,9 +31,9 @@ class CandidacyControllerTest {
   private final Elections n1 = store.elections("n1");
   private final Elections n2 = store.elections("n2");
   private final CandidacyController first =
-      new CandidacyController(n1.election("ledger"), Candidacy.plain());
+      new CandidacyController(n1, "ledger", Candidacy.plain());
   private final CandidacyController second =
-      new CandidacyController(n2.election("ledger"), Candidacy.plain());
+      new CandidacyController(n2, "ledger", Candidacy.plain());
   private final List<ElectionView> seen = new ArrayList<>();
 
   @AfterEach

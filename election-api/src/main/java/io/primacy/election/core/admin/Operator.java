@@ -19,6 +19,8 @@ import io.primacy.election.StoreMove;
 import io.primacy.election.Timing;
 import io.primacy.election.VoterGroup;
 import io.primacy.election.core.election.ElectionList;
+import io.primacy.election.core.election.FailbackRules;
+import io.primacy.election.core.election.LocalElections;
 import io.primacy.election.core.election.NodeScope;
 import io.primacy.election.core.election.Publisher;
 import io.primacy.election.core.locks.LockInspection;
@@ -27,6 +29,7 @@ import io.primacy.election.core.move.MoveAwareBackend;
 import io.primacy.election.core.move.Mover;
 import io.primacy.election.core.record.ElectionRecord;
 import io.primacy.election.core.record.ElectionText;
+import io.primacy.election.core.record.FailureNotes;
 import io.primacy.election.core.record.HandoverRequest;
 import io.primacy.election.core.record.JobsRecord;
 import io.primacy.election.core.record.Line;
@@ -43,8 +46,10 @@ import io.primacy.election.core.store.RecordUpdate;
 import io.primacy.election.core.store.RecordUpdate.Found;
 import io.primacy.election.internal.Administration;
 import io.primacy.election.internal.ElectionDetails;
+import io.primacy.election.internal.ManagedElection;
 import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.internal.ShardPlan;
+import io.primacy.election.internal.WorkFailure;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.time.Duration;
@@ -77,6 +82,7 @@ public final class Operator implements Administration {
       "There is nothing to move: configure the new store, and the old one as election.move-from.";
 
   private final NodeScope node;
+  private final LocalElections local;
   private final CoreContext context;
   private final LongSupplier nonces;
   private final Optional<Recovery> recovery;
@@ -85,6 +91,7 @@ public final class Operator implements Administration {
 
   public Operator(
       NodeScope node,
+      LocalElections local,
       CoreContext context,
       LongSupplier nonces,
       Optional<Recovery> recovery,
@@ -93,6 +100,7 @@ public final class Operator implements Administration {
     this.mover = backend.mover();
     this.recovery = recovery;
     this.node = node;
+    this.local = local;
     this.context = context;
     this.nonces = nonces;
   }
@@ -133,10 +141,17 @@ public final class Operator implements Administration {
         found -> details(electionView(name, found), found.content().orElse(ElectionRecord.EMPTY)));
   }
 
-  private static ElectionDetails details(ElectionView view, ElectionRecord record) {
+  @Override
+  public ManagedElection managed(String election) {
+    return local.forApplication(election);
+  }
+
+  private ElectionDetails details(ElectionView view, ElectionRecord record) {
     Notes notes = record.notes();
     Map<String, ElectionDetails.CoolDown> coolDowns = new TreeMap<>();
-    for (ElectionView.Candidate each : view.candidates()) {
+    Map<String, WorkFailure> failures = new TreeMap<>();
+    for (ElectionRecord.Candidate each : record.candidates()) {
+      FailureNotes.of(notes, each).ifPresent(found -> failures.put(each.node(), found));
       notes
           .coolDown(each.node(), each.incarnation())
           .ifPresent(found -> coolDowns.put(each.node(), found));
@@ -148,7 +163,18 @@ public final class Operator implements Administration {
         record.retiredBy(),
         notes.isOnDemand(record.epoch()),
         record.isUsed(),
-        notes.finished());
+        notes.finished(),
+        failures,
+        FailureNotes.failedTokens(notes),
+        notes
+            .policy(record.epoch())
+            .map(
+                policy ->
+                    new ElectionDetails.LeadersFailback(
+                        policy,
+                        Duration.ofMillis(
+                            FailbackRules.millisUntilNextFailback(
+                                record, policy, context.time().wallMillis())))));
   }
 
   @Override

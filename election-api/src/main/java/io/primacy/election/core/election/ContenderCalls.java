@@ -2,6 +2,7 @@ package io.primacy.election.core.election;
 
 import io.primacy.election.EndReason;
 import io.primacy.election.core.loop.Serial;
+import io.primacy.election.internal.FailureText;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -74,6 +75,7 @@ final class ContenderCalls {
       leadership.contender().granted(leadership);
       return true;
     } catch (Exception | Error e) {
+      leadership.startFailed(FailureText.of(e));
       logFailure("granted", leadership, e);
       return false;
     }

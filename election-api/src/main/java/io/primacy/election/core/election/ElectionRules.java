@@ -5,13 +5,10 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.primacy.election.Actor;
 import io.primacy.election.Candidacy;
-import io.primacy.election.Candidacy.Failback;
-import io.primacy.election.Directives;
 import io.primacy.election.Directives.Directive;
 import io.primacy.election.Directives.Directive.Kind;
 import io.primacy.election.EndReason;
 import io.primacy.election.Timing;
-import io.primacy.election.core.election.ElectionState.BetterCandidate;
 import io.primacy.election.core.election.ElectionState.Transfer;
 import io.primacy.election.core.election.ElectionState.Vacancy;
 import io.primacy.election.core.loop.Timer;
@@ -93,8 +90,6 @@ public record ElectionRules(
    * Beyond those, a candidate gets only this fraction of a head start over others of the same rank.
    */
   private static final int PART_OF_HEAD_START = 64;
-
-  private static final long HOUR_MILLIS = Duration.ofHours(1).toMillis();
 
   /** What to do next. */
   public sealed interface Decision {
@@ -472,7 +467,8 @@ public record ElectionRules(
           List.copyOf(closings.subList(1, Math.min(CLOSED_AT_ONCE, closings.size()))));
     }
     Optional<Candidate> own = record.candidate(me.node());
-    Decision failback = own.isPresent() ? failBack(state, record, own.get()) : Decision.WAIT;
+    Decision failback =
+        own.isPresent() ? new FailbackRules(this).next(state, record, own.get()) : Decision.WAIT;
     return failback instanceof Decision.Wait wait
         ? new Decision.Wait(sessionsExpireAt, Timer.earlier(until, wait.until()))
         : failback;
@@ -529,74 +525,6 @@ public record ElectionRules(
     }
     boolean confirms = now - confirmAt(state, record) >= 0 || !current.equals(record);
     return confirms && !isConfirmed(record) ? current.confirmed() : current;
-  }
-
-  // ---- Failback: a leader hands over to a better candidate without being asked
-
-  /**
-   * The better candidate must have been eligible and alive for the hold-off time, on the monotonic
-   * clock of the leader. A new incarnation starts a new hold-off. The hourly limit uses wall
-   * clocks, so a wrong clock can allow more failbacks, but never two within one hold-off.
-   */
-  private Decision failBack(ElectionState state, ElectionRecord record, Candidate own) {
-    Failback policy = state.candidacy().orElseThrow().failback();
-    Optional<Candidate> found =
-        policy.isWanted() ? betterCandidate(state, record, own) : Optional.empty();
-    if (found.isEmpty()) {
-      return state.better().isEmpty()
-          ? Decision.WAIT
-          : new Decision.Continue(state.with(draft -> draft.better = Optional.empty()));
-    }
-    Candidate better = found.get();
-    if (state.better().filter(known -> known.is(better)).isEmpty()) {
-      BetterCandidate noted = new BetterCandidate(better.node(), better.incarnation(), now);
-      return new Decision.Continue(state.with(draft -> draft.better = Optional.of(noted)));
-    }
-    long allowedAt = safety.failbackAllowedAt(state.better().orElseThrow().since(), policy);
-    long limitedFor = MILLISECONDS.toNanos(millisUntilNextFailback(record, policy));
-    if (now - allowedAt < 0 || limitedFor > 0) {
-      long limitedUntil = now + limitedFor;
-      return new Decision.Wait(allowedAt - limitedUntil > 0 ? allowedAt : limitedUntil);
-    }
-    if (peer(better.node()).lastSign() - allowedAt < 0) {
-      // It may have died since its last renewal, so wait for the next one.
-      return new Decision.Wait(now + timing.renewEvery().toNanos() / 4);
-    }
-    Transfer transfer =
-        new Transfer(Cause.FAILBACK, Optional.of(better.node()), whoRanked(record, better, own));
-    return new Decision.Continue(state.endingWith(EndReason.HANDED_OVER, Optional.of(transfer)));
-  }
-
-  private Optional<Candidate> betterCandidate(
-      ElectionState state, ElectionRecord record, Candidate own) {
-    return record.inPrecedence().stream()
-        .filter(record::mayLead)
-        .findFirst()
-        .filter(best -> record.outranks(best, own))
-        .filter(best -> peer(best.node()).isAlive(best.incarnation(), now))
-        .filter(best -> pauseEnds(state, record, Set.of(own.node(), best.node())).isEmpty());
-  }
-
-  /** 0 if the policy allows another failback within this hour. */
-  private long millisUntilNextFailback(ElectionRecord record, Failback policy) {
-    List<Long> ages =
-        record.failbacks().stream()
-            .map(at -> wallMillis - at)
-            .filter(age -> Math.abs(age) < HOUR_MILLIS)
-            .sorted()
-            .toList();
-    int most = policy.movesPerHour();
-    return ages.size() < most ? 0 : HOUR_MILLIS - ages.get(most - 1);
-  }
-
-  /** The operator whose directive gives a candidate its higher rank, if there is one. */
-  private static Optional<Actor> whoRanked(ElectionRecord record, Candidate better, Candidate own) {
-    Directives directives = record.directives();
-    return directives
-        .of(Kind.PREFER, better.node())
-        .or(() -> directives.of(Kind.PRIORITY, better.node()))
-        .or(() -> directives.of(Kind.PRIORITY, own.node()))
-        .map(Directive::by);
   }
 
   // ---- Transfer: a node that holds the election but does not lead it passes it on

@@ -22,6 +22,7 @@ public final class HeldLeadership implements Leadership {
   private volatile boolean over; // Written by the event loop.
   private final AtomicBoolean isGrantPending = new AtomicBoolean(true);
   private volatile boolean hasCallsLeft = true;
+  private volatile String startError = "";
 
   public HeldLeadership(String election, long epoch, Lease lease, Contender contender) {
     this.election = election;
@@ -85,6 +86,15 @@ public final class HeldLeadership implements Leadership {
 
   void lastCallReturned() {
     hasCallsLeft = false;
+  }
+
+  /** What {@code granted} has thrown. */
+  String startError() {
+    return startError;
+  }
+
+  void startFailed(String error) {
+    startError = error;
   }
 
   /** Completes {@link #ending}, on a thread for user code. */

@@ -10,6 +10,7 @@ import io.primacy.election.core.session.Session;
 import io.primacy.election.core.store.CoreContext;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,8 @@ public final class LeadershipRunner {
 
   private static final Logger LOG = System.getLogger(LeadershipRunner.class.getName());
 
+  private static final Duration SLOW_START = Duration.ofSeconds(30);
+
   private final String election;
   private final CoreContext context;
   private final Session session;
@@ -40,6 +43,7 @@ public final class LeadershipRunner {
   private final Listener listener;
   private final ContenderCalls calls;
   private @Nullable HeldLeadership held;
+  private @Nullable Timer slowStart; // Set while the contender is starting.
   private @Nullable Timer drainLimit; // Set while the contender is stopping.
   private @Nullable EndReason stopReason; // The reason that the contender was given.
   private @Nullable HeldLeadership unfinished; // It has ended before the contender returned.
@@ -78,9 +82,40 @@ public final class LeadershipRunner {
     held = leadership;
     publisher.leads(leadership);
     calls.grant(
-        leadership,
-        returned -> context.loop().execute(() -> listener.started(leadership, returned)));
+        leadership, returned -> context.loop().execute(() -> started(leadership, returned)));
+    slowStart = context.timer(this::warnOfSlowStart);
+    slowStart.set(context.now() + SLOW_START.toNanos());
     LOG.log(Level.INFO, session.node() + " leads " + election + " with token " + epoch);
+  }
+
+  private void started(HeldLeadership leadership, boolean returned) {
+    boolean wasSlow = holds(leadership) && slowStart == null;
+    if (holds(leadership)) {
+      cancelSlowStart();
+    }
+    listener.started(leadership, returned);
+    if (wasSlow && returned && stopReason == null) {
+      LOG.log(Level.INFO, "The work of " + session.node() + " in " + election + " has started");
+    }
+  }
+
+  private void warnOfSlowStart() {
+    if (slowStart == null) {
+      return; // The timer repeats this method if the logger throws.
+    }
+    slowStart = null;
+    LOG.log(
+        Level.WARNING,
+        ("%s leads %s, but its work is still starting after %d s, and no other node takes over meanwhile."
+                + " If it hangs, take a thread dump, and give the start a timeout.")
+            .formatted(session.node(), election, SLOW_START.toSeconds()));
+  }
+
+  private void cancelSlowStart() {
+    if (slowStart != null) {
+      slowStart.set(Timer.NEVER);
+      slowStart = null;
+    }
   }
 
   /**
@@ -93,7 +128,7 @@ public final class LeadershipRunner {
       return;
     }
     if (reason == EndReason.CONTENDER_FAILED) {
-      // The work never started, so nothing is gained by renewing first.
+      // The work is not running, so renewing first would only prolong the outage.
       callStop(leadership, reason);
       return;
     }
@@ -139,6 +174,7 @@ public final class LeadershipRunner {
     }
     calls.publishEnd(leadership, reported);
     cancelDrainLimit();
+    cancelSlowStart();
     awaitReturn(leadership);
     held = null;
     stopReason = null;
@@ -198,7 +234,7 @@ public final class LeadershipRunner {
       case CLOSED -> "it is shutting down";
       case NOT_ELIGIBLE -> "it is no longer eligible, for example because of a health check";
       case DRAINED -> "an operator drained it";
-      case CONTENDER_FAILED -> "its work did not start";
+      case CONTENDER_FAILED -> "its work failed";
       case LEASE_EXPIRED -> "it could not renew its session";
       case FENCED -> "its session was closed or replaced by another process";
       case SUPERSEDED -> "the store names another leader, or a higher token";
@@ -208,6 +244,7 @@ public final class LeadershipRunner {
   }
 
   void close() {
+    cancelSlowStart();
     cancelDrainLimit();
     if (returnLimit != null) {
       returnLimit.set(Timer.NEVER);

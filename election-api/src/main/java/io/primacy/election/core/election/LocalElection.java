@@ -14,6 +14,9 @@ import io.primacy.election.Leadership;
 import io.primacy.election.core.record.HandoverRequest;
 import io.primacy.election.core.record.Line;
 import io.primacy.election.core.store.CoreContext;
+import io.primacy.election.internal.FailureText;
+import io.primacy.election.internal.ManagedElection;
+import io.primacy.election.internal.WorkFailure;
 import io.primacy.election.spi.Registration;
 import java.time.Duration;
 import java.util.Optional;
@@ -28,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * The application's handle for one election. Any thread may use it; it passes all changes to the
  * event loop.
  */
-public final class LocalElection implements LeaderElection {
+public final class LocalElection implements LeaderElection, ManagedElection {
 
   /** Far above any real version, and still far enough below the limit for later tokens. */
   private static final long LARGEST_FLOOR = Line.LARGEST_COUNT / 2;
@@ -100,6 +103,40 @@ public final class LocalElection implements LeaderElection {
 
   private CompletionStage<Void> change(UnaryOperator<Candidacy> change) {
     return node.call(result -> participation.change(change, result));
+  }
+
+  @Override
+  public void adjust(UnaryOperator<Candidacy> adjustment) {
+    tell(() -> participation.adjust(adjustment));
+  }
+
+  @Override
+  public void fail(FencingToken token, String error) {
+    String text = FailureText.of(error);
+    tell(() -> participation.workFailed(token.value(), text));
+  }
+
+  @Override
+  public void noteFailure(FencingToken token, String error) {
+    String text = FailureText.of(error);
+    tell(() -> participation.noteFailure(token.value(), text));
+  }
+
+  @Override
+  public Optional<WorkFailure> failure() {
+    return participation.failure();
+  }
+
+  /** Runs a task on the event loop, unless the node has ended. */
+  private void tell(Runnable task) {
+    context
+        .loop()
+        .execute(
+            () -> {
+              if (node.whyEnded().isEmpty()) {
+                task.run();
+              }
+            });
   }
 
   @Override
@@ -186,15 +223,7 @@ public final class LocalElection implements LeaderElection {
       jobs = found;
     }
     found.keep(names);
-    StoredJobs followed = found;
-    context
-        .loop()
-        .execute(
-            () -> {
-              if (node.whyEnded().isEmpty()) {
-                followed.follow();
-              }
-            });
+    tell(found::follow);
     return found;
   }
 

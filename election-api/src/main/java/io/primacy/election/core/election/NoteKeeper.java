@@ -19,15 +19,21 @@ final class NoteKeeper {
   /** A quicker stop is not published, because the transfer would have to wait for that write. */
   private static final long QUICK_STOP = TimeUnit.SECONDS.toNanos(1);
 
+  /** A slower start is published even where the work usually is not. */
+  private static final long QUICK_START = TimeUnit.SECONDS.toNanos(10);
+
   private final BackOff backOff;
+  private final WorkTracker failures;
   private boolean alwaysPublishes;
   private long epoch;
   private boolean succeeded;
   private WorkState work = WorkState.STARTING;
+  private long slowStartFrom = Timer.NEVER;
   private long stoppingFrom = Timer.NEVER;
   private Optional<CoolDown> coolDown = Optional.empty();
 
-  NoteKeeper(BackOff backOff) {
+  NoteKeeper(BackOff backOff, WorkTracker failures) {
+    this.failures = failures;
     this.backOff = backOff;
   }
 
@@ -35,7 +41,8 @@ final class NoteKeeper {
     alwaysPublishes = true;
   }
 
-  void starting(long newEpoch) {
+  void starting(long newEpoch, long now) {
+    slowStartFrom = now + QUICK_START;
     epoch = newEpoch;
     succeeded = false;
     work = WorkState.STARTING;
@@ -44,6 +51,16 @@ final class NoteKeeper {
 
   void active() {
     work = WorkState.ACTIVE;
+    slowStartFrom = Timer.NEVER;
+  }
+
+  /** When the notes change without any event. */
+  long nextChange(long now) {
+    return Timer.earlier(failures.nextChange(), startsSlowly(now) ? Timer.NEVER : slowStartFrom);
+  }
+
+  private boolean startsSlowly(long now) {
+    return slowStartFrom != Timer.NEVER && now - slowStartFrom >= 0;
   }
 
   /** The node may leave before its candidacy is written, and the result has to outlast it. */
@@ -56,6 +73,7 @@ final class NoteKeeper {
   }
 
   void stopped(long now) {
+    slowStartFrom = Timer.NEVER;
     if (isStopping(now)) {
       work = WorkState.STOPPING; // The record names this node until its next write.
     }
@@ -89,19 +107,23 @@ final class NoteKeeper {
             .flatMap(own -> record.notes().coolDownEndedBy(node, own.incarnation()));
     if (by.isPresent()) {
       backOff.end();
+      failures.clear(); // The commands of earlier releases sign only the cool-down.
       coolDown = Optional.empty();
     }
     return by;
   }
 
-  NoteRules rules(Self me, long now) {
+  NoteRules rules(Self me, Optional<Candidacy> candidacy, long now) {
     return new NoteRules(
         me.node(),
         me.incarnation(),
         epoch,
         isStopping(now) ? WorkState.STOPPING : work,
         succeeded,
-        alwaysPublishes,
-        coolDown.filter(any -> backOff.remaining(now) > 0));
+        alwaysPublishes || startsSlowly(now),
+        coolDown.filter(any -> backOff.remaining(now) > 0),
+        candidacy.filter(any -> alwaysPublishes).map(Candidacy::failback),
+        failures.failure(),
+        failures.failedEpoch());
   }
 }

@@ -1,16 +1,20 @@
 package io.primacy.election.core.election;
 
+import io.primacy.election.Candidacy.Failback;
 import io.primacy.election.core.record.ElectionRecord;
 import io.primacy.election.core.record.ElectionRecord.Candidate;
+import io.primacy.election.core.record.FailureNotes;
 import io.primacy.election.core.record.Notes;
 import io.primacy.election.internal.ElectionDetails;
 import io.primacy.election.internal.ElectionDetails.CoolDown;
+import io.primacy.election.internal.WorkFailure;
 import io.primacy.election.internal.WorkState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Decides which {@link Notes} a node puts into an election record. A pure function.
@@ -19,6 +23,8 @@ import java.util.stream.Collectors;
  * @param work the state of that leadership's work
  * @param succeeded whether that work was a single run, and has succeeded
  * @param alwaysPublishes false if the node publishes its work only after an operator's request
+ * @param policy the node's failback setting, if it publishes that
+ * @param failedEpoch the node's last leadership whose work failed; 0 if there is none
  */
 record NoteRules(
     String node,
@@ -27,9 +33,12 @@ record NoteRules(
     WorkState work,
     boolean succeeded,
     boolean alwaysPublishes,
-    Optional<CoolDown> coolDown) {
+    Optional<CoolDown> coolDown,
+    Optional<Failback> policy,
+    Optional<WorkFailure> failure,
+    long failedEpoch) {
 
-  /** Adds the notes to a write. If they do not fit, the write proceeds without any. */
+  /** Adds the notes to a write. If they do not fit, the write proceeds without them. */
   ElectionRecord annotate(Optional<ElectionRecord> before, ElectionRecord after) {
     Map<String, Long> ineligible =
         after.candidates().stream()
@@ -39,6 +48,7 @@ record NoteRules(
         after
             .notes()
             .withWork(after.epoch(), workIn(after))
+            .withPolicy(after.epoch(), policyIn(after))
             .withCoolDownsOnlyOf(ineligible)
             .withCoolDown(node, incarnation, coolDownIn(after));
     // Only if a command is waiting, so that the next run in a queue does not replace the note.
@@ -58,10 +68,25 @@ record NoteRules(
               .withOnDemand(after.epoch(), onDemand)
               .withUse(after.epoch(), !after.candidates().isEmpty());
     }
-    ElectionRecord annotated = after.withNotes(notes);
-    return notes.lines().isEmpty() || annotated.mayReplace(before)
-        ? annotated
-        : after.withNotes(Notes.NONE);
+    if (failedEpoch > 0 && before.filter(record -> record.epoch() == failedEpoch).isPresent()) {
+      notes = FailureNotes.withFailedToken(notes, failedEpoch);
+    }
+    Notes all = FailureNotes.with(notes, after, node, incarnation, failure);
+    if (fits(all, before, after)) {
+      return after.withNotes(all);
+    }
+    // A failure displaces no other note, because two nodes would then take turns for ever.
+    return after.withNotes(
+        Stream.of(
+                FailureNotes.with(notes, after, node, incarnation, Optional.empty()),
+                FailureNotes.withoutAny(notes))
+            .filter(fewer -> fits(fewer, before, after))
+            .findFirst()
+            .orElse(Notes.NONE));
+  }
+
+  private static boolean fits(Notes notes, Optional<ElectionRecord> before, ElectionRecord after) {
+    return notes.lines().isEmpty() || after.withNotes(notes).mayReplace(before);
   }
 
   /* A single run in such an election, a migration for example, must not hide that it is down. */
@@ -77,6 +102,10 @@ record NoteRules(
     boolean confirmed = record.holder().filter(ElectionRecord.Holder::confirmed).isPresent();
     boolean outdated =
         (confirmed && !workIn(record).equals(record.work()))
+            || (confirmed && !policyIn(record).equals(record.notes().policy(record.epoch())))
+            || own(record)
+                .filter(own -> !FailureNotes.of(record.notes(), own).equals(failure))
+                .isPresent()
             || !coolDownIn(record).equals(record.notes().coolDown(node, incarnation));
     return outdated
         ? Optional.of(annotate(Optional.of(record), record)).filter(next -> !next.equals(record))
@@ -97,16 +126,27 @@ record NoteRules(
         : Optional.empty();
   }
 
+  /* It only explains why a better candidate is a standby, so most records do without it. */
+  private Optional<Failback> policyIn(ElectionRecord record) {
+    if (!record.namesAsLeader(node, incarnation)) {
+      return record.holder().flatMap(any -> record.notes().policy(record.epoch()));
+    }
+    return policy.filter(
+        any ->
+            own(record)
+                .filter(own -> record.outranks(record.inPrecedence().get(0), own))
+                .isPresent());
+  }
+
+  private Optional<Candidate> own(ElectionRecord record) {
+    return record.candidate(node).filter(own -> own.incarnation() == incarnation);
+  }
+
   private static boolean wasRequested(ElectionRecord record) {
     return record.lastTransition().filter(last -> last.cause().answersRequest()).isPresent();
   }
 
   private Optional<CoolDown> coolDownIn(ElectionRecord record) {
-    return coolDown.filter(
-        any ->
-            record
-                .candidate(node)
-                .filter(own -> own.incarnation() == incarnation && !own.eligible())
-                .isPresent());
+    return coolDown.filter(any -> own(record).filter(own -> !own.eligible()).isPresent());
   }
 }

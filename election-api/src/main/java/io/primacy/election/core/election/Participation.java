@@ -18,6 +18,7 @@ import io.primacy.election.core.session.Decider;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.RecordClient;
 import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.WorkFailure;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -58,12 +59,14 @@ public final class Participation
   private final Handovers handovers;
   private final PendingOperations pending;
   private final BackOff backOff;
+  private final WorkTracker work;
   private final NoteKeeper notes;
+  private final OwnCandidacy candidacy = new OwnCandidacy();
   // Created on demand, because most of thousands of elections need none.
   private @Nullable Timer timer;
   private ElectionState state = ElectionState.INITIAL;
   private Set<String> watchedNodes = Set.of();
-  private Optional<Candidacy> candidacy = Optional.empty();
+  private long backedOffEpoch; // The last leadership whose failure began a back-off.
   private boolean watchesMembers;
   private boolean refusalIsLogged; // Reset by the next write that fits into the record.
   private @Nullable Contender contender;
@@ -84,7 +87,8 @@ public final class Participation
     this.handovers = new Handovers(context.timing());
     this.pending = new PendingOperations(context.callbacks());
     this.backOff = new BackOff(context.timing());
-    this.notes = new NoteKeeper(backOff);
+    this.work = new WorkTracker(backOff);
+    this.notes = new NoteKeeper(backOff, work);
   }
 
   /** Begins to follow the record, if it is not followed yet. */
@@ -123,7 +127,7 @@ public final class Participation
       pending.fail(Result.CANDIDATE, "This node is shutting down, and cannot join '" + name + "'.");
       return;
     }
-    candidacy = Optional.of(wanted);
+    candidacy.choose(Optional.of(wanted));
     contender = leads;
     node.campaigns(name);
     node.ownSession().want();
@@ -132,15 +136,20 @@ public final class Participation
 
   void change(UnaryOperator<Candidacy> change, CompletableFuture<Void> recorded) {
     pending.add(Result.CANDIDATE, () -> isOut() || isRecorded(), recorded);
-    candidacy = candidacy.map(change);
-    candidacy.ifPresent(notes::candidacyChanged);
+    candidacy.change(change);
+    candidacy.get().ifPresent(notes::candidacyChanged);
+    advance();
+  }
+
+  void adjust(UnaryOperator<Candidacy> adjustment) {
+    candidacy.adjust(adjustment);
     advance();
   }
 
   void withdraw(CompletableFuture<Void> out) {
     pending.fail(Result.CANDIDATE, "This node withdrew from '" + name + "'.");
     pending.add(Result.OUT, this::isOut, out);
-    candidacy = Optional.empty();
+    candidacy.withdraw();
     advance();
   }
 
@@ -167,7 +176,7 @@ public final class Participation
   }
 
   private boolean isOut() {
-    return candidacy.isEmpty() && isIdle();
+    return candidacy.get().isEmpty() && isIdle();
   }
 
   /** Whether the session may be closed as far as this election is concerned. */
@@ -192,7 +201,7 @@ public final class Participation
 
   /** Releases everybody who waits for this election. Its record is still followed. */
   public void leftForGood(ElectionException why) {
-    candidacy = Optional.empty();
+    candidacy.withdraw();
     cancelAll(why);
   }
 
@@ -219,15 +228,8 @@ public final class Participation
 
   private void advance() {
     ElectionRules rules = node.rules(); // All decisions for one event use the same snapshot.
-    // During a pause, nobody could replace a stuck leader, and once it gave up it could not resume.
-    boolean isStuck = runner.isStuck();
-    OptionalLong stuckMayStayUntil = isStuck ? endOfPause(rules) : OptionalLong.empty();
-    boolean stepsAside = isStuck && stuckMayStayUntil.isEmpty();
-    Optional<Candidacy> wanted =
-        candidacy.map(c -> stepsAside ? c.withEligible(false) : backOff.apply(c, rules.now()));
-    // Reuses the existing object if nothing changed, which saves memory with thousands of
-    // elections.
-    state = state.withCandidacy(wanted.equals(candidacy) ? candidacy : wanted);
+    work.advance(rules.now());
+    long stuckMayStayUntil = offerCandidacy(rules);
     int steps = 0;
     while (step(rules) && ++steps < MAX_STEPS) {
       // Each step changes the input of the next decision.
@@ -240,7 +242,10 @@ public final class Participation
               + " do not converge; please report this state: "
               + state);
     }
-    stuckMayStayUntil.ifPresent(time -> timer().atLatest(time));
+    long nextChange = Timer.earlier(stuckMayStayUntil, notes.nextChange(rules.now()));
+    if (nextChange != Timer.NEVER) {
+      timer().atLatest(nextChange);
+    }
     advanceHandovers(rules);
     Set<String> nodes = new HashSet<>(rules.watchedNodes(state, watchesMembers));
     handovers.target().ifPresent(nodes::add);
@@ -251,6 +256,25 @@ public final class Participation
     }
     pending.complete();
     node.settled(this);
+  }
+
+  /**
+   * Gives the rules the candidacy, which is ineligible during a back-off or while the contender is
+   * stuck.
+   *
+   * @return until when a pause keeps a stuck node eligible, or {@link Timer#NEVER}
+   */
+  private long offerCandidacy(ElectionRules rules) {
+    // During a pause, nobody could replace a stuck leader, and once it gave up it could not resume.
+    boolean isStuck = runner.isStuck();
+    OptionalLong mayStayUntil = isStuck ? endOfPause(rules) : OptionalLong.empty();
+    boolean stepsAside = isStuck && mayStayUntil.isEmpty();
+    Optional<Candidacy> own = candidacy.get();
+    Optional<Candidacy> wanted =
+        own.map(c -> stepsAside ? c.withEligible(false) : backOff.apply(c, rules.now()));
+    // Reusing an equal object saves memory with thousands of elections.
+    state = state.withCandidacy(wanted.equals(own) ? own : wanted);
+    return mayStayUntil.orElse(Timer.NEVER);
   }
 
   private OptionalLong endOfPause(ElectionRules rules) {
@@ -271,7 +295,7 @@ public final class Participation
                   rules.now(), TimeUnit.MILLISECONDS.toNanos(request.coolDownMillis()));
               notes.coolsDown(false, context.time());
               if (request.kind() == HandoverRequest.Kind.WITHDRAW) {
-                candidacy = Optional.empty();
+                candidacy.withdraw();
                 pending.fail(
                     Result.CANDIDATE, "An operator withdrew this node from '" + name + "'.");
               }
@@ -299,6 +323,7 @@ public final class Participation
     if (decision instanceof Decision.Stop stop) {
       state = state.stopping(stop.reason());
       notes.stopping(rules.now());
+      work.stopping();
       runner.stop(stop.reason());
       return true;
     }
@@ -332,7 +357,9 @@ public final class Participation
       return;
     }
     Optional<ElectionRecord> updated =
-        state.record().flatMap(notes.rules(rules.self().get(), rules.now())::update);
+        state
+            .record()
+            .flatMap(notes.rules(rules.self().get(), candidacy.get(), rules.now())::update);
     if (updated.isEmpty()) {
       return;
     }
@@ -344,7 +371,7 @@ public final class Participation
   }
 
   private void await(Decision.Wait wait, long now) {
-    decideAt(candidacy.isPresent() ? backOff.earlier(wait.until(), now) : wait.until());
+    decideAt(candidacy.get().isPresent() ? backOff.earlier(wait.until(), now) : wait.until());
     wait.peers().forEach(node.peers()::decideAt);
     wait.vacantBy().ifPresent(pause -> node.pausedElections().hasNoLeader(name, pause));
   }
@@ -372,7 +399,7 @@ public final class Participation
     }
     ElectionRecord content =
         notes
-            .rules(rules.self().orElseThrow(), rules.now())
+            .rules(rules.self().orElseThrow(), candidacy.get(), rules.now())
             .annotate(state.record(), write.content());
     if (!content.mayReplace(state.record())) {
       String refusal = content.refusal(record.key().toString());
@@ -390,29 +417,19 @@ public final class Participation
     record.write(write.expectedVersion(), content);
   }
 
-  /**
-   * Returns to the recorded priority and attributes. Otherwise a change that does not fit would
-   * prevent all later ones, such as the removal of a dead candidate.
-   */
   private void undoChange() {
-    Optional<Candidacy> recorded =
-        state
-            .record()
-            .flatMap(record -> record.candidate(node.node()))
-            .flatMap(
-                own ->
-                    candidacy.map(
-                        wanted ->
-                            wanted.withPriority(own.priority()).withAttributes(own.attributes())));
-    if (recorded.isPresent() && !recorded.equals(candidacy)) {
-      candidacy = recorded;
+    if (state
+        .record()
+        .flatMap(found -> found.candidate(node.node()))
+        .filter(candidacy::returnTo)
+        .isPresent()) {
       context.loop().execute(this::advance);
     }
   }
 
   private void lead(long epoch, long incarnation, long now) {
     state = state.leading(epoch, incarnation, now);
-    notes.starting(epoch);
+    notes.starting(epoch, now);
     publisher.update(state); // Publish first, because the contender may look at the election.
     runner.start(epoch, requireNonNull(contender, "a candidate has a contender"));
   }
@@ -425,7 +442,13 @@ public final class Participation
     if (runner.isLeader()) {
       state = state.ended(now); // First, because calling the contender can fail.
       notes.stopped(now);
+      work.stopping();
       runner.end(reason);
+      if (state.leadership().epoch() == backedOffEpoch) {
+        // Otherwise a slow stop uses up the back-off, and this node succeeds itself.
+        backOff.restart(now);
+        notes.coolsDown(true, context.time());
+      }
     }
   }
 
@@ -435,8 +458,11 @@ public final class Participation
   public void recordSeen(long version, Optional<ElectionRecord> content) {
     content.ifPresent(this::warnIfRewound);
     content
+        .flatMap(found -> work.clearIfAsked(found, node.node()))
+        .ifPresent(by -> logEnd("cleared the failure", by));
+    content
         .flatMap(found -> notes.endCoolDownIfAsked(found, node.node()))
-        .ifPresent(this::logEndOfCoolDown);
+        .ifPresent(by -> logEnd("ended the cool-down", by));
     content.ifPresent(this::warnIfKeptFromLeading);
     state = state.withRecord(version, content, context.now());
     if (!state.isLeader() && node.rules().hasMovedOn(state)) {
@@ -444,15 +470,14 @@ public final class Participation
     }
   }
 
-  private void logEndOfCoolDown(Actor by) {
+  private void logEnd(String action, Actor by) {
     LOG.log(
         Level.INFO,
-        "%s ended the cool-down of %s in %s: %s"
-            .formatted(by.name(), node.node(), name, by.reason()));
+        "%s %s of %s in %s: %s".formatted(by.name(), action, node.node(), name, by.reason()));
   }
 
   private void warnIfKeptFromLeading(ElectionRecord found) {
-    if (candidacy.isPresent()) {
+    if (candidacy.get().isPresent()) {
       node.ownDirectives()
           .logBlocking(name, node.node(), found.directives(), context.time().wallMillis());
     }
@@ -493,18 +518,46 @@ public final class Participation
 
   @Override
   public void started(HeldLeadership leadership, boolean returned) {
-    if (returned) {
-      backOff.reset();
-      if (runner.holds(leadership) && !state.isStopping()) {
+    // A start that was cancelled is neither a success nor a failure.
+    if (runner.holds(leadership) && !state.isStopping()) {
+      long epoch = leadership.token().value();
+      if (returned) {
+        work.started(epoch, context.now());
         notes.active();
+      } else {
+        giveUp(epoch, leadership.startError());
       }
-    } else if (runner.holds(leadership) && !state.isStopping()) {
-      // A start that was cancelled is not a failure, so only this case backs off.
-      backOff.failed(context.now());
-      notes.coolsDown(true, context.time());
-      state = state.endingWith(EndReason.CONTENDER_FAILED, Optional.empty());
     }
     advance();
+  }
+
+  void workFailed(long epoch, String error) {
+    if (state.leadership().epoch() == epoch && backedOffEpoch != epoch) {
+      giveUp(epoch, error);
+      advance();
+    }
+  }
+
+  void noteFailure(long epoch, String error) {
+    if (state.leadership().epoch() == epoch && state.isLeader() && !state.isStopping()) {
+      work.failed(epoch, error, context.time());
+      advance();
+    }
+  }
+
+  /** Any thread may call this. */
+  Optional<WorkFailure> failure() {
+    return work.failure();
+  }
+
+  private void giveUp(long epoch, String error) {
+    work.failed(epoch, error, context.time());
+    backedOffEpoch = epoch;
+    backOff.failed(context.now());
+    notes.coolsDown(true, context.time());
+    if (state.isLeader() && !state.isStopping()) {
+      state = state.endingWith(EndReason.CONTENDER_FAILED, Optional.empty());
+    }
   }
 
   @Override

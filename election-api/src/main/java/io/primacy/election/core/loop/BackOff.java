@@ -25,12 +25,19 @@ public final class BackOff {
   }
 
   public void failed(long now) {
-    long first = timing.renewEvery().toNanos();
-    failureUntil = now + Math.min(LONGEST, first << Math.min(failures, MAX_DOUBLINGS));
     failures++;
+    restart(now);
   }
 
-  /** Call this when the contender has started successfully. */
+  /** Counts the present back-off from now. */
+  public void restart(long now) {
+    if (failures > 0) {
+      long first = timing.renewEvery().toNanos();
+      failureUntil = now + Math.min(LONGEST, first << Math.min(failures - 1, MAX_DOUBLINGS));
+    }
+  }
+
+  /** Call this when the failures no longer count. */
   public void reset() {
     failures = 0;
   }

@@ -147,7 +147,7 @@ public final class Node implements Elections, NodeScope {
                         backend::needsOperatorForRecovery));
     recovery.ifPresent(store::diagnoseWith);
     recovery.ifPresent(Recovery::watch);
-    this.operator = new Operator(this, context, environment::nonce, recovery, backend);
+    this.operator = new Operator(this, elections, context, environment::nonce, recovery, backend);
     this.list = new ElectionList(context);
     this.locks = new NodeLocks(backend::originalNamespace, this, context);
     NodeShutdown.Resources resources =

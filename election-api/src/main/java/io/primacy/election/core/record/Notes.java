@@ -1,8 +1,11 @@
 package io.primacy.election.core.record;
 
 import io.primacy.election.Actor;
+import io.primacy.election.Candidacy.Failback;
+import io.primacy.election.ConfigurationException;
 import io.primacy.election.internal.ElectionDetails.CoolDown;
 import io.primacy.election.internal.WorkState;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,6 +23,7 @@ import java.util.stream.Stream;
  * <pre>
  * work token=17 state=active
  * cool-down node=n1 incarnation=4 cause=step-down until=1766383200000
+ * policy token=17 hold-off=30000ms moves-per-hour=2
  * finished token=17
  * on-demand token=17
  * retired token=17 by=alice reason=replaced
@@ -28,7 +32,7 @@ import java.util.stream.Stream;
  * </pre>
  *
  * <p>Earlier releases copy these lines without updating them. So each names the token or the
- * session that it describes, and is void for any other.
+ * session that it describes, and is void for any other. {@link FailureNotes} has further lines.
  */
 public record Notes(List<Line> lines) {
 
@@ -41,11 +45,22 @@ public record Notes(List<Line> lines) {
   private static final String RETIRED = "retired";
   private static final String USED = "used";
   private static final String UNUSED = "unused";
+  private static final String POLICY = "policy";
   private static final String TOKEN = "token";
   private static final String FAILURE = "failure";
 
   static final Set<String> WORDS =
-      Set.of(WORK, COOL_DOWN, FINISHED, ON_DEMAND, RETIRED, USED, UNUSED);
+      Set.of(
+          WORK,
+          COOL_DOWN,
+          FINISHED,
+          ON_DEMAND,
+          RETIRED,
+          USED,
+          UNUSED,
+          POLICY,
+          FailureNotes.FAILURE,
+          FailureNotes.FAILED);
 
   public Notes {
     lines = List.copyOf(lines);
@@ -65,6 +80,38 @@ public record Notes(List<Line> lines) {
         ? this
         : replace(
             WORK, work.map(state -> line(WORK, TOKEN, epoch, "state", RecordFormat.word(state))));
+  }
+
+  /** The failback setting of this epoch's leader, if it has published it. */
+  public Optional<Failback> policy(long epoch) {
+    return find(POLICY, epoch).flatMap(Notes::decodePolicy);
+  }
+
+  public Notes withPolicy(long epoch, Optional<Failback> policy) {
+    Optional<Line> wanted =
+        policy.map(
+            own ->
+                line(
+                    POLICY,
+                    TOKEN,
+                    epoch,
+                    "hold-off",
+                    own.holdOff().toMillis() + Line.MILLIS,
+                    "moves-per-hour",
+                    own.movesPerHour()));
+    return wanted.filter(lines::contains).isPresent() ? this : replace(POLICY, wanted);
+  }
+
+  private static Optional<Failback> decodePolicy(Line line) {
+    LineReader values = new LineReader(line);
+    try {
+      return Optional.of(
+          new Failback(
+              Duration.ofMillis(values.millis("hold-off", 0, Line.LONGEST_MILLIS)),
+              (int) Math.min(Failback.MOST_MOVES, values.count("moves-per-hour"))));
+    } catch (UnreadableRecordException | ConfigurationException e) {
+      return Optional.empty();
+    }
   }
 
   /** The epoch of a single run that succeeded. It may be an earlier one than the record's. */
@@ -146,12 +193,14 @@ public record Notes(List<Line> lines) {
     return findCoolDown(node, incarnation).flatMap(Notes::actor);
   }
 
+  /** Asks a node to end its cool-down, and to forget that its work has failed. */
   public Notes withCoolDownEnded(String node, Actor by) {
     return new Notes(
         lines.stream()
             .map(
                 line ->
-                    line.word().equals(COOL_DOWN) && has(line, "node", node)
+                    Set.of(COOL_DOWN, FailureNotes.FAILURE).contains(line.word())
+                            && has(line, "node", node)
                         ? signed(line, by)
                         : line)
             .toList());
@@ -192,7 +241,7 @@ public record Notes(List<Line> lines) {
     }
   }
 
-  private static Optional<Actor> actor(Line line) {
+  static Optional<Actor> actor(Line line) {
     LineReader values = new LineReader(line);
     try {
       return values.has("by")
@@ -215,7 +264,7 @@ public record Notes(List<Line> lines) {
         : replace(word, set ? Optional.of(line(word, TOKEN, epoch)) : Optional.empty());
   }
 
-  private Notes replace(String word, Optional<Line> added) {
+  Notes replace(String word, Optional<Line> added) {
     return replace(line -> line.word().equals(word), added);
   }
 
@@ -226,7 +275,7 @@ public record Notes(List<Line> lines) {
     return changed.equals(lines) ? this : new Notes(changed);
   }
 
-  private static boolean has(Line line, String key, Object value) {
+  static boolean has(Line line, String key, Object value) {
     return value.toString().equals(line.values().get(key));
   }
 
@@ -237,7 +286,7 @@ public record Notes(List<Line> lines) {
     return new Line(line.word(), values);
   }
 
-  private static Line line(String word, Object... keysAndValues) {
+  static Line line(String word, Object... keysAndValues) {
     Map<String, String> values = new LinkedHashMap<>();
     for (int i = 0; i < keysAndValues.length; i += 2) {
       values.put(keysAndValues[i].toString(), keysAndValues[i + 1].toString());

@@ -46,6 +46,8 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
       return ExecutionStatus.INVOKE_NEXT_IF_ANY;
     }
     setLevel(context, "io.primacy", "primacy.log", "WARN");
+    // The node prints these as events.
+    context.getLogger("io.primacy.election.service.HealthLog").setLevel(Level.OFF);
     // One line for each transition of an election's work: docs/develop/components.md.
     setLevel(context, "primacy.transitions", "primacy.log.transitions", "INFO");
     // One line for each change of an election through a voter of JGroups-raft:

@@ -8,6 +8,7 @@ import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
 import io.primacy.election.JobRun.Result;
 import io.primacy.election.Leadership;
+import io.primacy.election.internal.ManagedElection;
 import io.primacy.election.node.config.ExecConfig;
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.console.EventSink;
@@ -85,6 +86,7 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
   private final Optional<Runnable> exit; // Present if the program runs only once.
   private final OnceOptions options;
   private volatile Optional<RunGate> gate = Optional.empty(); // Set once.
+  private volatile Optional<ManagedElection> managed = Optional.empty(); // Set once.
   private volatile Runnable refresh = () -> {}; // Set once.
   private volatile int exitCode;
   private volatile boolean hasRun;
@@ -156,6 +158,7 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
   @Override
   public void opened(Elections elections) {
     node = elections::node;
+    managed = ManagedElection.of(elections, election);
     if (options.limitsWait()) {
       gate = exit.map(end -> new RunGate(elections, election, options, events, end));
       gate.ifPresent(RunGate::start);
@@ -208,7 +211,7 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
         next.start();
       }
     } catch (Exception e) {
-      fail(String.valueOf(e.getMessage()));
+      crashed(leadership, String.valueOf(e.getMessage()));
       throw e;
     }
   }
@@ -260,6 +263,12 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
     return leadsWithoutProgram || (!failure.isEmpty() && untilPauseEnds() > 0)
         ? Result.unhealthy(failure)
         : Result.healthy("the program can be started");
+  }
+
+  /** Like {@link #fail}, if the program is to blame. */
+  private Duration crashed(Leadership leadership, String reason) {
+    managed.ifPresent(own -> own.noteFailure(leadership.token(), reason));
+    return fail(reason);
   }
 
   private synchronized Duration fail(String reason) {
@@ -509,7 +518,7 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
         return Optional.empty();
       }
       if (code != 0) {
-        return Optional.of(fail("the program ended with exit code " + code));
+        return Optional.of(crashed(leadership, "the program ended with exit code " + code));
       }
       Duration length = beginPause("");
       rest(true);

@@ -17,6 +17,8 @@ import io.primacy.election.Leadership;
 import io.primacy.election.NodeView;
 import io.primacy.election.Renewals;
 import io.primacy.election.SessionView;
+import io.primacy.election.internal.ManagedElection;
+import io.primacy.election.internal.WorkFailure;
 import io.primacy.election.service.ElectionStatus;
 import io.primacy.election.service.LeaderState;
 import io.primacy.election.service.LifecycleState;
@@ -81,6 +83,7 @@ public final class ElectionMetrics implements NodeExtension {
       registerElection(node, election);
       registerCounters(election);
       registerFence(node, election);
+      registerFailures(node, election);
       timers.register(election);
       TransitionMeters transitions =
           new TransitionMeters(
@@ -276,6 +279,29 @@ public final class ElectionMetrics implements NodeExtension {
           .tags(tags(election, "state", phase.word()))
           .register(registry);
     }
+  }
+
+  private void registerFailures(NodeStatus node, String election) {
+    Optional<ManagedElection> own = ManagedElection.of(node.elections(), election);
+    Gauge.builder(
+            "primacy.work.failures",
+            () -> own.flatMap(ManagedElection::failure).map(WorkFailure::count).orElse(0L))
+        .description(
+            "How often in a row the work of this node has failed; 0 after a minute of work.")
+        .tags(tags(election))
+        .register(registry);
+    Gauge.builder(
+            "primacy.work.failed.recently",
+            () ->
+                own.flatMap(ManagedElection::failure)
+                        .filter(WorkFailure::delaysFailback)
+                        .isPresent()
+                    ? 1
+                    : 0)
+        .description(
+            "Whether the wait after the last failure of this node's work still lasts: 1 or 0.")
+        .tags(tags(election))
+        .register(registry);
   }
 
   private void registerFence(NodeStatus node, String election) {

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Failback: a leader hands over without a request to a better candidate, when this candidate has
- * been eligible and alive for the hold-off. {@link
- * io.primacy.election.core.election.ElectionRules#failBack} decides this.
+ * been eligible and alive for the hold-off. {@link io.primacy.election.core.election.FailbackRules}
+ * decides this.
  */
 class FailbackTest extends ManualNodeFixture {
 

@@ -1,0 +1,103 @@
+package io.primacy.election.core.election;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.primacy.election.Actor;
+import io.primacy.election.Candidacy.Failback;
+import io.primacy.election.Directives;
+import io.primacy.election.Directives.Directive;
+import io.primacy.election.Directives.Directive.Kind;
+import io.primacy.election.EndReason;
+import io.primacy.election.core.election.ElectionRules.Decision;
+import io.primacy.election.core.election.ElectionState.BetterCandidate;
+import io.primacy.election.core.election.ElectionState.Transfer;
+import io.primacy.election.core.record.ElectionRecord;
+import io.primacy.election.core.record.ElectionRecord.Candidate;
+import io.primacy.election.core.record.ElectionRecord.Cause;
+import io.primacy.election.core.record.FailureNotes;
+import io.primacy.election.internal.WorkFailure;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides when a leader hands over to a better candidate without being asked. A pure function. It
+ * only plans an orderly end, so the safety of the election does not depend on it.
+ */
+public record FailbackRules(ElectionRules rules) {
+
+  private static final long HOUR_MILLIS = Duration.ofHours(1).toMillis();
+
+  /**
+   * The better candidate must have been eligible and alive for the hold-off time, on the monotonic
+   * clock of the leader. A new incarnation starts a new hold-off. The hourly limit uses wall
+   * clocks, so a wrong clock can allow more failbacks, but never two within one hold-off.
+   */
+  Decision next(ElectionState state, ElectionRecord record, Candidate own) {
+    long now = rules.now();
+    Failback policy = state.candidacy().orElseThrow().failback();
+    Optional<Candidate> found =
+        policy.isWanted() ? betterCandidate(state, record, own) : Optional.empty();
+    if (found.isEmpty()) {
+      return state.better().isEmpty()
+          ? Decision.WAIT
+          : new Decision.Continue(state.with(draft -> draft.better = Optional.empty()));
+    }
+    Candidate better = found.get();
+    if (state.better().filter(known -> known.is(better)).isEmpty()) {
+      BetterCandidate noted = new BetterCandidate(better.node(), better.incarnation(), now);
+      return new Decision.Continue(state.with(draft -> draft.better = Optional.of(noted)));
+    }
+    long allowedAt = rules.safety().failbackAllowedAt(state.better().orElseThrow().since(), policy);
+    long limitedFor =
+        MILLISECONDS.toNanos(millisUntilNextFailback(record, policy, rules.wallMillis()));
+    if (now - allowedAt < 0 || limitedFor > 0) {
+      long limitedUntil = now + limitedFor;
+      return new Decision.Wait(allowedAt - limitedUntil > 0 ? allowedAt : limitedUntil);
+    }
+    if (rules.peers().apply(better.node()).lastSign() - allowedAt < 0) {
+      // It may have died since its last renewal, so wait for the next one.
+      return new Decision.Wait(now + rules.timing().renewEvery().toNanos() / 4);
+    }
+    Transfer transfer =
+        new Transfer(Cause.FAILBACK, Optional.of(better.node()), whoRanked(record, better, own));
+    return new Decision.Continue(state.endingWith(EndReason.HANDED_OVER, Optional.of(transfer)));
+  }
+
+  private Optional<Candidate> betterCandidate(
+      ElectionState state, ElectionRecord record, Candidate own) {
+    return record.inPrecedence().stream()
+        .filter(record::mayLead)
+        .filter(
+            each ->
+                FailureNotes.of(record.notes(), each).filter(WorkFailure::delaysFailback).isEmpty())
+        .findFirst()
+        .filter(best -> record.outranks(best, own))
+        .filter(best -> rules.peers().apply(best.node()).isAlive(best.incarnation(), rules.now()))
+        .filter(best -> rules.pauseEnds(state, record, Set.of(own.node(), best.node())).isEmpty());
+  }
+
+  /** 0 if the policy allows another failback within this hour. */
+  public static long millisUntilNextFailback(
+      ElectionRecord record, Failback policy, long wallMillis) {
+    List<Long> ages =
+        record.failbacks().stream()
+            .map(at -> wallMillis - at)
+            .filter(age -> Math.abs(age) < HOUR_MILLIS)
+            .sorted()
+            .toList();
+    int most = policy.movesPerHour();
+    return ages.size() < most ? 0 : HOUR_MILLIS - ages.get(most - 1);
+  }
+
+  /** The operator whose directive gives a candidate its higher rank, if there is one. */
+  private static Optional<Actor> whoRanked(ElectionRecord record, Candidate better, Candidate own) {
+    Directives directives = record.directives();
+    return directives
+        .of(Kind.PREFER, better.node())
+        .or(() -> directives.of(Kind.PRIORITY, better.node()))
+        .or(() -> directives.of(Kind.PRIORITY, own.node()))
+        .map(Directive::by);
+  }
+}

@@ -1,0 +1,58 @@
+package io.primacy.election.core.election;
+
+import io.primacy.election.Candidacy;
+import io.primacy.election.core.record.ElectionRecord.Candidate;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This node's candidacy in one election. It keeps the application's choice apart from what health
+ * checks and boosts make of it, so that neither overwrites the other. Confined to the event loop.
+ */
+final class OwnCandidacy {
+
+  private Optional<Candidacy> chosen = Optional.empty();
+  private @Nullable UnaryOperator<Candidacy> adjustment;
+  private Optional<Candidacy> result = Optional.empty();
+
+  /** Empty if this node is not a candidate. */
+  Optional<Candidacy> get() {
+    return result;
+  }
+
+  void choose(Optional<Candidacy> wanted) {
+    chosen = wanted;
+    result = adjustment == null ? wanted : wanted.map(adjustment);
+  }
+
+  void change(UnaryOperator<Candidacy> change) {
+    choose(chosen.map(change));
+  }
+
+  void withdraw() {
+    choose(Optional.empty());
+  }
+
+  void adjust(UnaryOperator<Candidacy> next) {
+    adjustment = next;
+    choose(chosen);
+  }
+
+  /**
+   * Returns to the recorded priority and attributes. Otherwise a change that does not fit would
+   * prevent all later ones, such as the removal of a dead candidate.
+   *
+   * @return whether that has changed anything
+   */
+  boolean returnTo(Candidate recorded) {
+    Optional<Candidacy> before = result;
+    result =
+        result.map(
+            own -> own.withPriority(recorded.priority()).withAttributes(recorded.attributes()));
+    if (adjustment == null) { // Otherwise, the record does not show what had been chosen.
+      chosen = result;
+    }
+    return !result.equals(before);
+  }
+}

@@ -1,0 +1,131 @@
+package io.primacy.election.core.election;
+
+import static java.util.concurrent.TimeUnit.DAYS;
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import io.primacy.election.Actor;
+import io.primacy.election.Directives.Directive;
+import io.primacy.election.core.loop.BackOff;
+import io.primacy.election.core.loop.Timer;
+import io.primacy.election.core.record.ElectionRecord;
+import io.primacy.election.core.record.FailureNotes;
+import io.primacy.election.internal.WorkFailure;
+import io.primacy.election.spi.TimeSource;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Remembers whether this node's work in one election has failed. Confined to the event loop, except
+ * for {@link #failure}.
+ *
+ * <p>The node itself measures how long failback to it waits, and publishes when that is over. So
+ * the wait depends neither on wall clocks nor on who leads in the meantime.
+ */
+final class WorkTracker {
+
+  private static final long PROVEN_AFTER = MINUTES.toNanos(1);
+  private static final long FIRST_WAIT = MINUTES.toNanos(10);
+  private static final long LONGEST_WAIT = DAYS.toNanos(1);
+  private static final int MAX_DOUBLINGS = 8;
+
+  private final BackOff backOff;
+
+  private volatile Optional<WorkFailure> failure = Optional.empty();
+  private long failedEpoch;
+  private long provenAt = Timer.NEVER;
+  private long waitEnds = Timer.NEVER;
+  private Optional<Directive> preference = Optional.empty();
+
+  WorkTracker(BackOff backOff) {
+    this.backOff = backOff;
+  }
+
+  Optional<WorkFailure> failure() {
+    return failure;
+  }
+
+  /** The last leadership whose work failed; 0 if there is none. */
+  long failedEpoch() {
+    return failedEpoch;
+  }
+
+  void started(long epoch, long now) {
+    if (epoch != failedEpoch) {
+      provenAt = now + PROVEN_AFTER;
+      failure = failure.map(last -> changed(last, false, last.waitsUntil()));
+    }
+  }
+
+  void stopping() {
+    provenAt = Timer.NEVER;
+  }
+
+  /** Only the first report of each leadership counts. */
+  void failed(long epoch, String error, TimeSource time) {
+    if (epoch == failedEpoch) {
+      return;
+    }
+    long now = time.nanoTime();
+    advance(now);
+    long count = failure.map(WorkFailure::count).orElse(0L) + 1;
+    long wait = failbackWait(count);
+    long at = time.wallMillis();
+    OptionalLong until = OptionalLong.of(at + NANOSECONDS.toMillis(wait));
+    failure = Optional.of(new WorkFailure(count, at, error, !isDue(provenAt, now), until));
+    failedEpoch = epoch;
+    provenAt = Timer.NEVER;
+    waitEnds = now + wait;
+  }
+
+  private static long failbackWait(long failures) {
+    return Math.min(LONGEST_WAIT, FIRST_WAIT << Math.min(failures - 1, MAX_DOUBLINGS));
+  }
+
+  void advance(long now) {
+    if (isDue(provenAt, now)) {
+      clear();
+    } else if (isDue(waitEnds, now)) {
+      waitEnds = Timer.NEVER;
+      failure = failure.map(last -> changed(last, last.lastStartFailed(), OptionalLong.empty()));
+    }
+  }
+
+  /** When {@link #advance} has something to do. */
+  long nextChange() {
+    return failure.isEmpty() ? Timer.NEVER : Timer.earlier(provenAt, waitEnds);
+  }
+
+  /** Ends the failure if an operator has resumed or newly preferred this node, and returns who. */
+  Optional<Actor> clearIfAsked(ElectionRecord record, String node) {
+    Optional<Directive> before = preference;
+    preference = record.directives().of(Directive.Kind.PREFER, node);
+    Optional<Actor> by =
+        failure.flatMap(
+            own ->
+                FailureNotes.clearedBy(record.notes(), node, own)
+                    .or(
+                        () ->
+                            preference
+                                .filter(any -> !preference.equals(before))
+                                .map(Directive::by)));
+    if (by.isPresent()) {
+      clear();
+    }
+    return by;
+  }
+
+  void clear() {
+    failure = Optional.empty();
+    waitEnds = Timer.NEVER;
+    backOff.reset();
+  }
+
+  private static boolean isDue(long time, long now) {
+    return time != Timer.NEVER && now - time >= 0;
+  }
+
+  private static WorkFailure changed(WorkFailure last, boolean startFailed, OptionalLong until) {
+    return new WorkFailure(last.count(), last.at(), last.error(), startFailed, until);
+  }
+}

@@ -1,0 +1,138 @@
+package io.primacy.election.core.record;
+
+import io.primacy.election.Actor;
+import io.primacy.election.core.record.ElectionRecord.Candidate;
+import io.primacy.election.internal.WorkFailure;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The {@link Notes} about failed work.
+ *
+ * <pre>
+ * failure node=n1 incarnation=4 count=2 at=1766382000000 error=... start=failed until=1766383200000
+ * failed tokens=15/17
+ * </pre>
+ */
+public final class FailureNotes {
+
+  static final String FAILURE = "failure";
+  static final String FAILED = "failed";
+
+  /** Earlier releases cannot drop these lines, so they must leave room for candidates. */
+  private static final int MAX_FAILURES = 16;
+
+  private FailureNotes() {}
+
+  /** The failure of a candidate, unless an operator has cleared it. */
+  public static Optional<WorkFailure> of(Notes notes, Candidate candidate) {
+    return find(notes, candidate)
+        .filter(line -> Notes.actor(line).isEmpty())
+        .flatMap(FailureNotes::decode);
+  }
+
+  /** The operator who has cleared this very failure. */
+  public static Optional<Actor> clearedBy(Notes notes, String node, WorkFailure failure) {
+    return failures(notes)
+        .filter(line -> Notes.has(line, "node", node))
+        .filter(line -> Notes.has(line, "count", failure.count()))
+        .filter(line -> Notes.has(line, "at", failure.at()))
+        .findFirst()
+        .flatMap(Notes::actor);
+  }
+
+  /** Sets a node's own failure, and keeps those of the best candidates. */
+  public static Notes with(
+      Notes notes,
+      ElectionRecord record,
+      String node,
+      long incarnation,
+      Optional<WorkFailure> own) {
+    if (own.isEmpty() && failures(notes).findAny().isEmpty()) {
+      return notes;
+    }
+    List<Line> kept =
+        record.inPrecedence().stream()
+            .map(
+                each ->
+                    each.node().equals(node) && each.incarnation() == incarnation
+                        ? own.map(failure -> encode(each, failure))
+                        : find(notes, each))
+            .flatMap(Optional::stream)
+            .limit(MAX_FAILURES)
+            .toList();
+    // Unchanged lines keep their place, so that unchanged notes cause no write.
+    List<Line> lines = new ArrayList<>(notes.lines());
+    lines.removeIf(line -> line.word().equals(FAILURE) && !kept.contains(line));
+    kept.stream().filter(line -> !notes.lines().contains(line)).forEach(lines::add);
+    return new Notes(lines);
+  }
+
+  public static Notes withoutAny(Notes notes) {
+    return notes.replace(FAILURE, Optional.empty()).replace(FAILED, Optional.empty());
+  }
+
+  /** The last leaderships whose work failed. They outlast the process, for the history. */
+  public static List<Long> failedTokens(Notes notes) {
+    return notes.lines().stream()
+        .filter(line -> line.word().equals(FAILED))
+        .flatMap(line -> Stream.of(line.values().getOrDefault("tokens", "").split("/", -1)))
+        .filter(token -> token.matches("[0-9]{1,18}"))
+        .map(Long::valueOf)
+        .toList();
+  }
+
+  public static Notes withFailedToken(Notes notes, long token) {
+    List<Long> before = failedTokens(notes);
+    if (before.contains(token)) {
+      return notes;
+    }
+    String tokens =
+        Stream.concat(before.stream(), Stream.of(token))
+            .skip(Math.max(0, before.size() + 1 - ElectionRecord.MAX_TRANSITIONS))
+            .map(String::valueOf)
+            .collect(Collectors.joining("/"));
+    return notes.replace(FAILED, Optional.of(Notes.line(FAILED, "tokens", tokens)));
+  }
+
+  private static Stream<Line> failures(Notes notes) {
+    return notes.lines().stream().filter(line -> line.word().equals(FAILURE));
+  }
+
+  private static Optional<Line> find(Notes notes, Candidate candidate) {
+    return failures(notes)
+        .filter(line -> Notes.has(line, "node", candidate.node()))
+        .filter(line -> Notes.has(line, "incarnation", candidate.incarnation()))
+        .findFirst();
+  }
+
+  private static Line encode(Candidate node, WorkFailure failure) {
+    List<Object> values = new ArrayList<>(List.of("node", node.node()));
+    values.addAll(List.of("incarnation", node.incarnation(), "count", failure.count()));
+    values.addAll(List.of("at", failure.at(), "error", failure.error()));
+    values.addAll(List.of("start", failure.lastStartFailed() ? FAILED : "succeeded"));
+    failure.waitsUntil().ifPresent(until -> values.addAll(List.of("until", until)));
+    return Notes.line(FAILURE, values.toArray());
+  }
+
+  private static Optional<WorkFailure> decode(Line line) {
+    LineReader values = new LineReader(line);
+    try {
+      return Optional.of(
+          new WorkFailure(
+              values.count("count"),
+              values.number("at"),
+              values.get("error"),
+              Notes.has(line, "start", FAILED),
+              values.has("until")
+                  ? OptionalLong.of(values.number("until"))
+                  : OptionalLong.empty()));
+    } catch (UnreadableRecordException e) {
+      return Optional.empty();
+    }
+  }
+}

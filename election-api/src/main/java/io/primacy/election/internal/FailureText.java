@@ -1,0 +1,82 @@
+package io.primacy.election.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.primacy.election.spi.Secrets;
+import java.util.regex.Pattern;
+
+/** Makes an application's error fit for a shared record: one short line, without secrets. */
+public final class FailureText {
+
+  private static final int MAX_BYTES = 240;
+
+  /** Bounds the time for the redaction. It is longer than any login that is recognized. */
+  private static final int MAX_EXAMINED = 8_192;
+
+  /** A chain of causes can be circular. */
+  private static final int MAX_CAUSES = 10;
+
+  /* Applications quote more kinds of credentials than our own settings have. */
+  private static final Pattern CREDENTIAL =
+      Pattern.compile(
+          "(?i)((?:passw(?:or)?d|passphrase|pwd|secret|token|credentials?|signature"
+              + "|(?:api|access|account|private|secret)[-_ ]?key)[\"']? ?[=:] ?"
+              + "|authorization[\"']? ?[=:] ?(?:\\w+ )?|\\bbearer )(?:\"[^\"]*\"|'[^']*'|\\S+)");
+
+  private FailureText() {}
+
+  /** Runs the exception's own code, so do not call this on an event loop. Never throws. */
+  public static String of(Throwable failure) {
+    try {
+      return of(failure.toString(), failure);
+    } catch (RuntimeException | Error e) {
+      return failure.getClass().getName();
+    }
+  }
+
+  /** Adds the root cause to a summary, because frameworks wrap it in long, general messages. */
+  public static String of(String summary, Throwable failure) {
+    Throwable root = failure;
+    for (int i = 0; i < MAX_CAUSES && root.getCause() != null; i++) {
+      root = root.getCause();
+    }
+    String whole = of(summary);
+    String cause = line(root.toString());
+    if (root.equals(failure) || whole.contains(cause)) {
+      return whole;
+    }
+    String end = "; caused by " + shortened(cause, MAX_BYTES * 2 / 3);
+    return shortened(whole, MAX_BYTES - end.getBytes(UTF_8).length) + end;
+  }
+
+  public static String of(String text) {
+    return shortened(line(text), MAX_BYTES);
+  }
+
+  public static String redact(String text) {
+    return Secrets.redact(CREDENTIAL.matcher(text).replaceAll("$1***"));
+  }
+
+  /* Later lines tend to quote statements and rows. */
+  private static String line(String text) {
+    String first =
+        text.substring(0, Math.min(text.length(), MAX_EXAMINED))
+            .strip()
+            .lines()
+            .findFirst()
+            .orElse("");
+    return redact(first.replaceAll("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]", " "));
+  }
+
+  private static String shortened(String text, int maxBytes) {
+    byte[] bytes = text.getBytes(UTF_8);
+    if (bytes.length <= maxBytes) {
+      return text;
+    }
+    int end = maxBytes - 3;
+    while ((bytes[end] & 0xc0) == 0x80) { // The middle of a character.
+      end--;
+    }
+    return new String(bytes, 0, end, UTF_8) + "...";
+  }
+}

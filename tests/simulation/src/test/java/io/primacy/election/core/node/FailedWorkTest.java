@@ -1,0 +1,140 @@
+package io.primacy.election.core.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.primacy.election.Actor;
+import io.primacy.election.Candidacy;
+import io.primacy.election.Candidacy.Failback;
+import io.primacy.election.Contender;
+import io.primacy.election.Directives.Directive;
+import io.primacy.election.HandoverOutcome;
+import io.primacy.election.internal.Administration;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Node n1 works, and the preferred node "big" has a release that fails. */
+class FailedWorkTest extends ManualNodeFixture {
+
+  private static final RecordKey LEDGER = new RecordKey("elections", "ledger");
+  private static final Actor ALICE = new Actor("alice", "repaired");
+  private static final long MINUTE = 60_000;
+  private static final Candidacy PLAIN =
+      Candidacy.plain().withFailback(new Failback(Duration.ofSeconds(5), 12));
+
+  private final List<Long> starts = new ArrayList<>();
+  private boolean broken = true;
+  private final Contender release =
+      new Callbacks(
+          leadership -> {
+            starts.add(loop.nanoTime());
+            if (broken) {
+              throw new IllegalStateException("no login with password=hunter2");
+            }
+          },
+          (leadership, reason) -> {});
+  private Node big = open("big");
+
+  @BeforeEach
+  void failOnce() {
+    node.election("ledger").campaign(PLAIN, nobody);
+    pass(100);
+    big.election("ledger").campaign(PLAIN.withPriority(10), release);
+    pass(10_000);
+    assertThat(starts).hasSize(1);
+  }
+
+  @Test
+  void failbackWaitsTenMinutesAndThenTwiceAsLong() {
+    pass(75 * MINUTE);
+
+    assertThat(pauses().stream().map(Duration::toMinutes)).containsExactly(10L, 20L, 40L);
+    assertThat(leads(node)).isTrue();
+    assertThat(text(LEDGER)).contains("count=4", "IllegalStateException").doesNotContain("hunter2");
+  }
+
+  @Test
+  void theNodeStillLeadsWhenTheLeaderGoesAndAMinuteOfWorkEndsTheFailure() {
+    broken = false;
+    node.election("ledger").withdraw();
+    pass(59_000);
+    assertThat(leads(big)).isTrue();
+    assertThat(text(LEDGER)).contains("failure node=big");
+
+    pass(2_000);
+    assertThat(text(LEDGER)).doesNotContain("failure node=big");
+  }
+
+  @Test
+  void anOperatorCanStillHandOverToIt() {
+    broken = false;
+    var outcome = node.operations().handOver("ledger", "big", ALICE);
+    pass(2_000);
+
+    assertThat(outcome).isCompletedWithValue(HandoverOutcome.HANDED_OVER);
+  }
+
+  @Test
+  void resumeEndsOneFailureAndNotTheNext() {
+    Administration.of(node).endCoolDown("ledger", "big", ALICE);
+    pass(5 * MINUTE);
+
+    assertThat(starts).hasSize(2);
+    assertThat(text(LEDGER)).contains("count=1");
+  }
+
+  @Test
+  void eachPreferenceEndsOneFailure() {
+    for (int round = 1; round <= 2; round++) {
+      node.operations().set("ledger", Directive.prefer("big", ALICE, round));
+      pass(5 * MINUTE);
+      assertThat(starts).hasSize(1 + round);
+    }
+  }
+
+  @Test
+  void aRestartedProcessGetsTheOrdinaryHoldOff() {
+    big.closeAsync();
+    pass(1_000);
+    big = open("big");
+    big.election("ledger").campaign(PLAIN.withPriority(10), nobody);
+    pass(8_000);
+
+    assertThat(leads(big)).isTrue();
+  }
+
+  @Test
+  void aNewSessionOfTheSameProcessKeepsTheFailure() {
+    long before = big.session().incarnation();
+    node.operations().fence("big", 0, ALICE);
+    pass(5 * MINUTE);
+
+    assertThat(big.session().incarnation()).isGreaterThan(before);
+    assertThat(starts).hasSize(1);
+  }
+
+  @Test
+  void failbackGoesToTheNextBestNode() {
+    Node middle = open("middle");
+    middle.election("ledger").campaign(PLAIN.withPriority(5), nobody);
+    pass(MINUTE);
+
+    assertThat(leads(middle)).isTrue();
+    assertThat(starts).hasSize(1);
+  }
+
+  private List<Duration> pauses() {
+    List<Duration> pauses = new ArrayList<>();
+    for (int i = 1; i < starts.size(); i++) {
+      pauses.add(Duration.ofNanos(starts.get(i) - starts.get(i - 1)));
+    }
+    return pauses;
+  }
+
+  private static boolean leads(Node candidate) {
+    return candidate.election("ledger").leadership().isPresent();
+  }
+}
