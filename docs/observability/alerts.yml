@@ -35,6 +35,13 @@ groups:
           summary: "A component of {{ $labels.election }} failed on {{ $labels.node }}."
           runbook: docs/reference/alerts.md#primacyworkfailed
 
+      - alert: PrimacyWorkFailedRecently
+        expr: primacy_work_failed_recently == 1
+        labels: { severity: warning }
+        annotations:
+          summary: "The work of {{ $labels.election }} in {{ $labels.namespace }} failed on {{ $labels.node }}, and has not run there for a minute since."
+          runbook: docs/reference/alerts.md#primacyworkfailedrecently
+
       - alert: PrimacyNotWell
         expr: primacy_health_check_healthy == 0
         for: 2m

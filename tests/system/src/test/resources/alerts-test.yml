@@ -28,6 +28,20 @@ tests:
     promql_expr_test:
       - { expr: 'count(ALERTS) or vector(0)', eval_time: 9m, exp_samples: [ { labels: '{}', value: 0 } ] }
 
+  - name: a start fails, and the node is a standby again before the next scrape
+    interval: 15s
+    input_series:
+      - { series: 'primacy_work_failed_recently{namespace="d",node="n1",election="ledger"}', values: '0 1x40 0x20' }
+    alert_rule_test:
+      - alertname: PrimacyWorkFailedRecently
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: d, node: n1, election: ledger }
+            exp_annotations:
+              summary: The work of ledger in d failed on n1, and has not run there for a minute since.
+              runbook: docs/reference/alerts.md#primacyworkfailedrecently
+      - { alertname: PrimacyWorkFailedRecently, eval_time: 12m, exp_alerts: [] }
+
   - name: nobody leads
     interval: 15s
     input_series:

@@ -21,7 +21,7 @@ public final class FailureText {
       Pattern.compile(
           "(?i)((?:passw(?:or)?d|passphrase|pwd|secret|token|credentials?|signature"
               + "|(?:api|access|account|private|secret)[-_ ]?key)[\"']? ?[=:] ?"
-              + "|authorization[\"']? ?[=:] ?(?:\\w+ )?|\\bbearer )(?:\"[^\"]*\"|'[^']*'|\\S+)");
+              + "|authorization[\"']? ?[=:] ?(?:\\w+ )?|\\bbearer |jdbc:oracle:\\w+:\\w+/)(?:\"[^\"]*\"|'[^']*'|\\S)\\S*");
 
   private FailureText() {}
 

@@ -8,6 +8,7 @@ import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.NodeView;
 import io.primacy.election.SessionView;
+import io.primacy.election.internal.ElectionDetails;
 import io.primacy.election.service.ElectionStatus;
 import io.primacy.election.service.health.HealthCheck;
 import io.primacy.election.service.internal.ElectionSnapshot;
@@ -109,10 +110,17 @@ public final class StatusDocument {
    *
    * @param certificates the verified name for each actor, if the store verifies certificates
    */
-  public static ArrayNode transitions(ElectionView view, Map<Actor, String> certificates) {
+  public static ArrayNode transitions(ElectionDetails election, Map<Actor, String> certificates) {
     ArrayNode array = Json.array();
-    view.transitions()
-        .forEach(each -> array.add(Json.object(StatusFields.transition(each, certificates))));
+    election
+        .view()
+        .transitions()
+        .forEach(
+            each ->
+                array.add(
+                    Json.object(
+                        StatusFields.transition(
+                            each, certificates, election.followsFailure(each)))));
     return array;
   }
 

@@ -68,6 +68,7 @@ record Diagnosis(OperatorSession operator) {
     }
     snapshot.elections().forEach(election -> findings.addAll(ElectionDiagnosis.findings(election)));
     snapshot.groups().forEach(group -> findings.add(ElectionDiagnosis.shards(group)));
+    findings.addAll(ElectionDiagnosis.troubledShards(snapshot.troubledShards()));
     findings.addAll(RecordSizes.check(operator, snapshot.views()));
     findings.addAll(
         new VoterDiagnosis(operator).findings(move.filter(MoveReport::needsOldStore).isPresent()));

@@ -7,6 +7,7 @@ import io.primacy.election.DamagedRecordException;
 import io.primacy.election.Directives.Directive;
 import io.primacy.election.ElectionView;
 import io.primacy.election.internal.Administration;
+import io.primacy.election.internal.ElectionDetails;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Json;
@@ -18,6 +19,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -99,9 +101,9 @@ public final class DirectiveCommands {
       options.print(text, object);
     }
 
-    /** Returns whether clearing a directive has also ended a cool-down. */
-    boolean endCoolDown(OperatorSession operator, String election) {
-      return false;
+    /** Ends whatever else goes with a directive, and describes that in phrases and in the JSON. */
+    List<String> alsoEnd(OperatorSession operator, String election, ObjectNode json) {
+      return List.of();
     }
 
     /** Checks what can be checked without the configuration. */
@@ -145,13 +147,9 @@ public final class DirectiveCommands {
             "change " + election, operator.operations().clear(election, kind, node, by));
         String text = Texts.cleared(kind, node, wasSet);
         ObjectNode json = Json.done(election, "lift " + Json.word(kind)).put("was_there", wasSet);
-        if (endCoolDown(operator, election)) {
-          text =
-              (wasSet ? text + ", and " : "")
-                  + "the cool-down of "
-                  + node.orElseThrow()
-                  + " is over";
-          json.put("cool_down_ended", true);
+        List<String> also = alsoEnd(operator, election, json);
+        if (!also.isEmpty()) {
+          text = (wasSet ? text + ", and " : "") + String.join(", and ", also);
         }
         print(election + ": " + text + ".", json);
       }
@@ -298,7 +296,8 @@ public final class DirectiveCommands {
   /** Ends a pause early. */
   @Command(
       name = "resume",
-      description = "End a pause. With --node, also end that node's cool-down.",
+      description =
+          "End a pause. With --node, also end that node's cool-down, and clear its failure.",
       mixinStandardHelpOptions = true)
   public static final class Resume extends DirectiveCommand {
 
@@ -308,7 +307,7 @@ public final class DirectiveCommands {
         names = "--node",
         paramLabel = "NODE",
         description =
-            "End only this node's pause, and its cool-down after 'step-down' or a failed start.")
+            "End only this node's pause, its cool-down, and the wait after its work has failed.")
     private @Nullable String node;
 
     @Override
@@ -334,10 +333,10 @@ public final class DirectiveCommands {
     }
 
     @Override
-    boolean endCoolDown(OperatorSession operator, String election) {
+    List<String> alsoEnd(OperatorSession operator, String election, ObjectNode json) {
       Administration store = operator.administration();
-      Set<String> cooling =
-          operator.await("read " + election, store.details(election)).coolDowns().keySet();
+      ElectionDetails details = operator.await("read " + election, store.details(election));
+      Set<String> cooling = details.coolDowns().keySet();
       if (node == null) {
         cooling.forEach(
             name ->
@@ -348,11 +347,21 @@ public final class DirectiveCommands {
                         + " --node "
                         + name
                         + " --reason needed-again'."));
-      } else if (cooling.contains(node)) {
-        operator.awaitChange("change " + election, store.endCoolDown(election, node, actor()));
-        return true;
+        return List.of();
       }
-      return false;
+      List<String> ended = new ArrayList<>();
+      if (cooling.contains(node)) {
+        ended.add("the cool-down of " + node + " is over");
+        json.put("cool_down_ended", true);
+      }
+      if (details.failures().containsKey(node)) {
+        ended.add("the failure of " + node + " is cleared");
+        json.put("failure_cleared", true);
+      }
+      if (!ended.isEmpty()) {
+        operator.awaitChange("change " + election, store.endCoolDown(election, node, actor()));
+      }
+      return ended;
     }
   }
 
@@ -483,6 +492,9 @@ public final class DirectiveCommands {
       Actor actor = actor();
       List<SuccessionPreview> previews = operator.previews(elections);
       previews.forEach(preview -> IdleLeader.after(preview, name).ifPresent(options::warn));
+      previews.stream()
+          .filter(preview -> preview.isLedBy(name))
+          .forEach(preview -> preview.failedWork().ofSuccessors(name).forEach(options::warn));
       List<String> withoutSuccessor = withoutSuccessor(previews, name);
       confirmation.confirm(
           options,

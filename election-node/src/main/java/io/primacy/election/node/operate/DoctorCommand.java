@@ -28,12 +28,24 @@ public final class DoctorCommand implements Callable<Integer> {
       boolean healthy = findings.stream().noneMatch(each -> each.verdict() == Verdict.BAD);
       StringBuilder text = new StringBuilder();
       findings.forEach(finding -> text.append(finding.line(options.ansi())));
-      text.append(healthy ? "Nothing is wrong." : "Something is wrong, see above.");
+      text.append(healthy ? summary(findings) : "Something is wrong, see above.");
       var object = Json.object().put("well", healthy);
       var array = object.putArray("findings");
-      findings.forEach(finding -> array.add(Json.object(finding)));
+      findings.forEach(
+          finding ->
+              array
+                  .addObject()
+                  .put("verdict", finding.verdict().name())
+                  .put("what", finding.what())
+                  .put("found", finding.found()));
       options.print(text.toString(), object);
       return healthy ? ExitCode.OK : ExitCode.NO;
     }
+  }
+
+  private static String summary(List<Finding> findings) {
+    return findings.stream().anyMatch(Finding::failedWork)
+        ? "Work has failed recently, see the notes above."
+        : "Nothing is wrong.";
   }
 }

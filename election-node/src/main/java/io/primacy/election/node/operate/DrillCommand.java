@@ -118,10 +118,15 @@ public final class DrillCommand implements Callable<Integer> {
       }
       String leader = view.leader().get().node();
       SuccessionPreview preview = operator.preview(election);
-      Optional<String> next = preview.successorOf(leader).map(ElectionView.Candidate::node);
+      Optional<String> next =
+          preview
+              .successorOf(leader)
+              .or(() -> preview.followersOf(leader).stream().findFirst())
+              .map(ElectionView.Candidate::node);
       if (next.isEmpty()) {
         return finish(List.of(), "No other node can lead " + election + ". Nothing was changed.");
       }
+      preview.failedWork().ofSuccessors(leader).forEach(options::warn);
       IdleLeader.after(preview, leader).ifPresent(options::warn);
       confirmation.confirm(
           options,

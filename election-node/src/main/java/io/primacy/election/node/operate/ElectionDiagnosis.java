@@ -5,12 +5,14 @@ import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.ElectionView.Holder;
 import io.primacy.election.ShardGroupView;
+import io.primacy.election.internal.WorkFailure;
 import io.primacy.election.internal.WorkState;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.service.internal.ElectionSnapshot;
 import io.primacy.election.service.internal.JobSnapshot;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,6 +21,8 @@ final class ElectionDiagnosis {
 
   /** The default start limit of a component. A longer start is an outage, even if it is allowed. */
   private static final Duration LONG_START = Duration.ofMinutes(1);
+
+  private static final int MAX_SHARD_FINDINGS = 20;
 
   private ElectionDiagnosis() {}
 
@@ -29,10 +33,8 @@ final class ElectionDiagnosis {
       return List.of(Finding.note(what, preview.idle().orElseThrow()));
     }
     List<Finding> findings = new ArrayList<>(List.of(redundancy(preview)));
-    election
-        .work()
-        .filter(work -> work != WorkState.ACTIVE)
-        .ifPresent(work -> findings.add(inactive(what, election, work)));
+    findings.addAll(work(what, election));
+    PendingFailback.in(election).ifPresent(why -> findings.add(Finding.note(what, why)));
     idleLeader(preview).ifPresent(findings::add);
     MixedApplications.in(election.view(), election.sessions())
         .ifPresent(found -> findings.add(Finding.bad(what, found)));
@@ -40,6 +42,38 @@ final class ElectionDiagnosis {
       job.problem()
           .ifPresent(
               problem -> findings.add(Finding.note(what, "the job " + job.name() + " " + problem)));
+    }
+    return findings;
+  }
+
+  /** The worst findings about the work of shards. */
+  static List<Finding> troubledShards(List<ElectionSnapshot> shards) {
+    List<Finding> all =
+        shards.stream()
+            .flatMap(shard -> work("shard " + shard.name(), shard).stream())
+            .sorted(Comparator.comparing(finding -> finding.verdict() != Verdict.BAD))
+            .toList();
+    List<Finding> shown = new ArrayList<>(all.subList(0, Math.min(MAX_SHARD_FINDINGS, all.size())));
+    if (shown.size() < all.size()) {
+      shown.add(
+          Finding.note("shards", shards.size() + " in all have failed or are still starting"));
+    }
+    return shown;
+  }
+
+  private static List<Finding> work(String what, ElectionSnapshot election) {
+    List<Finding> findings = new ArrayList<>();
+    election
+        .work()
+        .filter(work -> work != WorkState.ACTIVE)
+        .ifPresent(work -> findings.add(inactive(what, election, work)));
+    FailedWork failed = new FailedWork(election);
+    failed.crashLoop().ifPresent(loop -> findings.add(Finding.bad(what, loop)));
+    for (Candidate each : election.view().candidates()) {
+      boolean recent = election.failure(each).filter(WorkFailure::delaysFailback).isPresent();
+      failed
+          .of(each)
+          .ifPresent(text -> findings.add(new Finding(Verdict.NOTE, what, text, recent)));
     }
     return findings;
   }
@@ -125,7 +159,14 @@ final class ElectionDiagnosis {
       return Finding.note(what, "only 'exec --once' can lead: after its run, there is no leader");
     }
     List<String> lasting =
-        able.stream().filter(preview::continuesTheWork).map(Candidate::node).toList();
+        able.stream()
+            .filter(preview::continuesTheWork)
+            .filter(each -> !preview.election().failedToStart(each))
+            .map(Candidate::node)
+            .toList();
+    if (lasting.isEmpty()) {
+      return Finding.bad(what, "the last start has failed on every node that may lead");
+    }
     String alive = String.join(", ", lasting);
     return lasting.size() == 1
         ? Finding.note(what, "only " + alive + " can lead: if it is lost, there is no leader")

@@ -96,7 +96,9 @@ public final class ExplainCommand implements Callable<Integer> {
                           + ". The leader has not answered yet."));
       for (Candidate candidate : view.candidates()) {
         preview.whyNot(candidate).ifPresent(sentences::add);
+        preview.failedWork().of(candidate).ifPresent(sentences::add);
       }
+      PendingFailback.in(preview.election()).ifPresent(why -> sentences.add(why + "."));
       return sentences;
     }
 
@@ -133,7 +135,10 @@ public final class ExplainCommand implements Callable<Integer> {
             case "drain" -> " because " + before + " was drained";
             case "step-down" -> " because " + before + " stepped down";
             case "withdraw" -> " because " + before + " withdrew";
-            default -> " because " + before + " left";
+            default ->
+                preview.election().details().followsFailure(elected)
+                    ? " because the work of " + before + " failed"
+                    : " because " + before + " left";
           };
       return cause
           + elected.by().map(by -> " (" + by.name() + ": " + by.reason() + ")").orElse("")

@@ -4,8 +4,16 @@ import io.primacy.election.node.console.Table;
 import java.util.Locale;
 import picocli.CommandLine.Help.Ansi;
 
-/** The result of one check. If it is bad, {@code found} also says what to do. */
-record Finding(Verdict verdict, String what, String found) {
+/**
+ * The result of one check. If it is bad, {@code found} also says what to do.
+ *
+ * @param failedWork whether it is a note that must not end in an all-clear
+ */
+record Finding(Verdict verdict, String what, String found, boolean failedWork) {
+
+  Finding(Verdict verdict, String what, String found) {
+    this(verdict, what, found, false);
+  }
 
   static Finding good(String what, String found) {
     return new Finding(Verdict.GOOD, what, found);

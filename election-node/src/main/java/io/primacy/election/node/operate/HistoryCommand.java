@@ -6,6 +6,7 @@ import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionView.Cleared;
 import io.primacy.election.ElectionView.Transition;
 import io.primacy.election.LastRecovery;
+import io.primacy.election.internal.ElectionDetails;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.node.console.StatusDocument;
@@ -40,17 +41,21 @@ public final class HistoryCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     try (OperatorSession operator = options.open()) {
-      ElectionView view = operator.view(operator.known(election));
+      String name = operator.known(election);
+      ElectionDetails details =
+          operator.await(
+              "read " + name, operator.withRetries(() -> operator.administration().details(name)));
+      ElectionView view = details.view();
       Map<Actor, String> certificates =
           operator.await(
               "read the authors of " + election, operator.operations().certificates(election));
-      TransitionHistory history = new TransitionHistory(view, certificates, Clock.systemUTC());
+      TransitionHistory history = new TransitionHistory(details, certificates, Clock.systemUTC());
       Optional<LastRecovery> recovery =
           operator.await("read its last recovery", operator.operations().lastRecovery());
       ObjectNode json =
           Json.object()
               .put("election", election)
-              .<ObjectNode>set("transitions", StatusDocument.transitions(view, certificates))
+              .<ObjectNode>set("transitions", StatusDocument.transitions(details, certificates))
               .set("cleared", StatusDocument.cleared(view, certificates));
       recovery.ifPresent(
           last ->
@@ -77,11 +82,12 @@ public final class HistoryCommand implements Callable<Integer> {
    *
    * @param certificates the verified name for each actor, if the store verifies certificates
    */
-  record TransitionHistory(ElectionView view, Map<Actor, String> certificates, Clock clock) {
+  record TransitionHistory(ElectionDetails details, Map<Actor, String> certificates, Clock clock) {
 
     private static final String STATED = "self-reported";
 
     private String text(Ansi ansi) {
+      ElectionView view = details.view();
       String nl = System.lineSeparator();
       String changes =
           view.transitions().isEmpty()
@@ -94,14 +100,14 @@ public final class HistoryCommand implements Callable<Integer> {
     Table table(int most) {
       Table table =
           new Table("when", "token#", "from", "to", "cause", "no leader", heading()).compact();
-      List<Transition> all = view.transitions();
+      List<Transition> all = details.view().transitions();
       for (Transition transition : all.subList(Math.max(0, all.size() - most), all.size())) {
         table.row(
             Texts.moment(transition.wallMillis()),
             transition.token().toString(),
             transition.from().orElse("none"),
             transition.node().orElse("none"),
-            transition.cause(),
+            transition.cause() + (details.followsFailure(transition) ? " (work failed)" : ""),
             transition.gapMillis().isPresent() ? transition.gapMillis().getAsLong() + " ms" : "",
             transition.by().map(this::text).orElse(""));
       }
@@ -111,7 +117,7 @@ public final class HistoryCommand implements Callable<Integer> {
     /** The directives that were cleared last. */
     Table cleared() {
       Table table = new Table("when", "cleared", heading()).compact();
-      for (Cleared cleared : view.cleared()) {
+      for (Cleared cleared : details.view().cleared()) {
         table.row(
             Texts.moment(cleared.wallMillis()),
             Texts.kind(cleared.kind(), cleared.node()),

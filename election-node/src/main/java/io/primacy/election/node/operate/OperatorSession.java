@@ -219,7 +219,9 @@ final class OperatorSession implements AutoCloseable {
       return election;
     }
     boolean isListed = !target.elections().isEmpty();
-    if (!isListed && current(election).exists()) {
+    boolean mayBeShard =
+        !isListed || names().stream().anyMatch(group -> election.startsWith(group + "."));
+    if (mayBeShard && current(election).exists()) {
       return election; // It may be a shard's election, which is not listed.
     }
     throw refused(

@@ -91,6 +91,11 @@ record StatusReport(ElectionsConfig config, ClusterSnapshot snapshot, Optional<M
     }
     snapshot.elections().forEach(each -> append(text, new SuccessionPreview(each), ansi));
     snapshot.groups().forEach(group -> append(text, group, ansi));
+    ElectionDiagnosis.troubledShards(snapshot.troubledShards())
+        .forEach(
+            found ->
+                text.append(
+                    line(ansi, Style.fg_yellow, "  " + found.what(), ": " + found.found(), 4)));
     return text.toString();
   }
 
@@ -131,6 +136,10 @@ record StatusReport(ElectionsConfig config, ClusterSnapshot snapshot, Optional<M
     IdleLeader.in(preview)
         .ifPresent(
             found -> text.append(line(ansi, Style.fg_red, "  nobody works", ": " + found, 4)));
+    preview
+        .failedWork()
+        .all()
+        .forEach(failure -> text.append(line(ansi, Style.fg_red, "  failure", ": " + failure, 4)));
     directives(view, ansi).forEach(text::append);
     if (!view.candidates().isEmpty()) {
       text.append(nl).append(candidates(preview).render(ansi, 2));
@@ -148,7 +157,10 @@ record StatusReport(ElectionsConfig config, ClusterSnapshot snapshot, Optional<M
     appendJobs(text, preview.election().jobs(), ansi);
     if (!view.transitions().isEmpty()) {
       text.append(nl)
-          .append(new TransitionHistory(view, Map.of(), clock()).table(5).render(ansi, 2));
+          .append(
+              new TransitionHistory(preview.election().details(), Map.of(), clock())
+                  .table(5)
+                  .render(ansi, 2));
     }
   }
 

@@ -2,9 +2,11 @@ package io.primacy.election.node.operate;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.primacy.election.ElectionView;
+import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.ShardGroupView;
 import io.primacy.election.VoterGroup;
 import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.WorkFailure;
 import io.primacy.election.internal.WorkState;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Json;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -29,7 +32,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Check whether a node can be stopped now.",
       "Shows what would happen in each election. Exits with 1 if an election that the node leads would"
-          + " have no leader, or one that does no work, or if the store might lose its majority of"
+          + " have no leader, or one that does no work or has just failed to start it, or if the store might lose its majority of"
           + " voters. Exits with 2 if the node or the namespace has never been seen."
     },
     mixinStandardHelpOptions = true)
@@ -101,6 +104,13 @@ public final class StopCheckCommand implements Callable<Integer> {
     snapshot.groups().stream()
         .filter(group -> listed.contains(group.group()) || group.owned().containsKey(name))
         .forEach(group -> findings.add(check(group, name)));
+    snapshot.troubledShards().stream()
+        .map(SuccessionPreview::new)
+        .filter(shard -> shard.isLedBy(name))
+        .map(shard -> check(shard, name))
+        .filter(finding -> !finding.harmless())
+        .limit(MAX_NAMED)
+        .forEach(findings::add);
     return findings;
   }
 
@@ -171,18 +181,7 @@ public final class StopCheckCommand implements Callable<Integer> {
       return new Finding(election, true, election + ": " + preview.idle().orElseThrow() + ".");
     }
     if (!preview.isLedBy(node)) {
-      String starting =
-          preview.election().work().equals(Optional.of(WorkState.STARTING))
-              ? " The leader's work is still starting."
-              : "";
-      boolean isLastCandidate =
-          preview.view().candidate(node).isPresent()
-              && !preview.hasLivingLeader()
-              && preview.successorOf(node).isEmpty();
-      return isLastCandidate
-          ? new Finding(
-              election, false, election + ": has no live leader, and no other live node may lead.")
-          : new Finding(election, true, election + ": " + node + " does not lead it." + starting);
+      return checkStandby(preview, node);
     }
     Optional<String> pause =
         preview.pause(node).map(directive -> Texts.directive(directive, preview.clock()));
@@ -194,15 +193,66 @@ public final class StopCheckCommand implements Callable<Integer> {
     if (idle.isPresent()) {
       return new Finding(election, false, idle.get());
     }
-    return preview
-        .successorOf(node)
-        .map(next -> election + ": " + next.node() + " would follow " + node + " at once.")
-        .map(sentence -> new Finding(election, true, sentence))
-        .orElseGet(
-            () ->
-                new Finding(
-                    election,
-                    false,
-                    election + ": would have no leader, because no other live node may lead."));
+    Optional<Candidate> next = preview.successorOf(node);
+    String failures =
+        preview.failedWork().ofSuccessors(node).stream()
+            .map(text -> " " + text)
+            .collect(Collectors.joining());
+    if (next.isEmpty()) {
+      return new Finding(
+          election,
+          false,
+          election
+              + (failures.isEmpty()
+                  ? ": would have no leader, because no other live node may lead."
+                  : ": no other node is likely to continue the work." + failures));
+    }
+    Candidate first = preview.followersOf(node).get(0);
+    String when =
+        first.equals(next.get()) ? " at once." : ", but " + first.node() + " would try first.";
+    return new Finding(
+        election,
+        true,
+        election + ": " + next.get().node() + " would follow " + node + when + failures);
+  }
+
+  private static Finding checkStandby(SuccessionPreview preview, String node) {
+    ElectionSnapshot snapshot = preview.election();
+    String election = snapshot.name();
+    Optional<Candidate> own = preview.view().candidate(node);
+    if (own.isPresent() && !preview.hasLivingLeader() && preview.followersOf(node).isEmpty()) {
+      return new Finding(
+          election, false, election + ": has no live leader, and no other live node may lead.");
+    }
+    // A leader that is trying again has not shown yet that it works.
+    List<Candidate> unproven =
+        preview.view().candidates().stream()
+            .filter(
+                each ->
+                    preview.isLedBy(each.node())
+                        ? snapshot.failure(each).filter(WorkFailure::delaysFailback).isPresent()
+                        : snapshot.failedToStart(each))
+            .toList();
+    boolean couldWork =
+        own.filter(preview.view()::mayLead)
+            .filter(preview::isAlive)
+            .filter(preview::continuesTheWork)
+            .filter(each -> !unproven.contains(each))
+            .isPresent();
+    if (couldWork && !unproven.isEmpty() && unproven.containsAll(preview.followersOf(node))) {
+      return new Finding(
+          election,
+          false,
+          election
+              + ": "
+              + node
+              + " is the only node whose work is not failing. "
+              + String.join(" ", preview.failedWork().all()));
+    }
+    String starting =
+        snapshot.work().equals(Optional.of(WorkState.STARTING))
+            ? " The leader's work is still starting."
+            : "";
+    return new Finding(election, true, election + ": " + node + " does not lead it." + starting);
   }
 }

@@ -71,10 +71,20 @@ record SuccessionPreview(ElectionSnapshot election) {
   }
 
   /**
-   * The candidate that would take over if a node stopped. Does not consider a pause of that node.
+   * The candidate that would continue the work if a node stopped. Does not consider a pause of that
+   * node.
    */
   Optional<Candidate> successorOf(String node) {
-    return succession().successorsOf(node).stream().filter(this::continuesTheWork).findFirst();
+    return followersOf(node).stream().filter(next -> !election.failedToStart(next)).findFirst();
+  }
+
+  /** The candidates that would try, the best one first. */
+  List<Candidate> followersOf(String node) {
+    return succession().successorsOf(node).stream().filter(this::continuesTheWork).toList();
+  }
+
+  FailedWork failedWork() {
+    return new FailedWork(election);
   }
 
   /** False for {@code exec --once} in a service's election, because it leaves after its run. */
@@ -175,7 +185,7 @@ record SuccessionPreview(ElectionSnapshot election) {
                     + " is cooling down until "
                     + Texts.moment(found.until())
                     + (found.afterFailure()
-                        ? ", because its work did not start."
+                        ? ", because its work failed."
                         : ", after its 'step-down'.")
                     + " End the cool-down with 'primacy resume "
                     + election.name()

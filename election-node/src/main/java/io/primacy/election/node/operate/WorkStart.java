@@ -2,6 +2,7 @@ package io.primacy.election.node.operate;
 
 import io.primacy.election.ElectionView;
 import io.primacy.election.FencingToken;
+import io.primacy.election.internal.WorkFailure;
 import io.primacy.election.internal.WorkState;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.node.run.NodeCommand;
@@ -113,7 +114,22 @@ record WorkStart(
         node,
         result,
         millis,
-        health(view, node),
+        health(view, node)
+            .or(
+                () ->
+                    view.candidate(node)
+                        .flatMap(election::failure)
+                        .filter(
+                            any ->
+                                elected
+                                    .filter(
+                                        start ->
+                                            election
+                                                .details()
+                                                .failedTokens()
+                                                .contains(start.token().value()))
+                                    .isPresent())
+                        .map(WorkFailure::error)),
         view.candidate(node).filter(NodeCommand.EXEC::started).isPresent());
   }
 

@@ -22,6 +22,7 @@ import io.primacy.election.NodeView;
 import io.primacy.election.ShardGroupView;
 import io.primacy.election.ShardGroupView.Kind;
 import io.primacy.election.ShardGroupView.Problem;
+import io.primacy.election.internal.ElectionDetails;
 import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.node.console.StatusDocument;
@@ -303,7 +304,7 @@ class StatusReportTest {
             Optional.empty(),
             List.of(led.transitions().get(0), asked),
             led.cleared());
-    TransitionHistory history = new TransitionHistory(view, Map.of(), CLOCK);
+    TransitionHistory history = new TransitionHistory(ElectionDetails.of(view), Map.of(), CLOCK);
 
     assertEquals(
         """
@@ -319,19 +320,30 @@ class StatusReportTest {
         2025-03-01 12:58:30 +01:00  drain of n2  bob: new disk is in
         """,
         history.cleared().render(Ansi.OFF, 0));
-    assertEquals("alice", StatusDocument.transitions(view, Map.of()).path(1).path("by").asText());
-    assertEquals("null", StatusDocument.transitions(view, Map.of()).path(0).path("by").toString());
+    assertEquals(
+        "alice",
+        StatusDocument.transitions(ElectionDetails.of(view), Map.of()).path(1).path("by").asText());
+    assertEquals(
+        "null",
+        StatusDocument.transitions(ElectionDetails.of(view), Map.of())
+            .path(0)
+            .path("by")
+            .toString());
     assertTrue(
-        StatusDocument.transitions(view, Map.of()).path(1).path("certificate").isMissingNode());
+        StatusDocument.transitions(ElectionDetails.of(view), Map.of())
+            .path(1)
+            .path("certificate")
+            .isMissingNode());
 
     TransitionHistory verified =
-        new TransitionHistory(view, Map.of(new Actor("alice", "new disk"), "CN=alice"), CLOCK);
+        new TransitionHistory(
+            ElectionDetails.of(view), Map.of(new Actor("alice", "new disk"), "CN=alice"), CLOCK);
     assertThat(verified.table(10).render(Ansi.OFF, 0)).contains(" alice (CN=alice): new disk\n");
     assertThat(verified.cleared().render(Ansi.OFF, 0))
         .contains("  bob (self-reported): new disk is in\n");
     assertEquals(
         "CN=alice",
-        StatusDocument.transitions(view, verified.certificates())
+        StatusDocument.transitions(ElectionDetails.of(view), verified.certificates())
             .path(1)
             .path("certificate")
             .asText());
@@ -484,7 +496,10 @@ class StatusReportTest {
     String json = Json.line(report.json());
     assertEquals(6, json.split("\"" + year, -1).length - 1, json);
 
-    String history = new TransitionHistory(extreme, Map.of(), CLOCK).table(10).render(Ansi.OFF, 0);
+    String history =
+        new TransitionHistory(ElectionDetails.of(extreme), Map.of(), CLOCK)
+            .table(10)
+            .render(Ansi.OFF, 0);
     assertThat(history).contains(year);
     String why =
         new ExplainCommand.Explanation(
@@ -676,7 +691,8 @@ class StatusReportTest {
                     NOW.toEpochMilli())),
             List.of(new Cleared(Directive.Kind.DRAIN, Optional.of("n2"), by, NOW.toEpochMilli())),
             0);
-    TransitionHistory history = new TransitionHistory(view, Map.of(by, "CN=alice,O=Bank"), CLOCK);
+    TransitionHistory history =
+        new TransitionHistory(ElectionDetails.of(view), Map.of(by, "CN=alice,O=Bank"), CLOCK);
     for (String text :
         List.of(
             new StatusReport(config, snapshot(List.of(view), sessions, List.of(), List.of(), NOW))

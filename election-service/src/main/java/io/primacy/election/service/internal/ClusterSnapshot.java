@@ -18,17 +18,30 @@ import java.util.TreeMap;
  * same moment, so they cannot contradict each other. {@link SnapshotReader} reads it.
  *
  * @param groups the shard groups among these elections, unless they are retired
+ * @param troubledShards the shards of these groups whose work has failed, or is slow to start
  */
 public record ClusterSnapshot(
     List<ElectionSnapshot> elections,
     Map<String, NodeView> sessions,
     List<ShardGroupView> groups,
+    List<ElectionSnapshot> troubledShards,
     List<VoterGroup> voters,
     List<DamagedRecordException> damaged,
     Instant readAt) {
 
+  /** A snapshot in which all shards work. */
+  public ClusterSnapshot(
+      List<ElectionSnapshot> elections,
+      Map<String, NodeView> sessions,
+      List<ShardGroupView> groups,
+      List<VoterGroup> voters,
+      List<DamagedRecordException> damaged,
+      Instant readAt) {
+    this(elections, sessions, groups, List.of(), voters, damaged, readAt);
+  }
+
   public ClusterSnapshot withVoters(List<VoterGroup> found) {
-    return new ClusterSnapshot(elections, sessions, groups, found, damaged, readAt);
+    return new ClusterSnapshot(elections, sessions, groups, troubledShards, found, damaged, readAt);
   }
 
   public List<ElectionView> views() {

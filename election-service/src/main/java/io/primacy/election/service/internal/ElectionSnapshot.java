@@ -7,6 +7,7 @@ import io.primacy.election.JobRun;
 import io.primacy.election.NodeView;
 import io.primacy.election.internal.ElectionDetails;
 import io.primacy.election.internal.ElectionDetails.CoolDown;
+import io.primacy.election.internal.WorkFailure;
 import io.primacy.election.internal.WorkState;
 import io.primacy.election.service.Succession;
 import java.time.Instant;
@@ -82,6 +83,17 @@ public record ElectionSnapshot(
   public Optional<CoolDown> coolDown(Candidate candidate) {
     return Optional.ofNullable(details.coolDowns().get(candidate.node()))
         .filter(any -> succession().isAlive(candidate));
+  }
+
+  /** The failed work of a candidate that is alive. */
+  public Optional<WorkFailure> failure(Candidate candidate) {
+    return Optional.ofNullable(details.failures().get(candidate.node()))
+        .filter(any -> succession().isAlive(candidate));
+  }
+
+  /** Whether a candidate would take over, but must be expected to fail again. */
+  public boolean failedToStart(Candidate candidate) {
+    return failure(candidate).filter(WorkFailure::rulesOutSuccession).isPresent();
   }
 
   public Optional<Idle> idle() {

@@ -9,12 +9,14 @@ import io.primacy.election.ShardGroupView;
 import io.primacy.election.internal.Administration;
 import io.primacy.election.internal.ElectionDetails;
 import io.primacy.election.internal.ShardPlan;
+import io.primacy.election.internal.WorkState;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -62,6 +64,7 @@ public final class SnapshotReader {
     private final Map<String, Map<String, JobRun>> jobs = new ConcurrentHashMap<>();
     private final Map<String, ShardPlan> plans = new ConcurrentHashMap<>();
     private final Map<String, ElectionView> shards = new ConcurrentHashMap<>();
+    private final Map<String, ElectionDetails> troubledShards = new ConcurrentHashMap<>();
     private final Map<String, DamagedRecordException> damaged = new ConcurrentSkipListMap<>();
 
     private Records(Collection<String> names) {
@@ -73,6 +76,13 @@ public final class SnapshotReader {
           Stream.concat(
                   elections.values().stream().map(ElectionDetails::view), shards.values().stream())
               .toList());
+    }
+
+    private void addShard(String name, ElectionDetails shard) {
+      shards.put(name, shard.view());
+      if (!shard.failures().isEmpty() || shard.work().equals(Optional.of(WorkState.STARTING))) {
+        troubledShards.put(name, shard);
+      }
     }
 
     public void addDamaged(DamagedRecordException record) {
@@ -89,6 +99,7 @@ public final class SnapshotReader {
       Map<String, NodeView> sessions = Map.copyOf(read);
       List<ElectionSnapshot> judged = new ArrayList<>();
       List<ShardGroupView> groups = new ArrayList<>();
+      List<ElectionSnapshot> troubled = new ArrayList<>();
       for (String name : names) {
         Optional<ElectionSnapshot> election =
             Optional.ofNullable(elections.get(name))
@@ -106,10 +117,16 @@ public final class SnapshotReader {
             && !plan.owners().isEmpty()
             && election.map(ElectionSnapshot::needsLeader).orElse(true)) {
           groups.add(plan.compare(shards, sessions, readAt.toEpochMilli()));
+          plan.elections().stream()
+              .map(troubledShards::get)
+              .filter(Objects::nonNull)
+              .forEach(
+                  shard ->
+                      troubled.add(new ElectionSnapshot(shard, true, Map.of(), sessions, readAt)));
         }
       }
       return new ClusterSnapshot(
-          judged, sessions, groups, List.of(), List.copyOf(damaged.values()), readAt);
+          judged, sessions, groups, troubled, List.of(), List.copyOf(damaged.values()), readAt);
     }
   }
 
@@ -142,7 +159,7 @@ public final class SnapshotReader {
             done ->
                 found.plans.values().stream().flatMap(plan -> plan.elections().stream()).toList())
         .thenCompose(
-            shards -> read("read ", shards, store::election, found.shards::put, found::addDamaged))
+            shards -> read("read ", shards, store::details, found::addShard, found::addDamaged))
         .thenCompose(
             done ->
                 read("read the jobs of ", names, store::jobs, found.jobs::put, found::addDamaged))

@@ -16,6 +16,7 @@ import io.primacy.election.ShardGroupView;
 import io.primacy.election.VoterGroup;
 import io.primacy.election.internal.ElectionDetails.CoolDown;
 import io.primacy.election.internal.VoterTexts;
+import io.primacy.election.internal.WorkFailure;
 import io.primacy.election.service.SessionState;
 import java.time.Duration;
 import java.util.Map;
@@ -25,6 +26,8 @@ import java.util.stream.Stream;
 
 /** A {@link ClusterSnapshot} with the fields that docs/reference/json-and-http.md lists. */
 public final class StatusFields {
+
+  private static final int MAX_TROUBLED_SHARDS = 20;
 
   private StatusFields() {}
 
@@ -39,6 +42,13 @@ public final class StatusFields {
             .put("unreadable", snapshot.damaged().stream().map(StatusFields::unreadable))
             .put("shard_groups", snapshot.groups().stream().map(StatusFields::shards))
             .put("interruptions", interruptions(snapshot.interruptions(), config));
+    if (!snapshot.troubledShards().isEmpty()) {
+      document.put(
+          "troubled_shards",
+          snapshot.troubledShards().stream()
+              .limit(MAX_TROUBLED_SHARDS)
+              .map(StatusFields::election));
+    }
     if (!snapshot.voters().isEmpty()) {
       document.put("voter_groups", snapshot.voters().stream().map(StatusFields::voters));
     }
@@ -81,7 +91,10 @@ public final class StatusFields {
         .put("candidates", view.candidates().stream().map(each -> candidate(election, each)))
         .put("directives", view.directives().all().stream().map(StatusFields::directive))
         .put("request", view.request().map(StatusFields::request))
-        .put("transitions", view.transitions().stream().map(each -> transition(each, Map.of())))
+        .put(
+            "transitions",
+            view.transitions().stream()
+                .map(each -> transition(each, Map.of(), election.details().followsFailure(each))))
         .put("cleared", view.cleared().stream().map(each -> cleared(each, Map.of())));
   }
 
@@ -103,7 +116,17 @@ public final class StatusFields {
         .putIfPresent(
             "session_state",
             session.map(found -> SessionState.of(found, candidate.incarnation(), now)))
-        .putIfPresent("cool_down", election.coolDown(candidate).map(StatusFields::coolDown));
+        .putIfPresent("cool_down", election.coolDown(candidate).map(StatusFields::coolDown))
+        .putIfPresent("failure", election.failure(candidate).map(StatusFields::failure));
+  }
+
+  private static Fields failure(WorkFailure failure) {
+    return new Fields()
+        .put("count", failure.count())
+        .put("at", StoredTime.instant(failure.at()))
+        .put("error", failure.error())
+        .put("last_start_failed", failure.lastStartFailed())
+        .put("wait_until", failure.waitsUntil().stream().mapToObj(StoredTime::instant).findFirst());
   }
 
   private static Fields coolDown(CoolDown coolDown) {
@@ -231,7 +254,7 @@ public final class StatusFields {
    * @param certificates the verified name for each actor, if the store verifies certificates
    */
   public static Map<String, Object> transition(
-      ElectionView.Transition change, Map<Actor, String> certificates) {
+      ElectionView.Transition change, Map<Actor, String> certificates, boolean followsFailure) {
     Fields fields =
         new Fields()
             .put("at", StoredTime.instant(change.wallMillis()))
@@ -242,6 +265,9 @@ public final class StatusFields {
             .put(
                 "without_leader_ms",
                 change.gapMillis().isPresent() ? change.gapMillis().getAsLong() : null);
+    if (followsFailure) {
+      fields.put("work_failed", true);
+    }
     return signed(fields, change.by(), certificates).toMap();
   }
 

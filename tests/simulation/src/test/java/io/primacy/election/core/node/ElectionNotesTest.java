@@ -14,9 +14,11 @@ import io.primacy.election.internal.Administration;
 import io.primacy.election.internal.ElectionDetails;
 import io.primacy.election.internal.WorkState;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.testing.LogCapture;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -121,6 +123,24 @@ class ElectionNotesTest extends ManualNodeFixture {
     assertThat(outcome).isCompletedWithValue(HandoverOutcome.HANDED_OVER);
     assertThat(busy.election("ledger").leadership()).isPresent();
     assertThat(details().work()).contains(WorkState.ACTIVE);
+  }
+
+  @Test
+  void aStartThatHangsIsLoggedAndPublishedInAnyElection() {
+    for (int i = 0; i < 64; i++) {
+      node.election("other-" + i);
+    }
+    try (LogCapture log = LogCapture.of(Level.WARNING, "io.primacy.election.core.election")) {
+      node.election("ledger").campaign(Candidacy.plain(), nobody);
+      passWithoutCallbacks(9_000);
+      assertThat(text(LEDGER)).doesNotContain("state=");
+
+      passWithoutCallbacks(120_000);
+      assertThat(text(LEDGER)).contains("state=starting");
+      assertThat(log.messages()).singleElement().asString().contains("still starting");
+    }
+    pass(100);
+    assertThat(text(LEDGER)).contains("state=active");
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.primacy.election.Contender;
 import io.primacy.election.Directives.Directive;
 import io.primacy.election.HandoverOutcome;
 import io.primacy.election.internal.Administration;
+import io.primacy.election.internal.ManagedElection;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ class FailedWorkTest extends ManualNodeFixture {
             }
           },
           (leadership, reason) -> {});
-  private Node big = open("big");
+  private final Node big = open("big");
 
   @BeforeEach
   void failOnce() {
@@ -96,14 +97,32 @@ class FailedWorkTest extends ManualNodeFixture {
   }
 
   @Test
-  void aRestartedProcessGetsTheOrdinaryHoldOff() {
-    big.closeAsync();
-    pass(1_000);
-    big = open("big");
-    big.election("ledger").campaign(PLAIN.withPriority(10), nobody);
-    pass(8_000);
+  void aSlowStopAfterADeathDoesNotMakeTheNodeItsOwnSuccessor() {
+    broken = false;
+    var token = node.election("ledger").leadership().orElseThrow().token();
+    ManagedElection.of(node, "ledger").orElseThrow().fail(token, "died");
+    for (int i = 0; i < 300; i++) {
+      loop.pass(10); // The contender does not return yet.
+    }
+    pass(100);
 
     assertThat(leads(big)).isTrue();
+  }
+
+  @Test
+  void failuresOfManyNodesAreBoundedAndCauseNoEndlessWrites() {
+    node.election("ledger").eligible(false);
+    for (int i = 0; i < 20; i++) {
+      open("broken-" + i).election("ledger").campaign(PLAIN, release);
+    }
+    pass(10_000);
+    node.election("ledger").change(PLAIN.withPriority(20));
+    pass(2 * MINUTE);
+    int writes = store.writes.get(LEDGER);
+    pass(MINUTE);
+
+    assertThat(store.writes.get(LEDGER)).isEqualTo(writes);
+    assertThat(text(LEDGER).lines().filter(line -> line.startsWith("failure "))).hasSize(16);
   }
 
   @Test

@@ -3,6 +3,8 @@ package io.primacy.election.core.node;
 import io.primacy.election.Timing;
 import io.primacy.election.tck.sim.FaultyStore;
 import io.primacy.election.tck.sim.SeededScheduler;
+import java.util.HashSet;
+import java.util.Set;
 
 /** What the {@link SimulatedNode}s of one run share: the time, the store and the safety checks. */
 final class SimulatedCluster {
@@ -14,6 +16,9 @@ final class SimulatedCluster {
 
   /** Nodes that start from now on change their lease at random. */
   boolean changesLeases;
+
+  /** The nodes that start as an {@link EarlierRelease}. */
+  final Set<String> earlierRelease = new HashSet<>();
 
   /** A cluster without defects. */
   SimulatedCluster(long seed) {

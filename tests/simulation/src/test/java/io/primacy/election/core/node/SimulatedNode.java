@@ -9,8 +9,10 @@ import io.primacy.election.FencingToken;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
 import io.primacy.election.Timing;
+import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.tck.sim.FaultyMachine;
 import io.primacy.election.tck.sim.FaultyStore;
+import io.primacy.election.tck.sim.TestProvider;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -64,8 +66,12 @@ final class SimulatedNode {
         application == null
             ? ElectionsConfig.builder().node(name)
             : ElectionsConfig.builder().application(application);
-    ElectionsConfig config =
-        named.timing(timing).provider(cluster.store.provider(machine, link)).build();
+    ElectionProvider store = cluster.store.provider(machine, link);
+    ElectionProvider provider =
+        cluster.earlierRelease.contains(name)
+            ? new TestProvider(context -> new EarlierRelease(store.open(context)))
+            : store;
+    ElectionsConfig config = named.timing(timing).provider(provider).build();
     process =
         cluster.changesLeases
             ? Node.open(

@@ -1,0 +1,71 @@
+package io.primacy.election.core.election;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.primacy.election.Timing;
+import io.primacy.election.core.loop.BackOff;
+import io.primacy.election.internal.WorkFailure;
+import io.primacy.election.spi.TimeSource;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class WorkTrackerTest implements TimeSource {
+
+  private final WorkTracker work =
+      new WorkTracker(new BackOff(Timing.ofLease(Duration.ofSeconds(10))));
+  private long now = Long.MAX_VALUE - 1_000;
+
+  @Override
+  public long nanoTime() {
+    return now;
+  }
+
+  @Override
+  public long wallMillis() {
+    return 0;
+  }
+
+  @Test
+  void theWaitDoublesUpToADay() {
+    List<Long> minutes = new ArrayList<>();
+    for (int epoch = 1; epoch <= 100; epoch++) {
+      work.failed(epoch, "broken", this);
+      minutes.add(Duration.ofNanos(work.nextChange() - now).toMinutes());
+    }
+
+    assertThat(minutes.stream().distinct())
+        .containsExactly(10L, 20L, 40L, 80L, 160L, 320L, 640L, 1280L, 1440L);
+  }
+
+  @Test
+  void aDeathCountsAsAFailedStartOnlyWithinTheFirstMinute() {
+    assertThat(dieAfter(1, 59).rulesOutSuccession()).isTrue();
+    assertThat(dieAfter(2, 59).count()).isEqualTo(2);
+
+    WorkFailure late = dieAfter(3, 61);
+    assertThat(late.count()).isEqualTo(1);
+    assertThat(late.rulesOutSuccession()).isFalse();
+    assertThat(late.delaysFailback()).isTrue();
+  }
+
+  @Test
+  void aCrashThatIsReportedTwiceAndBeforeTheStartCountsOnce() {
+    work.failed(1, "first", this);
+    work.started(1, now);
+    work.failed(1, "second", this);
+    work.advance(now + Duration.ofMinutes(2).toNanos());
+
+    WorkFailure failure = work.failure().orElseThrow();
+    assertThat(failure.error()).isEqualTo("first");
+    assertThat(failure.rulesOutSuccession()).isTrue();
+  }
+
+  private WorkFailure dieAfter(long epoch, long seconds) {
+    work.started(epoch, now);
+    now += Duration.ofSeconds(seconds).toNanos();
+    work.failed(epoch, "broken", this);
+    return work.failure().orElseThrow();
+  }
+}

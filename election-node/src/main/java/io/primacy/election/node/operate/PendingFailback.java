@@ -1,0 +1,67 @@
+package io.primacy.election.node.operate;
+
+import io.primacy.election.ElectionView;
+import io.primacy.election.ElectionView.Candidate;
+import io.primacy.election.internal.ElectionDetails.LeadersFailback;
+import io.primacy.election.internal.WorkFailure;
+import io.primacy.election.service.LeaderState;
+import io.primacy.election.service.internal.ElectionSnapshot;
+import java.util.Optional;
+
+/** Explains why a candidate that outranks the leader is a standby. */
+final class PendingFailback {
+
+  private PendingFailback() {}
+
+  /** Empty if there is no such candidate, or if a pause, a drain or its health explains it. */
+  static Optional<String> in(ElectionSnapshot election) {
+    ElectionView view = election.view();
+    Optional<Candidate> leader = view.leader().flatMap(holder -> view.candidate(holder.node()));
+    if (leader.isEmpty()
+        || election.succession().leader() != LeaderState.LEADS
+        || election.details().onDemand()) {
+      return Optional.empty();
+    }
+    String name = leader.get().node();
+    return election.succession().successors().stream()
+        .findFirst()
+        .filter(best -> rank(view, best) > rank(view, leader.get()))
+        .map(
+            best ->
+                "%s ranks above %s, but is a standby%s"
+                    .formatted(best.node(), name, why(election, best, name)));
+  }
+
+  private static String why(ElectionSnapshot election, Candidate better, String leader) {
+    boolean hasFailed = election.failure(better).filter(WorkFailure::delaysFailback).isPresent();
+    if (election.details().failback().isEmpty()) {
+      return ". Only the leader's failback setting counts, and "
+          + leader
+          + " does not publish it"
+          + (hasFailed
+              ? ". An earlier release of Primacy also fails back to failed work; to prevent that, drain "
+                  + better.node()
+              : "");
+    }
+    LeadersFailback failback = election.details().failback().get();
+    if (!failback.policy().isWanted()) {
+      return ", because "
+          + leader
+          + " has no failback, and only the leader's setting counts."
+          + " To change that, set primacy.elections[].failback.hold-off on every node";
+    }
+    if (hasFailed) {
+      return ", because failback waits after its work has failed";
+    }
+    if (!failback.limitedFor().isZero()) {
+      return " for another %s, because failback has reached its hourly limit (primacy.elections[].failback.moves-per-hour = %d)"
+          .formatted(Texts.length(failback.limitedFor()), failback.policy().movesPerHour());
+    }
+    return " until it has been eligible for the failback's hold-off of "
+        + Texts.length(failback.policy().holdOff());
+  }
+
+  private static int rank(ElectionView view, Candidate candidate) {
+    return view.directives().rank(candidate.node(), candidate.priority());
+  }
+}
