@@ -19,6 +19,7 @@ import static io.primacy.election.internal.GeneralSettings.STAGGER;
 import io.primacy.election.ConfigurationException.Problem;
 import io.primacy.election.ElectionsConfig.OldStore;
 import io.primacy.election.internal.GeneralSettings;
+import io.primacy.election.internal.ProviderNames;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Nearest;
 import io.primacy.election.spi.Setting;
@@ -42,7 +43,7 @@ final class ConfigReader {
 
   private static final Logger LOG = System.getLogger(ConfigReader.class.getName());
 
-  private static final String PREFIX = "election.";
+  private static final String PREFIX = "primacy.election.";
   private static final String TIMING = PREFIX + "timing.";
 
   private final Map<String, String> raw;
@@ -63,7 +64,16 @@ final class ConfigReader {
       @Nullable Duration givenShortestLease,
       @Nullable String givenIdentity,
       @Nullable ElectionProvider givenOldProvider) {
-    this.raw = new TreeMap<>(raw);
+    this.raw = new TreeMap<>();
+    raw.forEach(
+        (key, value) -> {
+          String full = GeneralSettings.fullKey(key);
+          String other = this.raw.put(full, value);
+          if (other != null && !other.equals(value)) {
+            problem(
+                full, full + " is set twice, with and without 'primacy.'. Remove one of the two.");
+          }
+        });
     this.search = search;
     this.givenProvider = givenProvider;
     this.givenTiming = givenTiming;
@@ -73,18 +83,23 @@ final class ConfigReader {
   }
 
   ElectionsConfig read() {
-    String providerName = raw.getOrDefault(PREFIX + PROVIDER.name(), "").strip();
+    String written = raw.getOrDefault(PREFIX + PROVIDER.name(), "").strip();
+    List<Problem> whyNoProvider = new ArrayList<>();
+    ElectionProvider provider = provider(written, whyNoProvider);
+    String providerName =
+        provider == null ? written : ProviderNames.resolve(written, List.of(provider.name()));
     Map<String, String> ofProvider =
         providerName.isEmpty() ? Map.of() : take(PREFIX + providerName + ".");
     Map<String, String> ofOldStore = take(OldStoreReader.PREFIX);
     Map<String, String> ofElection = take(PREFIX);
     raw.keySet().forEach(key -> problem(key, unknownKeyMessage(key)));
-    List<Problem> whyNoProvider = new ArrayList<>();
-    ElectionProvider provider = provider(providerName, whyNoProvider);
+
     removeOtherProviders(ofElection, provider);
     Settings general = Settings.check(PREFIX, declarations(ofElection), ofElection, this::problem);
     problems.addAll(whyNoProvider);
-    boolean timesRead = problems.stream().noneMatch(problem -> problem.key().startsWith(TIMING));
+    boolean timesRead =
+        problems.stream()
+            .noneMatch(problem -> GeneralSettings.fullKey(problem.key()).startsWith(TIMING));
     Settings settings =
         provider == null
             ? general
@@ -189,15 +204,15 @@ final class ConfigReader {
   }
 
   private void problem(String key, String sentence) {
-    problems.add(new Problem(key, sentence));
+    problems.add(new Problem(GeneralSettings.shortKey(key), sentence));
   }
 
   private static String unknownKeyMessage(String key) {
     Set<String> known = new TreeSet<>();
-    GeneralSettings.ALL.forEach(setting -> known.add(PREFIX + setting.name()));
+    GeneralSettings.ALL.forEach(setting -> known.add("election." + setting.name()));
     String hint =
-        Nearest.to(key, known)
-            .map(name -> " Closest: " + name + ".")
+        Nearest.to(key.replaceFirst("^primacy\\.", ""), known)
+            .map(name -> " Closest: primacy." + name + ".")
             .orElse(
                 " Every setting begins with '" + PREFIX + "': write it in full, or leave it out.");
     return key + " is not a setting." + hint;
@@ -225,8 +240,7 @@ final class ConfigReader {
     try {
       return providers().get(name);
     } catch (ConfigurationException e) {
-      e.problems()
-          .forEach(sentence -> whyNone.add(new Problem(PREFIX + PROVIDER.name(), sentence)));
+      e.problems().forEach(sentence -> whyNone.add(new Problem("election.provider", sentence)));
       return null;
     }
   }
@@ -236,8 +250,8 @@ final class ConfigReader {
    * is adaptive.
    */
   static Problem ofLongestLease(Problem problem) {
-    String lease = PREFIX + LEASE.name();
-    String longest = PREFIX + LONGEST_LEASE.name();
+    String lease = LEASE.name();
+    String longest = LONGEST_LEASE.name();
     return new Problem(
         problem.key().replace(lease, longest), problem.sentence().replace(lease, longest));
   }
@@ -281,7 +295,7 @@ final class ConfigReader {
         problem(
             key,
             key
-                + " has no effect on a fixed lease: remove it, or set election.timing.lease = auto.");
+                + " has no effect on a fixed lease: remove it, or set primacy.election.timing.lease = auto.");
       }
     }
   }

@@ -14,7 +14,8 @@ public final class ConfigurationException extends RuntimeException {
   /**
    * One thing that is wrong.
    *
-   * @param key the configuration key that it concerns, in full; empty if it concerns no single key
+   * @param key the configuration key that it concerns; empty if it concerns no single key. {@link
+   *     ElectionsConfig} leaves out {@code primacy.}
    * @param sentence what is wrong and how to correct it; it includes the key
    */
   public record Problem(String key, String sentence) {

@@ -19,7 +19,7 @@ import java.util.function.Function;
  *     ElectionsConfig.builder()
  *         .node("n1")
  *         .provider("zookeeper")
- *         .set("election.zookeeper.connect", "zk1:2181,zk2:2181,zk3:2181")
+ *         .set("primacy.election.zookeeper.connect", "zk1:2181,zk2:2181,zk3:2181")
  *         .build();
  * try (Elections elections = Elections.open(config)) {
  *   elections.election("ledger").campaign(Candidacy.plain(), contender);

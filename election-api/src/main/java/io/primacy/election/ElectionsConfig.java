@@ -3,6 +3,7 @@ package io.primacy.election;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.ConfigurationException.Problem;
+import io.primacy.election.internal.GeneralSettings;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Environment;
@@ -22,15 +23,16 @@ import org.jspecify.annotations.Nullable;
  * ElectionsConfig config =
  *     ElectionsConfig.parse(
  *         Map.of(
- *             "election.node", "n1",
- *             "election.provider", "zookeeper", // Found by ServiceLoader.
- *             "election.zookeeper.connect", "zk1:2181,zk2:2181,zk3:2181",
- *             "election.timing.lease", "10s"));
+ *             "primacy.election.node", "n1",
+ *             "primacy.election.provider", "zookeeper", // Found by ServiceLoader.
+ *             "primacy.election.zookeeper.connect", "zk1:2181,zk2:2181,zk3:2181",
+ *             "primacy.election.timing.lease", "10s"));
  * }</pre>
  *
- * <p>Keys: {@code election.provider}, {@code election.node} or {@code election.application}, {@code
- * election.namespace}, {@code election.shared}, {@code election.timing.*}, {@code
- * election.move-from.*}, and {@code election.<provider>.*} as the provider declares.
+ * <p>The keys begin with {@code primacy.election.}: {@code provider}, {@code node} or {@code
+ * application}, {@code namespace}, {@code shared}, {@code timing.*}, {@code move-from.*}, and
+ * {@code <provider>.*} as the provider declares. Here, unlike in a file, {@code primacy.} is
+ * optional.
  */
 public final class ElectionsConfig {
 
@@ -46,7 +48,7 @@ public final class ElectionsConfig {
   private final boolean clientOnly;
   private final boolean closesAtShutdown;
 
-  /** The store of {@code election.move-from}. */
+  /** The store of {@code primacy.election.move-from}. */
   record OldStore(ElectionProvider provider, Settings settings, String namespace) {}
 
   ElectionsConfig(
@@ -116,7 +118,8 @@ public final class ElectionsConfig {
 
   /**
    * The name that identifies the application to the nodes of other applications. Empty if it has no
-   * name, or shares its elections with other applications on purpose ({@code election.shared}).
+   * name, or shares its elections with other applications on purpose ({@code
+   * primacy.election.shared}).
    */
   public Optional<String> identity() {
     return identity;
@@ -157,7 +160,7 @@ public final class ElectionsConfig {
    * The store from which the elections move to the configured one, see {@link Operations#move}.
    *
    * @return this configuration with the provider, the settings and the namespace of the old store;
-   *     empty without {@code election.move-from}
+   *     empty without {@code primacy.election.move-from}
    */
   public Optional<ElectionsConfig> moveFrom() {
     return oldStore.map(
@@ -316,8 +319,8 @@ public final class ElectionsConfig {
     /**
      * The store from which the elections will {@linkplain Operations#move move}, as a provider that
      * need not be on the class path. Its settings have the keys {@code
-     * election.move-from.<provider>.*}. For any other provider, set {@code
-     * election.move-from.provider} instead.
+     * primacy.election.move-from.<provider>.*}. For any other provider, set {@code
+     * primacy.election.move-from.provider} instead.
      */
     public Builder moveFrom(ElectionProvider given) {
       oldProvider = given;
@@ -366,9 +369,9 @@ public final class ElectionsConfig {
       return this;
     }
 
-    /** Any key, for example {@code set("election.zookeeper.connect", "db1:2181")}. */
+    /** Any key, for example {@code set("primacy.election.zookeeper.connect", "db1:2181")}. */
     public Builder set(String key, String value) {
-      raw.put(requireNonNull(key, "key"), requireNonNull(value, "value"));
+      raw.put(GeneralSettings.fullKey(requireNonNull(key, "key")), requireNonNull(value, "value"));
       return this;
     }
 

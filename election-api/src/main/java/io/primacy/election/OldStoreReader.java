@@ -2,6 +2,7 @@ package io.primacy.election;
 
 import io.primacy.election.ElectionsConfig.OldStore;
 import io.primacy.election.internal.GeneralSettings;
+import io.primacy.election.internal.ProviderNames;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.Settings;
@@ -22,7 +23,7 @@ record OldStoreReader(
     Map<String, String> keys, Supplier<Providers> providers, BiConsumer<String, String> problems) {
 
   static final String SECTION = "move-from";
-  static final String PREFIX = "election." + SECTION + ".";
+  static final String PREFIX = "primacy.election." + SECTION + ".";
 
   private static final Setting<String> PROVIDER =
       Setting.text("provider", "the store from which the elections move, for example zookeeper");
@@ -38,9 +39,11 @@ record OldStoreReader(
     if (keys.isEmpty()) {
       return Optional.empty();
     }
-    String name = keys.getOrDefault(PROVIDER.name(), "").strip();
+    String written = keys.getOrDefault(PROVIDER.name(), "").strip();
     Optional<ElectionProvider> provider =
-        given.or(() -> name.isEmpty() ? Optional.empty() : find(name));
+        given.or(() -> written.isEmpty() ? Optional.empty() : find(written));
+    String name =
+        ProviderNames.resolve(written, provider.map(ElectionProvider::name).stream().toList());
     Map<String, String> own = new TreeMap<>();
     Map<String, String> ofProvider = new TreeMap<>();
     keys.forEach(
@@ -66,7 +69,8 @@ record OldStoreReader(
     try {
       return Optional.of(providers.get().get(name));
     } catch (ConfigurationException e) {
-      e.problems().forEach(text -> problems.accept(key, text.replace("election.provider", key)));
+      e.problems()
+          .forEach(text -> problems.accept(key, text.replace("primacy.election.provider", key)));
       return Optional.empty();
     }
   }

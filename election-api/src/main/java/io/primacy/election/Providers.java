@@ -4,6 +4,7 @@ import static java.util.Locale.ROOT;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.core.store.SpiLinkage;
+import io.primacy.election.internal.ProviderNames;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Nearest;
 import java.net.URL;
@@ -53,10 +54,32 @@ public final class Providers {
     found.sort(Comparator.comparing(ElectionProvider::name));
   }
 
-  /** The providers of the context class loader of this thread, or else of this library. */
+  /**
+   * The providers of this thread's context class loader, and those with other names that this
+   * library's own class loader sees.
+   */
   public static Providers onClassPath() {
+    ClassLoader own = Providers.class.getClassLoader();
     ClassLoader context = Thread.currentThread().getContextClassLoader();
-    return in(CLASS_PATH, List.of(context != null ? context : Providers.class.getClassLoader()));
+    Providers providers = in(CLASS_PATH, List.of(context != null ? context : own));
+    if (context != null && own != null && !context.equals(own)) {
+      providers.addMissing(in(CLASS_PATH, List.of(own)));
+    }
+    return providers;
+  }
+
+  private void addMissing(Providers others) {
+    Set<String> present = installed();
+    others.found.stream().filter(other -> !present.contains(other.name())).forEach(found::add);
+    found.sort(Comparator.comparing(ElectionProvider::name));
+    others.broken.stream().filter(other -> !broken.contains(other)).forEach(broken::add);
+    others.incompatible.forEach(incompatible::putIfAbsent);
+  }
+
+  private Set<String> installed() {
+    Set<String> names = new TreeSet<>(incompatible.keySet());
+    found.forEach(provider -> names.add(provider.name()));
+    return names;
   }
 
   /**
@@ -134,28 +157,32 @@ public final class Providers {
   }
 
   /**
-   * The provider with the given name.
+   * The provider with the given name. If none has exactly that name, case is ignored, and {@code
+   * postgresql} and {@code mariadb} stand for {@code postgres} and {@code mysql}.
    *
    * @throws ConfigurationException if there is none or more than one
    */
   public ElectionProvider get(String name) {
+    String meant = ProviderNames.resolve(name, installed());
     List<ElectionProvider> named =
-        found.stream().filter(provider -> provider.name().equals(name)).toList();
+        found.stream().filter(provider -> provider.name().equals(meant)).toList();
     if (named.size() == 1) {
       return named.get(0);
     }
     if (named.size() > 1) {
-      throw new ConfigurationException(List.of(severalNamed(name, named)));
+      throw new ConfigurationException(List.of(severalNamed(meant, named)));
     }
-    String mismatch = incompatible.get(name);
+    String mismatch = incompatible.get(meant);
     throw new ConfigurationException(List.of(mismatch != null ? mismatch + "." : noneNamed(name)));
   }
 
   private String noneNamed(String name) {
     List<String> names = found.stream().map(ElectionProvider::name).toList();
-    String artifact = ARTIFACTS.get(name);
+    String artifact = ARTIFACTS.get(ProviderNames.usual(name));
     String toDo =
-        artifact != null ? "add " + artifact + " to " + place + "." : "check election.provider.";
+        artifact != null
+            ? "add " + artifact + " to " + place + "."
+            : "check primacy.election.provider.";
     String closest =
         artifact != null
             ? ""
@@ -167,6 +194,9 @@ public final class Providers {
             + (names.isEmpty() ? "none" : String.join(", ", names))
             + "."
             + closest;
+    if (place.equals(CLASS_PATH) && closest.isEmpty() && broken.isEmpty()) {
+      toDo += " A fat JAR must merge the service files in META-INF/services.";
+    }
     return broken.isEmpty()
         ? asked + " " + toDo.substring(0, 1).toUpperCase(ROOT) + toDo.substring(1)
         : asked + failures(name) + toDo;

@@ -163,7 +163,7 @@ public record Timing(
 
   private static Problem problem(String name, String value, String rest) {
     String key = "election.timing." + name;
-    return new Problem(key, key + " = " + value + rest);
+    return new Problem(key, "primacy." + key + " = " + value + rest);
   }
 
   /** Checks each value on its own. */

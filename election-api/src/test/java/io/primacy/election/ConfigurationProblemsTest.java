@@ -14,15 +14,16 @@ class ConfigurationProblemsTest extends LakeConfigurations {
   void nothingAtAllLacksANodeAndAProvider() {
     assertEquals(
         List.of(
-            "election.node is missing (the name of this node, stable across restarts).",
-            "election.provider is missing (the coordination service, for example zookeeper)."),
+            "primacy.election.node is missing (the name of this node, stable across restarts).",
+            "primacy.election.provider is missing (the coordination service, for example zookeeper)."),
         problems(Map.of()));
   }
 
   @Test
   void aMissingProviderIsOneSentenceEvenBesideSettingsOfSomeProvider() {
     assertEquals(
-        List.of("election.provider is missing (the coordination service, for example zookeeper)."),
+        List.of(
+            "primacy.election.provider is missing (the coordination service, for example zookeeper)."),
         problems(
             Map.of(
                 "election.node", "n1",
@@ -36,14 +37,14 @@ class ConfigurationProblemsTest extends LakeConfigurations {
     assertEquals(
         List.of(
             "No election provider named 'lakee'. Found: lake. Closest: lake."
-                + " Check election.provider."),
+                + " Check primacy.election.provider."),
         problems(with("election.provider", "lakee", "election.lakee.connect", "db1")));
   }
 
   @Test
   void anEmptyProviderIsSaidToBeEmpty() {
     assertEquals(
-        List.of("election.provider = '': write a text that is not empty."),
+        List.of("primacy.election.provider = '': write a text that is not empty."),
         problems(with("election.provider", " ")));
   }
 
@@ -51,8 +52,8 @@ class ConfigurationProblemsTest extends LakeConfigurations {
   void aNameOfTheWrongFormIsShownWithTheFormItTakes() {
     assertEquals(
         List.of(
-            "election.namespace = '/prod': write " + Names.FORM + ".",
-            "election.node = 'node 1': write " + Names.FORM + "."),
+            "primacy.election.namespace = '/prod': write " + Names.FORM + ".",
+            "primacy.election.node = 'node 1': write " + Names.FORM + "."),
         problems(with("election.node", "node 1", "election.namespace", "/prod")));
   }
 
@@ -61,22 +62,22 @@ class ConfigurationProblemsTest extends LakeConfigurations {
     String duration = ": write a number followed by ms, s, m or h, for example 500ms.";
     assertEquals(
         List.of(
-            "election.timing.call-timeout = '2 days'" + duration,
-            "election.timing.clock-drift = '1%': write a fraction, for example 0.01.",
-            "election.timing.drain-limit = '-1s'" + duration,
-            "election.timing.lease = '10'" + duration.replace("500ms", "500ms, or auto"),
-            "election.timing.margin = ''" + duration,
-            "election.timing.renew-every = '1.5s'" + duration,
-            "election.timing.stagger = '1S'" + duration,
-            "election.lake.session-timeout = 'soon'" + duration),
+            "primacy.election.timing.call-timeout = '2 weeks'" + duration,
+            "primacy.election.timing.clock-drift = '1%': write a fraction, for example 0.01.",
+            "primacy.election.timing.drain-limit = '-1s'" + duration,
+            "primacy.election.timing.lease = '10'" + duration.replace("500ms", "500ms, or auto"),
+            "primacy.election.timing.margin = ''" + duration,
+            "primacy.election.timing.renew-every = '1.5s'" + duration,
+            "primacy.election.timing.stagger = '1w'" + duration,
+            "primacy.election.lake.session-timeout = 'soon'" + duration),
         problems(
             with(
                 "election.timing.lease", "10",
                 "election.timing.renew-every", "1.5s",
-                "election.timing.call-timeout", "2 days",
+                "election.timing.call-timeout", "2 weeks",
                 "election.timing.clock-drift", "1%",
                 "election.timing.margin", "",
-                "election.timing.stagger", "1S",
+                "election.timing.stagger", "1w",
                 "election.timing.drain-limit", "-1s",
                 "election.lake.session-timeout", "soon")));
   }
@@ -85,9 +86,9 @@ class ConfigurationProblemsTest extends LakeConfigurations {
   void wrongTimesAreNotComparedWithOthers() {
     assertEquals(
         List.of(
-            "election.timing.renew-every = '1x': write a number followed by ms, s, m or h,"
+            "primacy.election.timing.renew-every = '1x': write a number followed by ms, s, m or h,"
                 + " for example 500ms.",
-            "election.timing.margin = 0s: write 1ms to 600s."),
+            "primacy.election.timing.margin = 0s: write 1ms to 600s."),
         problems(
             with(
                 "election.timing.renew-every", "1x",
@@ -99,7 +100,7 @@ class ConfigurationProblemsTest extends LakeConfigurations {
   void timesThatDoNotFitAreShownTogether() {
     assertEquals(
         List.of(
-            "election.timing.lease = 10s is too short: renew-every (4s) plus two call-timeouts"
+            "primacy.election.timing.lease = 10s is too short: renew-every (4s) plus two call-timeouts"
                 + " (4s each) are 12s. Lengthen the lease or shorten the others."),
         problems(with("election.timing.renew-every", "4s", "election.timing.call-timeout", "4s")));
   }
@@ -111,7 +112,7 @@ class ConfigurationProblemsTest extends LakeConfigurations {
       assertEquals(1, found.size(), found.toString());
     }
     assertEquals(
-        List.of("election.timing.lease = 99ms: write 100ms to 600s."),
+        List.of("primacy.election.timing.lease = 99ms: write 100ms to 600s."),
         problems(with("election.timing.lease", "99ms")));
   }
 
@@ -119,18 +120,18 @@ class ConfigurationProblemsTest extends LakeConfigurations {
   void anUnknownKeyNamesTheClosestOne() {
     assertEquals(
         List.of(
-            "electoin.node is not a setting. Closest: election.node.",
-            "port is not a setting. Every setting begins with 'election.': write it in full, or"
+            "electoin.node is not a setting. Closest: primacy.election.node.",
+            "port is not a setting. Every setting begins with 'primacy.election.': write it in full, or"
                 + " leave it out.",
-            "election.lak.connect is not a setting. Closest: election.lake.connect.",
-            "election.namspace is not a setting. Closest: election.namespace.",
-            "election.timing.leese is not a setting. Closest: election.timing.lease.",
-            "election.weather is not a setting. There are: node, application, namespace, shared,"
+            "primacy.election.lak.connect is not a setting. Closest: primacy.election.lake.connect.",
+            "primacy.election.namspace is not a setting. Closest: primacy.election.namespace.",
+            "primacy.election.timing.leese is not a setting. Closest: primacy.election.timing.lease.",
+            "primacy.election.weather is not a setting. There are: node, application, namespace, shared,"
                 + " provider, timing.lease, timing.shortest-lease, timing.longest-lease,"
                 + " timing.renew-every, timing.call-timeout, timing.clock-drift, timing.margin,"
                 + " timing.stagger, timing.drain-limit.",
-            "election.lake.conect is not a setting. Closest: election.lake.connect.",
-            "election.lake.fish is not a setting. There are: connect, password,"
+            "primacy.election.lake.conect is not a setting. Closest: primacy.election.lake.connect.",
+            "primacy.election.lake.fish is not a setting. There are: connect, password,"
                 + " session-timeout, client.<key>."),
         problems(
             with(
@@ -158,10 +159,10 @@ class ConfigurationProblemsTest extends LakeConfigurations {
     assertEquals(
         """
         Invalid configuration:
-          - election.node is missing (the name of this node, stable across restarts).
-          - election.lake.conect is not a setting. Closest: election.lake.connect.
-          - election.lake.connect is missing (where the service is).
-          - election.timing.lease = 1ms: write 100ms to 600s.""",
+          - primacy.election.node is missing (the name of this node, stable across restarts).
+          - primacy.election.lake.conect is not a setting. Closest: primacy.election.lake.connect.
+          - primacy.election.lake.connect is missing (where the service is).
+          - primacy.election.timing.lease = 1ms: write 100ms to 600s.""",
         failure.getMessage());
   }
 }

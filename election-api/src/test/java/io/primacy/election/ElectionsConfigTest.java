@@ -85,16 +85,16 @@ class ElectionsConfigTest extends LakeConfigurations {
   void anErrorOfAnAdaptiveLeaseNamesWhatWasWritten() {
     assertEquals(
         List.of(
-            "election.timing.lease = 'automatic': write a number followed by ms, s, m or h, for"
+            "primacy.election.timing.lease = 'automatic': write a number followed by ms, s, m or h, for"
                 + " example 500ms, or auto."),
         problems(with("election.timing.lease", "automatic")));
     assertEquals(
         List.of(
-            "election.timing.longest-lease = 500ms is below the shortest lease, which is 1s: write a"
-                + " longer one, or set election.timing.shortest-lease."),
+            "primacy.election.timing.longest-lease = 500ms is below the shortest lease, which is 1s: write a"
+                + " longer one, or set primacy.election.timing.shortest-lease."),
         problems(with("election.timing.lease", "auto", "election.timing.longest-lease", "500ms")));
     assertEquals(
-        List.of("election.timing.longest-lease = 3600s: write 100ms to 600s."),
+        List.of("primacy.election.timing.longest-lease = 3600s: write 100ms to 600s."),
         assertThrows(
                 ConfigurationException.class,
                 () ->
@@ -107,7 +107,7 @@ class ElectionsConfigTest extends LakeConfigurations {
   void theBoundsOfAnAdaptiveLeaseMustFit() {
     assertEquals(
         List.of(
-            "election.timing.shortest-lease = 5s: write whole milliseconds from 100ms to the longest"
+            "primacy.election.timing.shortest-lease = 5s: write whole milliseconds from 100ms to the longest"
                 + " lease, which is 4s."),
         problems(
             with(
@@ -115,12 +115,12 @@ class ElectionsConfigTest extends LakeConfigurations {
                 "election.timing.shortest-lease", "5s",
                 "election.timing.longest-lease", "4s")));
     assertEquals(
-        List.of("election.timing.longest-lease = 660s: write 100ms to 600s."),
+        List.of("primacy.election.timing.longest-lease = 660s: write 100ms to 600s."),
         problems(with("election.timing.lease", "auto", "election.timing.longest-lease", "11m")));
     assertEquals(
         List.of(
-            "election.timing.shortest-lease has no effect on a fixed lease: remove it, or set"
-                + " election.timing.lease = auto."),
+            "primacy.election.timing.shortest-lease has no effect on a fixed lease: remove it, or set"
+                + " primacy.election.timing.lease = auto."),
         problems(with("election.timing.shortest-lease", "2s")));
     assertEquals(
         1,
@@ -148,7 +148,7 @@ class ElectionsConfigTest extends LakeConfigurations {
       assertEquals("demo", config.namespace());
       assertThat(log.records())
           .extracting(line -> line.getParameters()[0])
-          .containsExactly("election.namespace");
+          .containsExactly("primacy.election.namespace");
     }
   }
 
@@ -168,7 +168,7 @@ class ElectionsConfigTest extends LakeConfigurations {
         client.token = ***""",
         config.toString());
     assertEquals(
-        List.of("election.lake.password = ***: write a text that is not empty."),
+        List.of("primacy.election.lake.password = ***: write a text that is not empty."),
         problems(with("election.lake.password", "hunter2")));
   }
 
@@ -211,7 +211,8 @@ class ElectionsConfigTest extends LakeConfigurations {
                     .provider("raft")
                     .build());
     assertEquals(
-        "No election provider named 'raft'. Found: none. Add primacy-election-raft to the class path.",
+        "No election provider named 'raft'. Found: none. Add primacy-election-raft to the class path."
+            + " A fat JAR must merge the service files in META-INF/services.",
         failure.getMessage());
   }
 
@@ -229,7 +230,7 @@ class ElectionsConfigTest extends LakeConfigurations {
                     .set("election.timing.margin", "1s")
                     .build());
     assertEquals(
-        "election.timing.margin is set, but the program already sets the timing: remove one of the"
+        "primacy.election.timing.margin is set, but the program already sets the timing: remove one of the"
             + " two.",
         failure.getMessage());
   }

@@ -43,12 +43,12 @@ class MoveFromConfigTest extends LakeConfigurations {
 
   @ParameterizedTest
   @CsvSource({
-    "move-from.provider, lakes, check election.move-from.provider",
-    "move-from.namespace, a/b, election.move-from.namespace = 'a/b'",
-    "move-from.lake.conect, x, Closest: election.move-from.lake.connect",
-    "move-from.timing.lease, 5s, election.move-from.timing.lease is not a setting",
-    "move-from, lake, Closest: election.move-from.provider",
-    "move_from.provider, lake, Closest: election.move-from.provider",
+    "move-from.provider, lakes, check primacy.election.move-from.provider",
+    "move-from.namespace, a/b, primacy.election.move-from.namespace = 'a/b'",
+    "move-from.lake.conect, x, Closest: primacy.election.move-from.lake.connect",
+    "move-from.timing.lease, 5s, primacy.election.move-from.timing.lease is not a setting",
+    "move-from, lake, Closest: primacy.election.move-from.provider",
+    "move_from.provider, lake, Closest: primacy.election.move-from.provider",
   })
   void aMistakeGetsOneError(String key, String value, String expected) {
     assertThat(problems(moving("election." + key, value)))
@@ -62,6 +62,6 @@ class MoveFromConfigTest extends LakeConfigurations {
     assertThat(problems(with("election.move-from.lake.connect", "old:2181")))
         .singleElement()
         .asString()
-        .startsWith("election.move-from.provider is missing");
+        .startsWith("primacy.election.move-from.provider is missing");
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.primacy.election.internal.ProviderNames;
 import io.primacy.election.spi.ElectionProvider;
 import java.io.IOException;
 import java.net.URL;
@@ -79,13 +80,34 @@ class ProvidersTest {
   }
 
   @Test
-  void aProviderIsFoundByItsExactName() {
+  void aProviderIsFoundByItsName() {
     path.offering("a", LAKE).compiled(classes, "b", "Sea");
     assertEquals(List.of("lake", "sea"), names());
     assertEquals("Sea", path.in(() -> Providers.onClassPath().get("sea").getClass().getName()));
+    assertEquals("sea", path.in(() -> Providers.onClassPath().get("SEA").name()));
+  }
+
+  @Test
+  void anExactNameWinsOverOtherSpellings() {
+    assertEquals("postgres", ProviderNames.resolve("PostgreSQL", List.of("postgres")));
     assertEquals(
-        "No election provider named 'Sea'. Found: lake, sea. Closest: sea. Check election.provider.",
-        whyNot("Sea"));
+        "postgresql", ProviderNames.resolve("postgresql", List.of("postgres", "postgresql")));
+    assertEquals("Sea", ProviderNames.resolve("Sea", List.of("sea", "Sea")));
+  }
+
+  @Test
+  void theBuilderAcceptsFullKeysAndProblemsKeepTheShortOnes() {
+    ElectionsConfig.Builder config =
+        ElectionsConfig.builder()
+            .node("n1")
+            .provider(new LakeProvider())
+            .set("primacy.election.lake.connect", "here")
+            .set("primacy.election.node", "n2");
+    assertEquals("n2", config.build().node());
+    config.set("primacy.election.shared", "maybe");
+    assertEquals(
+        "election.shared",
+        assertThrows(ConfigurationException.class, config::build).details().get(0).key());
   }
 
   /** The search takes a noticeable part of the start of an application. */
@@ -119,7 +141,8 @@ class ProvidersTest {
   void anUnknownNameIsReportedWithTheExistingOnes() {
     path.offering("a", LAKE);
     assertEquals(
-        "No election provider named 'mountain'. Found: lake. Check election.provider.",
+        "No election provider named 'mountain'. Found: lake. Check primacy.election.provider."
+            + " A fat JAR must merge the service files in META-INF/services.",
         whyNot("mountain"));
   }
 
@@ -127,24 +150,28 @@ class ProvidersTest {
   void aMisspeltNameIsReportedWithTheClosestOne() {
     path.offering("a", LAKE);
     assertEquals(
-        "No election provider named 'lkae'. Found: lake. Check election.provider.", whyNot("lkae"));
+        "No election provider named 'lkae'. Found: lake. Check primacy.election.provider."
+            + " A fat JAR must merge the service files in META-INF/services.",
+        whyNot("lkae"));
     assertEquals(
-        "No election provider named 'lakes'. Found: lake. Closest: lake. Check election.provider.",
+        "No election provider named 'lakes'. Found: lake. Closest: lake. Check primacy.election.provider.",
         whyNot("lakes"));
     assertEquals(
         "No election provider named 'zookeper'. Found: lake. Closest: zookeeper."
-            + " Check election.provider.",
+            + " Check primacy.election.provider.",
         whyNot("zookeper"));
   }
 
   @Test
   void aMissingProviderIsReportedWithItsArtifact() {
     assertEquals(
-        "No election provider named 'atomix'. Found: none. Add primacy-election-atomix to the class path.",
+        "No election provider named 'atomix'. Found: none. Add primacy-election-atomix to the class path."
+            + " A fat JAR must merge the service files in META-INF/services.",
         whyNot("atomix"));
     assertEquals(
         "No election provider named 'zookeeper'. Found: none."
-            + " Add primacy-election-zookeeper to the class path.",
+            + " Add primacy-election-zookeeper to the class path."
+            + " A fat JAR must merge the service files in META-INF/services.",
         whyNot("zookeeper"));
   }
 
@@ -167,7 +194,7 @@ class ProvidersTest {
     assertEquals(
         "No election provider named 'pond'. Found: lake. Failed to load: Provider Pond could not be"
             + " instantiated (java.lang.Error: dry). If that is 'pond', repair it; otherwise check"
-            + " election.provider.",
+            + " primacy.election.provider.",
         whyNot("pond"));
   }
 
@@ -186,7 +213,7 @@ class ProvidersTest {
     path.offering("a", ServicePath.class.getName()).offering("b", LAKE);
     assertEquals(
         "No election provider named 'puddle'. Found: lake. Failed to load: io.primacy.election.ServicePath"
-            + " not a subtype. If that is 'puddle', repair it; otherwise check election.provider.",
+            + " not a subtype. If that is 'puddle', repair it; otherwise check primacy.election.provider.",
         whyNot("puddle"));
   }
 
@@ -196,7 +223,7 @@ class ProvidersTest {
     assertEquals(
         "No election provider named 'delta'. Found: lake. Failed to load:"
             + " java.lang.NoClassDefFoundError: Base. If that is 'delta', repair it; otherwise check"
-            + " election.provider.",
+            + " primacy.election.provider.",
         whyNot("delta"));
     assertEquals(List.of("lake"), names());
   }
@@ -208,7 +235,7 @@ class ProvidersTest {
     assertEquals(
         "No election provider named 'mute'. Found: lake. Failed to load: Mute has no name"
             + " (java.lang.RuntimeException: hm). If that is 'mute', repair it; otherwise check"
-            + " election.provider.",
+            + " primacy.election.provider.",
         whyNot("mute"));
   }
 
@@ -218,7 +245,7 @@ class ProvidersTest {
     assertEquals(
         "No election provider named 'puddle'. Found: none. Failed to load: io.primacy.election.ServicePath"
             + " not a subtype; Provider com.example.Gone not found. If one of them is 'puddle', repair it;"
-            + " otherwise check election.provider.",
+            + " otherwise check primacy.election.provider.",
         whyNot("puddle"));
   }
 

@@ -55,7 +55,8 @@ class TimingTest {
       List<String> problems =
           assertThrows(ConfigurationException.class, () -> Timing.ofLease(lease)).problems();
       assertEquals(
-          List.of("election.timing.lease = " + Timing.text(lease) + ": write 100ms to 600s."),
+          List.of(
+              "primacy.election.timing.lease = " + Timing.text(lease) + ": write 100ms to 600s."),
           problems);
     }
   }
@@ -63,7 +64,7 @@ class TimingTest {
   @Test
   void aLeaseIsWholeMillisecondsSinceRecordsHoldNoLess() {
     assertEquals(
-        List.of("election.timing.lease = 100999999ns: write whole milliseconds."),
+        List.of("primacy.election.timing.lease = 100999999ns: write whole milliseconds."),
         assertThrows(
                 ConfigurationException.class, () -> Timing.ofLease(Duration.ofNanos(100_999_999)))
             .problems());
@@ -73,13 +74,13 @@ class TimingTest {
   void allTimesOutOfBoundsAreReportedTogether() {
     assertEquals(
         List.of(
-            "election.timing.lease = 1ms: write 100ms to 600s.",
-            "election.timing.renew-every = 0s: write 1ms to 600s.",
-            "election.timing.call-timeout = -1s: write 1ms to 600s.",
-            "election.timing.clock-drift = 0.21: write a fraction from 0 to 0.2, for example 0.01.",
-            "election.timing.margin = " + LONGEST + ": write 1ms to 600s.",
-            "election.timing.stagger = " + LONGEST + ": write 1ms to 600s.",
-            "election.timing.drain-limit = " + LONGEST + ": write 1ms to 86400s."),
+            "primacy.election.timing.lease = 1ms: write 100ms to 600s.",
+            "primacy.election.timing.renew-every = 0s: write 1ms to 600s.",
+            "primacy.election.timing.call-timeout = -1s: write 1ms to 600s.",
+            "primacy.election.timing.clock-drift = 0.21: write a fraction from 0 to 0.2, for example 0.01.",
+            "primacy.election.timing.margin = " + LONGEST + ": write 1ms to 600s.",
+            "primacy.election.timing.stagger = " + LONGEST + ": write 1ms to 600s.",
+            "primacy.election.timing.drain-limit = " + LONGEST + ": write 1ms to 86400s."),
         problemsOf(Duration.ofMillis(1), Duration.ZERO, Duration.ofSeconds(-1), 0.21, LONGEST));
   }
 
@@ -89,7 +90,7 @@ class TimingTest {
       Duration second = Duration.ofSeconds(1);
       assertEquals(
           List.of(
-              "election.timing.clock-drift = "
+              "primacy.election.timing.clock-drift = "
                   + drift
                   + ": write a fraction from 0 to 0.2, for example 0.01."),
           problemsOf(Duration.ofSeconds(10), second, second, drift, second));
@@ -103,7 +104,7 @@ class TimingTest {
     assertEquals(exact, new Timing(exact, second, second, 0, second, second, second).lease());
     assertEquals(
         List.of(
-            "election.timing.lease = 2999ms is too short: renew-every (1s) plus two call-timeouts"
+            "primacy.election.timing.lease = 2999ms is too short: renew-every (1s) plus two call-timeouts"
                 + " (1s each) are 3s. Lengthen the lease or shorten the others."),
         problemsOf(Duration.ofMillis(2999), second, second, 0, second));
   }

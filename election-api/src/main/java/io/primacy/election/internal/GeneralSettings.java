@@ -84,6 +84,16 @@ public final class GeneralSettings {
 
   private GeneralSettings() {}
 
+  /** A key as files and messages spell it. Code may leave out {@code primacy.}. */
+  public static String fullKey(String key) {
+    return key.startsWith("election.") ? "primacy." + key : key;
+  }
+
+  /** A key as {@code Problem.key()} spells it. */
+  public static String shortKey(String key) {
+    return key.startsWith("primacy.election.") ? key.substring("primacy.".length()) : key;
+  }
+
   private static void requireName(String name) {
     if (!Names.isValid(name)) {
       throw new IllegalArgumentException("write " + Names.FORM);

@@ -90,7 +90,7 @@ public final class Setting<T> {
         name, meaning, "write a text that is not empty", parser, null, true, false, Kind.TEXT);
   }
 
-  /** A duration, written as a number and a unit: {@code 500ms}, {@code 10s}, {@code 2m}. */
+  /** A duration, written as a number and a unit: {@code 500ms}, {@code 2m}, {@code 30 seconds}. */
   public static Setting<Duration> duration(String name, String meaning) {
     return of(name, meaning, SettingForms.DURATION, SettingForms::duration);
   }

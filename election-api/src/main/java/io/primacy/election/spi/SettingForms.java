@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -18,7 +19,7 @@ final class SettingForms {
   /* Eleven years, which cannot overflow when converted to nanoseconds. */
   private static final Duration LONGEST = Duration.ofHours(100_000);
 
-  private static final Pattern NUMBER_AND_UNIT = Pattern.compile("(\\d{1,18})\\s*(ms|s|m|h)");
+  private static final Pattern NUMBER_AND_UNIT = Pattern.compile("(\\d{1,18})\\s*([a-zA-Z]+)");
 
   private SettingForms() {}
 
@@ -43,11 +44,13 @@ final class SettingForms {
     }
     long number = Long.parseLong(matcher.group(1));
     ChronoUnit unit =
-        switch (matcher.group(2)) {
-          case "ms" -> ChronoUnit.MILLIS;
-          case "s" -> ChronoUnit.SECONDS;
-          case "m" -> ChronoUnit.MINUTES;
-          default -> ChronoUnit.HOURS;
+        switch (matcher.group(2).toLowerCase(Locale.ROOT)) {
+          case "ms", "milli", "millis", "millisecond", "milliseconds" -> ChronoUnit.MILLIS;
+          case "s", "sec", "secs", "second", "seconds" -> ChronoUnit.SECONDS;
+          case "m", "min", "mins", "minute", "minutes" -> ChronoUnit.MINUTES;
+          case "h", "hour", "hours" -> ChronoUnit.HOURS;
+          case "d", "day", "days" -> ChronoUnit.DAYS;
+          default -> throw new IllegalArgumentException(DURATION);
         };
     if (number > LONGEST.dividedBy(unit.getDuration())) {
       throw new IllegalArgumentException("write at most " + LONGEST.toHours() + "h");
@@ -60,7 +63,7 @@ final class SettingForms {
   }
 
   static Boolean flag(String raw) {
-    return switch (raw) {
+    return switch (raw.toLowerCase(Locale.ROOT)) {
       case "true" -> true;
       case "false" -> false;
       default -> throw new IllegalArgumentException("write true or false");

@@ -27,11 +27,19 @@ class SettingTest {
   }
 
   @Test
+  void aUnitCanBeAWord() {
+    for (String day :
+        List.of("1d", "24 Hours", "1440 min", "86400 seconds", "86400S", "86400000 millis")) {
+      assertEquals(Duration.ofDays(1), WAIT.parse(day));
+    }
+  }
+
+  @Test
   void aDurationOfAnotherFormIsRefused() {
     List<String> wrong =
         List.of(
-            "", "10", "s", "-1s", "+1s", "1.5s", "1 000ms", "1d", "1S", "1us", "PT1S", "1s1s", "٣s",
-            "0x10s");
+            "", "10", "s", "-1s", "+1s", "1.5s", "1 000ms", "1w", "1 month", "1us", "PT1S", "1s1s",
+            "٣s", "0x10s");
     for (String raw : wrong) {
       assertEquals(
           "write a number followed by ms, s, m or h, for example 500ms", refusal(WAIT, raw));
@@ -68,8 +76,9 @@ class SettingTest {
   void aFlagIsTrueOrFalse() {
     Setting<Boolean> tls = Setting.flag("tls", "whether to encrypt");
     assertEquals(true, tls.parse("true"));
+    assertEquals(true, tls.parse("TRUE"));
     assertEquals(false, tls.parse(" false"));
-    for (String raw : List.of("", "TRUE", "yes", "1")) {
+    for (String raw : List.of("", "yes", "1")) {
       assertEquals("write true or false", refusal(tls, raw));
     }
   }

@@ -185,8 +185,8 @@ final class AtomixBackend implements EmbeddedBackend {
               + exposed.stream().map(VoterAddress::where).collect(Collectors.joining(", "))
               + "; "
               + AtomixSettings.DANGER_WITHOUT_TLS
-              + ". Set election.atomix.tls-keystore and tls-truststore for all voters and clients,"
-              + " and remove election.atomix.insecure.");
+              + ". Set primacy.election.atomix.tls-keystore and tls-truststore for all voters and clients,"
+              + " and remove primacy.election.atomix.insecure.");
     }
     tls.flatMap(used -> used.files().expiryWarning()).ifPresent(warnings::add);
     return CompletableFuture.completedFuture(warnings);
@@ -263,7 +263,7 @@ final class AtomixBackend implements EmbeddedBackend {
           client.id(), InetAddress.getByName(client.host()).getHostAddress(), client.port());
     } catch (UnknownHostException e) {
       throw new BackendException(
-          "The host in election.atomix.address = "
+          "The host in primacy.election.atomix.address = "
               + client.where()
               + " cannot be resolved. Correct it, or remove the setting.",
           e);
@@ -287,7 +287,7 @@ final class AtomixBackend implements EmbeddedBackend {
       return new VoterAddress("client", local.getHostAddress(), free.getLocalPort());
     } catch (IOException e) {
       throw new BackendException(
-          "This client finds no free port at %s: %s. Set election.atomix.address = host:port."
+          "This client finds no free port at %s: %s. Set primacy.election.atomix.address = host:port."
               .formatted(local.getHostAddress(), e),
           e);
     }

@@ -119,8 +119,8 @@ final class AtomixSettings {
               + exposed.where()
               + " without TLS; "
               + DANGER_WITHOUT_TLS
-              + ". Set election.atomix.tls-keystore and tls-truststore, or"
-              + " election.atomix.insecure = true for a trial in a trusted network.");
+              + ". Set primacy.election.atomix.tls-keystore and tls-truststore, or"
+              + " primacy.election.atomix.insecure = true for a trial in a trusted network.");
     }
   }
 

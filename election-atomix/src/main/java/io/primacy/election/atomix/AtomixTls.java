@@ -33,7 +33,8 @@ record AtomixTls(TlsFiles<Contexts> files) {
    * @throws io.primacy.election.spi.BackendException if a file is missing or cannot be used
    */
   static Optional<AtomixTls> of(Settings settings) {
-    return TlsFiles.open(settings, "election.atomix.", AtomixTls::contexts).map(AtomixTls::new);
+    return TlsFiles.open(settings, "primacy.election.atomix.", AtomixTls::contexts)
+        .map(AtomixTls::new);
   }
 
   /**

@@ -189,7 +189,7 @@ final class Network implements AutoCloseable {
             + port
             + ": "
             + cause.getMessage()
-            + ". If this voter is already running, stop it; otherwise correct election.atomix.members,"
+            + ". If this voter is already running, stop it; otherwise correct primacy.election.atomix.members,"
             + " bind or address.",
         cause);
   }

@@ -91,7 +91,7 @@ final class VoterIdentity {
       return Optional.of(
           "its address leads to the voter "
               + peer.voter()
-              + ". Wait for DNS, or correct election.atomix.members");
+              + ". Wait for DNS, or correct primacy.election.atomix.members");
     }
     return isOfAnotherCluster(peer)
         ? Optional.of(

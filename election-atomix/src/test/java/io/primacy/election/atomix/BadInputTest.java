@@ -41,7 +41,7 @@ final class BadInputTest extends RefusedVoters<TestVoters> {
   @Test
   void aLogOfAnUnknownMember() throws IOException {
     requireRefusal(
-        "n9", settings("segment-size", "131072"), "n9 is not in election.atomix.members");
+        "n9", settings("segment-size", "131072"), "n9 is not in primacy.election.atomix.members");
   }
 
   @Test
@@ -61,7 +61,7 @@ final class BadInputTest extends RefusedVoters<TestVoters> {
         settings("bind", "192.0.2.1"), // Not an address of any machine.
         "must not listen at 192.0.2.1:",
         "without TLS",
-        "election.atomix.insecure = true");
+        "primacy.election.atomix.insecure = true");
   }
 
   @Test

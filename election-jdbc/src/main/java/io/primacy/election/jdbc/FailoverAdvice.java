@@ -40,7 +40,7 @@ public final class FailoverAdvice {
                 + ACCEPT
                 + " You can ";
     return situation
-        + "set election.%s.recovery = always, if the old primary is certain to be fenced; or"
+        + "set primacy.election.%s.recovery = always, if the old primary is certain to be fenced; or"
             .formatted(store)
         + " replicate synchronously.";
   }

@@ -52,7 +52,7 @@ final class Drivers {
   static final ApplicationDataSource.Kind KIND =
       new ApplicationDataSource.Kind(
           "a MySQL or MariaDB database",
-          "election.mysql.url",
+          "primacy.election.mysql.url",
           url -> accepts(url) || anotherDriver(url).isPresent(),
           List.of("com.mysql.cj.jdbc.MysqlDataSource", "org.mariadb.jdbc.MariaDbDataSource"),
           Drivers::dataSource);

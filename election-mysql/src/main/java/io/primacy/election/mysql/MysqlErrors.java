@@ -35,7 +35,7 @@ final class MysqlErrors {
 
   private static final String ELSEWHERE =
       "The server changed, or is now read-only. If a proxy sends statements to several"
-          + " servers, set election.mysql.url to the database itself.";
+          + " servers, set primacy.election.mysql.url to the database itself.";
 
   private static final String LINK_FAILURE = "Communications link failure";
 

@@ -137,7 +137,7 @@ public final class MysqlProvider implements ElectionProvider, SqlProvider {
     JdbcLogin login = logins.login(settings);
     if (login.url().contains("password=***")) {
       throw BackendException.refused(
-          "MariaDbDataSource does not reveal its password. Set election.mysql.password, or"
+          "MariaDbDataSource does not reveal its password. Set primacy.election.mysql.password, or"
               + " pass a connection pool.");
     }
     return login;
@@ -146,12 +146,12 @@ public final class MysqlProvider implements ElectionProvider, SqlProvider {
   private static String url(String raw) {
     if (PASSWORD.matcher(raw).find()) {
       throw new IllegalArgumentException(
-          "write the user and the password into election.mysql.user and election.mysql.password");
+          "write the user and the password into primacy.election.mysql.user and primacy.election.mysql.password");
     }
     String url = ServerList.requireCommas(raw).replaceAll("\\s*,\\s*", ",");
     if (url.startsWith("jdbc:postgresql:")) {
       throw new IllegalArgumentException(
-          "for PostgreSQL, set election.provider = postgres; otherwise, " + URL_FORM);
+          "for PostgreSQL, set primacy.election.provider = postgres; otherwise, " + URL_FORM);
     }
     if (WITHOUT_DATABASE.matcher(url).matches()) {
       throw new IllegalArgumentException("add the name of the database: " + URL_FORM);

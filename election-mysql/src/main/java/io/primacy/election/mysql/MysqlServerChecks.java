@@ -48,7 +48,7 @@ final class MysqlServerChecks {
         ("MySQL runs with %1$s = %2$s: after a power failure it lacks confirmed commits, and"
                 + " two nodes could lead. Ask an administrator to run SET GLOBAL %1$s = 1; and add"
                 + " the setting to the server's configuration. If the underlying storage keeps all"
-                + " commits, set election.mysql.durability = managed.")
+                + " commits, set primacy.election.mysql.durability = managed.")
             .formatted(setting, value));
   }
 
@@ -59,7 +59,7 @@ final class MysqlServerChecks {
         ? Optional.of(
             "The database is Amazon Aurora, so Primacy trusts its storage to keep all commits."
                 + " Aurora Global Database replicates asynchronously, and a failover to another"
-                + " region could grant a token twice. Set election.mysql.durability = replication"
+                + " region could grant a token twice. Set primacy.election.mysql.durability = replication"
                 + " to turn the checks on, or managed if the cluster has one region.")
         : Optional.empty();
   }

@@ -58,7 +58,7 @@ final class MysqlServerSql implements ServerSql<MysqlConnection> {
     if (urls.isEmpty()) {
       throw BackendException.refused(
           "MySQL: each host in the database URL has the role of a replica. Add the primary,"
-              + " or set election.mysql.url to it.");
+              + " or set primacy.election.mysql.url to it.");
     }
     return urls.stream().map(url -> new JdbcLogin(url, login.options())).toList();
   }

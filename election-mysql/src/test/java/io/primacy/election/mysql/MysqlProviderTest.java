@@ -115,7 +115,7 @@ final class MysqlProviderTest {
     mariadb.setPassword("secret");
     // It hides its password, and "***" would be a wrong one.
     String message = assertThrows(BackendException.class, () -> login(mariadb)).getMessage();
-    assertThat(message).contains("Set election.mysql.password");
+    assertThat(message).contains("Set primacy.election.mysql.password");
     assertEquals(
         "given", login(mariadb, Map.of("password", "given")).options().getProperty("password"));
   }
@@ -126,7 +126,7 @@ final class MysqlProviderTest {
     pool.setJdbcUrl("jdbc:postgresql://a/app");
     assertEquals(
         "Cannot read the URL of a MySQL or MariaDB database from"
-            + " com.zaxxer.hikari.HikariDataSource. Set election.mysql.url instead of passing a data"
+            + " com.zaxxer.hikari.HikariDataSource. Set primacy.election.mysql.url instead of passing a data"
             + " source.",
         assertThrows(IllegalArgumentException.class, () -> new MysqlProvider(pool)).getMessage());
   }
@@ -138,13 +138,13 @@ final class MysqlProviderTest {
         "mysql://a/app | write jdbc:mariadb://host1:3306,host2:3306/database",
         "jdbc:mysql://a | write jdbc:mariadb://host1:3306,host2:3306/database",
         "jdbc:mysql://a:3306/?x=y | add the name of the database",
-        "jdbc:postgresql://a/app | set election.provider = postgres",
+        "jdbc:postgresql://a/app | set primacy.election.provider = postgres",
         "jdbc:mysql://(host=a,password=x)/app | write the user and the password into",
         "jdbc:mysql://address=(host=a)(password=x)/app | write the user and the password into",
         "jdbc:mysql://(host=a,type=replica)/app | add the primary",
         "jdbc:mysql://a;b/app | write a comma between two servers, not a semicolon or a space",
-        "jdbc:mysql://a/app?password=x | write the user and the password into election.mysql.user",
-        "jdbc:mysql://me:x@a/app | write the user and the password into election.mysql.user"
+        "jdbc:mysql://a/app?password=x | write the user and the password into primacy.election.mysql.user",
+        "jdbc:mysql://me:x@a/app | write the user and the password into primacy.election.mysql.user"
       })
   void aWrongUrlIsExplainedWithoutItsPassword(String url, String remedy) {
     List<String> problems = new ArrayList<>();

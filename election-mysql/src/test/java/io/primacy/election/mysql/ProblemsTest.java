@@ -33,7 +33,7 @@ final class ProblemsTest {
     SQLException error = new SQLException("Column 'path' cannot be null", "23000", 1048);
     assertEquals(
         "MySQL: Column 'path' cannot be null. The server changed, or is now read-only."
-            + " If a proxy sends statements to several servers, set election.mysql.url to the"
+            + " If a proxy sends statements to several servers, set primacy.election.mysql.url to the"
             + " database itself.",
         MysqlErrors.explain(error).getMessage());
   }

@@ -137,7 +137,8 @@ class MainTest {
     String sentence =
         "The store (zookeeper) cannot be used: Request 'read /primacy/default/sessions/n1' failed: ";
     assertThat(answer.err()).startsWith(sentence);
-    String advice = "running and reachable. Also check the settings election.zookeeper.*.\n";
+    String advice =
+        "running and reachable. Also check the settings primacy.election.zookeeper.*.\n";
     assertThat(answer.err()).endsWith(advice);
     assertTrue(System.nanoTime() - before < 8_000_000_000L);
   }

@@ -27,13 +27,13 @@ class RefusedVoterTest {
 
   @Test
   void aNameThatIsNoMember() throws IOException {
-    refused("n9", THREE, logs(), "The node n9 is not in election.raft.members = [n1=");
+    refused("n9", THREE, logs(), "The node n9 is not in primacy.election.raft.members = [n1=");
   }
 
   @Test
   void aNameThatIsAMemberTwice() throws IOException {
     String twice = "n1=127.0.0.1:19000,n1=127.0.0.1:19010,w=127.0.0.1:19020";
-    refused("n1", twice, logs(), "election.raft.members = '" + twice + "'", "each id");
+    refused("n1", twice, logs(), "primacy.election.raft.members = '" + twice + "'", "each id");
   }
 
   @Test

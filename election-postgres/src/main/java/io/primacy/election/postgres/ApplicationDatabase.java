@@ -23,7 +23,7 @@ final class ApplicationDatabase {
   private static final ApplicationDataSource.Kind POSTGRES =
       new ApplicationDataSource.Kind(
           "a PostgreSQL database",
-          "election.postgres.url",
+          "primacy.election.postgres.url",
           Login::isPossible,
           List.of("org.postgresql.ds.common.BaseDataSource"),
           type ->

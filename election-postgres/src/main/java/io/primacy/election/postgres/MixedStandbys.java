@@ -44,7 +44,7 @@ final class MixedStandbys {
         ("PostgreSQL has both synchronous and asynchronous standbys: with synchronous_standby_names = '%s',"
                 + " commits do not wait for %d of %d. Promoting an asynchronous one while the old primary still"
                 + " serves nodes can give two leaders. Always stop or isolate the old primary first, or set"
-                + " election.postgres.recovery = manual, so that every promotion waits for an operator.")
+                + " primacy.election.postgres.recovery = manual, so that every promotion waits for an operator.")
             .formatted(setting, others, connected.size()));
   }
 }

@@ -228,7 +228,8 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
     // Check the raw URL: the parsed parameters also include a password from ~/.pgpass, which is
     // allowed.
     if (PASSWORD_PARAMETER.matcher(raw).find()) {
-      throw new IllegalArgumentException("write the password into election.postgres.password");
+      throw new IllegalArgumentException(
+          "write the password into primacy.election.postgres.password");
     }
     String url =
         SERVERS
@@ -243,8 +244,8 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
       throw new IllegalArgumentException(
           !url.startsWith("jdbc:postgresql:")
               ? URL_FORM
-              : "write the user into election.postgres.user and the password into"
-                  + " election.postgres.password, not into the URL");
+              : "write the user into primacy.election.postgres.user and the password into"
+                  + " primacy.election.postgres.password, not into the URL");
     }
     // The driver logs a URL that it rejects, so it first gets one without sslpassword.
     String harmless = url.replaceAll("(?i)(password=)[^&]*", "$1");

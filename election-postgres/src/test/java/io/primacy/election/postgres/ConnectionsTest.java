@@ -185,7 +185,8 @@ final class ConnectionsTest {
       String message =
           assertThrows(IllegalArgumentException.class, () -> new PostgresProvider(source))
               .getMessage();
-      assertThat(message).endsWith("Set election.postgres.url instead of passing a data source.");
+      assertThat(message)
+          .endsWith("Set primacy.election.postgres.url instead of passing a data source.");
     }
   }
 

@@ -46,9 +46,9 @@ final class PostgresProviderTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "jdbc:postgresql://x:y@a/app | write the user into election.postgres.user",
+        "jdbc:postgresql://x:y@a/app | write the user into primacy.election.postgres.user",
         "postgres://a/app | write jdbc:postgresql://host1:5432,host2:5432/database",
-        "jdbc:postgresql://a/app?password=x | write the password into election.postgres.password"
+        "jdbc:postgresql://a/app?password=x | write the password into primacy.election.postgres.password"
       })
   void aUrlThatCannotWorkIsRefused(String url, String remedy) {
     List<String> problems = problems(url);

@@ -8,6 +8,8 @@ import io.primacy.election.Contender;
 import io.primacy.election.Elections;
 import io.primacy.election.Names;
 import io.primacy.election.internal.FailureText;
+import io.primacy.election.internal.UnappliedSettings;
+import io.primacy.election.service.health.CheckConfig;
 import io.primacy.election.service.health.DatabaseAffinity;
 import io.primacy.election.service.health.DatabaseConfig;
 import io.primacy.election.service.health.HealthCheck;
@@ -66,7 +68,7 @@ public final class ElectionService implements AutoCloseable {
     this.components = Map.copyOf(builder.components);
     this.extensions = new Extensions(builder.extensions);
     this.healthLog = new HealthLog(elections::node);
-    this.settings = builder.settings;
+    this.settings = builder.settings();
     requireTimeToStop(settings);
     builder.candidacies.forEach(
         (election, candidacy) -> {
@@ -87,7 +89,8 @@ public final class ElectionService implements AutoCloseable {
                     builder.warnings));
           }
         });
-    this.health = new HealthMonitor(builder.checks, builder.environment, new HealthReaction());
+    this.health =
+        new HealthMonitor(builder.openChecks(), builder.environment, new HealthReaction());
     this.database =
         builder.databases.stream()
             .findFirst()
@@ -294,13 +297,48 @@ public final class ElectionService implements AutoCloseable {
     private final List<NamedCheck> checks = new ArrayList<>();
     private final List<DatabaseConfig> databases = new ArrayList<>();
     private final List<NodeExtension> extensions = new ArrayList<>();
-    private LifecycleSettings settings;
+    private @Nullable LifecycleSettings settings;
+    private Optional<ServiceConfig> config = Optional.empty();
     private Environment environment = Environment.system();
     private Consumer<String> warnings = WorkPlacement::log;
 
     private Builder(Elections elections) {
       this.elections = elections;
-      this.settings = LifecycleSettings.defaults(elections.config().timing().drainLimit());
+    }
+
+    /**
+     * Applies the configured candidacies, health checks, database and lifecycle limits. The other
+     * methods add to these. If they set the same thing, {@link #build} fails.
+     *
+     * @throws IllegalStateException if it was already called
+     */
+    public Builder configure(ServiceConfig given) {
+      if (config.isPresent()) {
+        throw new IllegalStateException("This builder already has a ServiceConfig. Pass only one.");
+      }
+      config = Optional.of(given);
+      given.candidacies().forEach(candidacies::putIfAbsent);
+      given.database().ifPresent(databases::add);
+      return this;
+    }
+
+    private Duration drainLimit() {
+      return elections.config().timing().drainLimit();
+    }
+
+    private LifecycleSettings settings() {
+      return Optional.ofNullable(settings)
+          .or(() -> config.flatMap(given -> given.lifecycle(drainLimit())))
+          .orElseGet(() -> LifecycleSettings.defaults(drainLimit()));
+    }
+
+    /* Not before build(), because a check can start a thread. */
+    private List<NamedCheck> openChecks() {
+      return Stream.concat(configuredChecks().map(CheckConfig::open), checks.stream()).toList();
+    }
+
+    private Stream<CheckConfig> configuredChecks() {
+      return config.stream().flatMap(given -> given.checks().stream());
     }
 
     /** Makes this node a candidate in an election. */
@@ -389,7 +427,7 @@ public final class ElectionService implements AutoCloseable {
       if (!problems.isEmpty()) {
         throw new ConfigurationException(problems);
       }
-      settings.requireTimeToStop(elections.config().timing().drainLimit(), counts);
+      settings().requireTimeToStop(drainLimit(), counts);
     }
 
     /**
@@ -413,15 +451,49 @@ public final class ElectionService implements AutoCloseable {
         service.loop.close();
         throw e;
       }
+      if (config.isPresent()) {
+        UnappliedSettings.set(elections.config(), List.of());
+      }
       return service;
     }
 
     private List<String> inconsistencies() {
       List<String> problems = new ArrayList<>();
+      config.ifPresent(given -> reconcile(given, problems));
       checkNames(problems);
       checkWork(problems);
       checkDatabase(problems);
       return problems;
+    }
+
+    private void reconcile(ServiceConfig given, List<String> problems) {
+      Stream.concat(components.keySet().stream(), contenders.keySet().stream())
+          .forEach(election -> candidacies.computeIfAbsent(election, given::needed));
+      Consumer<String> conflict =
+          what ->
+              problems.add(
+                  what + " is set in the configuration and in code. Remove one of the two.");
+      given
+          .candidacies()
+          .forEach(
+              (election, candidacy) -> {
+                if (!candidacy.equals(candidacies.get(election))) {
+                  conflict.accept("primacy.elections: the candidacy in '" + election + "'");
+                }
+              });
+      for (CheckConfig check : given.checks()) {
+        String key = "primacy.health.checks." + check.name();
+        refuseUnknown(key, check.elections(), problems);
+        if (checks.stream().anyMatch(other -> other.name().equals(check.name()))) {
+          conflict.accept(key);
+        }
+      }
+      if (given.database().isPresent() && databases.size() > 1) {
+        conflict.accept("primacy.database");
+      }
+      if (given.lifecycle(drainLimit()).isPresent() && settings != null) {
+        conflict.accept("primacy.lifecycle");
+      }
     }
 
     private static void refuseDuplicates(String what, Stream<String> names, List<String> problems) {
@@ -472,11 +544,13 @@ public final class ElectionService implements AutoCloseable {
     }
 
     private void checkDatabase(List<String> problems) {
-      if (databases.size() > 1) {
+      if (databases.size() > 1 && config.flatMap(ServiceConfig::database).isEmpty()) {
         problems.add("Two databases are configured. Remove one of them.");
       }
       if (!databases.isEmpty()
-          && checks.stream().anyMatch(check -> check.name().equals(DatabaseAffinity.NAME))) {
+          && Stream.concat(
+                  configuredChecks().map(CheckConfig::name), checks.stream().map(NamedCheck::name))
+              .anyMatch(DatabaseAffinity.NAME::equals)) {
         problems.add(
             "Health check '"
                 + DatabaseAffinity.NAME

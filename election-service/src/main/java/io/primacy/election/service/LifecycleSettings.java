@@ -55,7 +55,7 @@ public record LifecycleSettings(Duration startLimit, Duration stopLimit, WhenStu
                         + election
                         + "' is "
                         + together.toMillis()
-                        + "ms, longer than election.timing.drain-limit ("
+                        + "ms, longer than primacy.election.timing.drain-limit ("
                         + drainLimit.toMillis()
                         + "ms), after which another node takes over anyway. Shorten it, or"
                         + " lengthen the drain limit.");

@@ -1,66 +1,84 @@
 package io.primacy.election.service;
 
-import static io.primacy.election.service.FlatSettings.ROOT;
-import static io.primacy.election.service.FlatSettings.isIn;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.ConfigurationException;
-import io.primacy.election.ConfigurationException.Problem;
 import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
+import io.primacy.election.service.health.CheckConfig;
+import io.primacy.election.service.health.DatabaseConfig;
+import io.primacy.election.service.internal.config.ByteOrderMark;
+import io.primacy.election.service.internal.config.MisplacedKeys;
 import io.primacy.election.spi.ElectionProvider;
-import io.primacy.election.spi.Excerpt;
-import java.util.ArrayList;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An application's store and candidacies, read from the same settings as those of a standalone
- * node. Immutable.
+ * An application's store, candidacies, health checks, database and lifecycle limits, read from the
+ * same settings as those of a standalone node. Immutable.
  *
  * <pre>
+ * primacy.election.namespace = payments
  * primacy.election.node = big
  * primacy.election.provider = zookeeper
  * primacy.election.zookeeper.connect = zk1:2181,zk2:2181,zk3:2181
  * primacy.elections[0].name = ledger
  * primacy.elections[0].priority = 10
  * primacy.elections[0].failback.hold-off = 30s
+ * primacy.health.checks.disk.type = disk
+ * primacy.health.checks.disk.directory = /var/lib/ledger
  * </pre>
  *
  * <pre>{@code
  * ServiceConfig config = ServiceConfig.parse(properties);
- * Elections elections = Elections.open(config.elections());
- * elections.election("ledger").campaign(config.candidacy("ledger"), contender);
+ * ElectionService service =
+ *     ElectionService.builder(Elections.open(config.elections()))
+ *         .configure(config)
+ *         .components("ledger", bookkeeper)
+ *         .build();
+ * service.start();
  * }</pre>
  */
 public final class ServiceConfig {
 
-  private static final String ELECTION = "primacy.election";
+  private static final Logger LOG = System.getLogger(ServiceConfig.class.getName());
 
-  /** The name of the kit's store, on which this module cannot depend. */
-  private static final String SIMULATED = "simulated";
+  private final ServiceConfigReader.Result read;
+  private final Map<String, Candidacy> withHidden; // Also those behind a byte-order mark.
 
-  private final ElectionsConfig elections;
-  private final Map<String, Candidacy> candidacies;
+  private ServiceConfig(Map<?, ?> settings, @Nullable ElectionProvider store) {
+    ByteOrderMark given = new ByteOrderMark(settings);
+    MisplacedKeys.find(
+        MisplacedKeys.flatten(given.all()),
+        () -> store == null ? Elections.providers() : List.of(store),
+        (key, meant, sentence) -> warn(sentence));
+    read = given.read(values -> new ServiceConfigReader(values).read(store), ServiceConfig::warn);
+    read.warnings().forEach(ServiceConfig::warn);
+    withHidden = new ServiceConfigReader(given.all()).uncheckedCandidacies();
+  }
 
-  private ServiceConfig(ElectionsConfig elections, Map<String, Candidacy> candidacies) {
-    this.elections = elections;
-    this.candidacies = candidacies;
+  private static void warn(String sentence) {
+    LOG.log(Level.WARNING, "{0}", sentence);
   }
 
   /**
-   * Reads {@code primacy.election} and {@code primacy.elections}. Does not contact the store.
+   * Reads the sections {@code election}, {@code elections}, {@code health}, {@code database} and
+   * {@code lifecycle} of {@code primacy}. Does not contact the store. The last three take effect
+   * only through {@link ElectionService.Builder#configure}; a node that campaigns without them logs
+   * a warning.
    *
    * @param settings flat keys, as in {@link java.util.Properties}, or the nested maps and lists of
    *     a HOCON, YAML or JSON parser. Keys outside {@code primacy} are ignored
    * @throws ConfigurationException listing all problems
    */
   public static ServiceConfig parse(Map<?, ?> settings) {
-    return read(FlatSettings.of(settings), null);
+    return new ServiceConfig(settings, null);
   }
 
   /**
@@ -69,7 +87,7 @@ public final class ServiceConfig {
    * store.
    */
   public static ServiceConfig parse(Map<?, ?> settings, ElectionProvider store) {
-    return read(FlatSettings.of(settings), requireNonNull(store, "store"));
+    return new ServiceConfig(settings, requireNonNull(store, "store"));
   }
 
   /**
@@ -81,7 +99,14 @@ public final class ServiceConfig {
    * @throws ConfigurationException listing all problems
    */
   public static Map<String, Candidacy> parseCandidacies(Map<?, ?> settings) {
-    return new CandidacyReader(FlatSettings.of(settings)).candidacies();
+    return new ByteOrderMark(settings)
+        .read(
+            values -> new ServiceConfigReader(values).candidacies(),
+            warning -> {
+              if (warning.startsWith("primacy.elections")) {
+                warn(warning);
+              }
+            });
   }
 
   /**
@@ -91,17 +116,18 @@ public final class ServiceConfig {
    * @throws ConfigurationException if a value is null, or is set twice
    */
   public static List<String> electionNames(Map<?, ?> settings) {
-    return new CandidacyReader(FlatSettings.of(settings)).names();
+    return List.copyOf(
+        new ServiceConfigReader(new ByteOrderMark(settings).all()).uncheckedCandidacies().keySet());
   }
 
   /** The node, namespace, store and timing, for {@link Elections#open}. */
   public ElectionsConfig elections() {
-    return elections;
+    return read.elections();
   }
 
   /** The candidacies by election, in the configured order. A witness or an observer has none. */
   public Map<String, Candidacy> candidacies() {
-    return candidacies;
+    return read.candidacies();
   }
 
   /**
@@ -110,91 +136,36 @@ public final class ServiceConfig {
    * @throws ConfigurationException if {@code primacy.elections} does not list it
    */
   public Candidacy candidacy(String election) {
-    Candidacy candidacy = candidacies.get(election);
+    Candidacy candidacy = needed(election);
     if (candidacy == null) {
       throw new ConfigurationException(
           List.of(
               "primacy.elections lists %s, but not '%s'. Add it there, or correct the name."
-                  .formatted(candidacies.keySet(), election)));
+                  .formatted(candidacies().keySet(), election)));
     }
     return candidacy;
   }
 
-  private static ServiceConfig read(FlatSettings settings, @Nullable ElectionProvider store) {
-    List<Problem> problems = new ArrayList<>();
-    for (String key : settings.section(ROOT).keySet()) {
-      if (!isIn(ELECTION, key) && !isIn(CandidacyReader.KEY, key)) {
-        problems.add(
-            new Problem(
-                key,
-                Excerpt.of(key)
-                    + " is not a setting of an application. Only primacy.election and"
-                    + " primacy.elections are read; set up everything else in code."));
-      }
-    }
-    Optional<ElectionsConfig> elections = collect(() -> readElection(settings, store), problems);
-    Optional<Map<String, Candidacy>> candidacies =
-        collect(new CandidacyReader(settings)::candidacies, problems);
-    elections.ifPresent(config -> requireQuotes(settings, ELECTION, config, problems));
-    elections
-        .flatMap(ElectionsConfig::moveFrom)
-        .ifPresent(old -> requireQuotes(settings, ELECTION + ".move-from", old, problems));
-    if (!problems.isEmpty()) {
-      throw ConfigurationException.of(problems);
-    }
-    return new ServiceConfig(elections.orElseThrow(), candidacies.orElseThrow());
+  /** The candidacy in an election without which the application cannot start. */
+  @Nullable Candidacy needed(String election) {
+    return candidacies().getOrDefault(election, withHidden.get(election));
   }
 
-  private static <T> Optional<T> collect(Supplier<T> reader, List<Problem> problems) {
-    try {
-      return Optional.of(reader.get());
-    } catch (ConfigurationException e) {
-      problems.addAll(e.details());
-      return Optional.empty();
-    }
+  List<CheckConfig> checks() {
+    return read.checks();
   }
 
-  private static ElectionsConfig readElection(
-      FlatSettings settings, @Nullable ElectionProvider store) {
-    Map<String, String> values = settings.section(ELECTION);
-    if (store != null) {
-      dropReplacedStores(values, store);
-    }
-    ElectionsConfig.Builder builder = ElectionsConfig.builder();
-    values.forEach((key, value) -> builder.set(key.substring(ROOT.length() + 1), value));
-    try {
-      return (store == null ? builder : builder.provider(store)).build();
-    } catch (ConfigurationException e) {
-      throw ConfigurationException.of(
-          e.details().stream()
-              .map(problem -> new Problem(withRoot(problem.key()), withRoot(problem.sentence())))
-              .toList());
-    }
+  Optional<DatabaseConfig> database() {
+    return read.database();
   }
 
-  /* A replaced store need not be on the class path, so its settings cannot be checked. */
-  private static void dropReplacedStores(Map<String, String> values, ElectionProvider store) {
-    String configured = values.getOrDefault(ELECTION + ".provider", store.name()).strip();
-    if (!configured.equals(store.name())) {
-      values.keySet().removeIf(key -> isIn(ELECTION + "." + configured, key));
-    }
-    if (store.name().equals(SIMULATED)) {
-      values.keySet().removeIf(key -> isIn(ELECTION + ".move-from", key));
-    }
-  }
-
-  private static String withRoot(String text) {
-    return text.replaceAll("(?<![\\w.-])election\\.(?=\\w)", ELECTION + ".");
-  }
-
-  /* A parser turns the password 0815 into 815, and the failed login would not say why. */
-  private static void requireQuotes(
-      FlatSettings settings, String section, ElectionsConfig config, List<Problem> problems) {
-    config.provider().settings().stream()
-        .filter(setting -> setting.isVerbatim())
-        .map(setting -> section + "." + config.provider().name() + "." + setting.name())
-        .filter(settings::wasConverted)
-        .forEach(
-            key -> problems.add(new Problem(key, key + " must be a string. Put it in quotes.")));
+  /** The configured limits. A stop limit that was the drain limit follows a change of that. */
+  Optional<LifecycleSettings> lifecycle(Duration drainLimit) {
+    return read.lifecycle()
+        .map(
+            limits ->
+                limits.stopLimit().equals(elections().timing().drainLimit())
+                    ? new LifecycleSettings(limits.startLimit(), drainLimit, limits.whenStuck())
+                    : limits);
   }
 }

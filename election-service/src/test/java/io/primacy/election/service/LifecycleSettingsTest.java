@@ -79,7 +79,7 @@ class LifecycleSettingsTest {
         + election
         + "' is "
         + together
-        + "ms, longer than election.timing.drain-limit (5000ms), after which another node"
+        + "ms, longer than primacy.election.timing.drain-limit (5000ms), after which another node"
         + " takes over anyway. Shorten it, or lengthen the drain limit.";
   }
 }

@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -35,7 +36,7 @@ import org.apache.zookeeper.data.Id;
 final class ZookeeperSettings {
 
   private static final String CONNECT_FORM =
-      "write host:port,host:port without spaces, followed by /path for a chroot";
+      "write host:port,host:port, followed by /path for a chroot";
   private static final String PATH_FORM =
       "write an absolute path without a trailing slash, for example /primacy";
   private static final String ACCESS_FORM = "write open or creator";
@@ -266,26 +267,26 @@ final class ZookeeperSettings {
         settings.find(TLS_KEYSTORE).isPresent() || settings.find(TLS_TRUSTSTORE).isPresent();
     if (tlsFiles && !settings.get(TLS)) {
       throw new BackendException(
-          "election.zookeeper.tls-keystore or tls-truststore is set, but election.zookeeper.tls is"
-              + " false. Set election.zookeeper.tls = true, or remove the stores.");
+          "primacy.election.zookeeper.tls-keystore or tls-truststore is set, but primacy.election.zookeeper.tls is"
+              + " false. Set primacy.election.zookeeper.tls = true, or remove the stores.");
     }
     if (settings.get(TLS) && settings.get(ENSEMBLE_TRACKER)) {
       throw new BackendException(
-          "election.zookeeper.ensemble-tracker does not work with tls: the ensemble's"
+          "primacy.election.zookeeper.ensemble-tracker does not work with tls: the ensemble's"
               + " configuration lists only the plaintext ports. Set it to false, and list all"
-              + " servers in election.zookeeper.connect.");
+              + " servers in primacy.election.zookeeper.connect.");
     }
     settings.find(TLS_KEYSTORE).ifPresent(ZookeeperSettings::requireShort);
     settings.find(TLS_TRUSTSTORE).ifPresent(ZookeeperSettings::requireShort);
     boolean named = !settings.get(WRITERS).isEmpty() || !settings.get(READERS).isEmpty();
     if (named && settings.get(ACL) == Access.OPEN) {
       throw new BackendException(
-          "election.zookeeper.writers or readers is set, but election.zookeeper.acl = open lets every"
-              + " client write. Set election.zookeeper.acl = creator, or remove them.");
+          "primacy.election.zookeeper.writers or readers is set, but primacy.election.zookeeper.acl = open lets every"
+              + " client write. Set primacy.election.zookeeper.acl = creator, or remove them.");
     }
     if (settings.get(WRITERS).contains(Ids.ANYONE_ID_UNSAFE)) {
       throw new BackendException(
-          "election.zookeeper.writers contains world:anyone, which is every client. List the"
+          "primacy.election.zookeeper.writers contains world:anyone, which is every client. List the"
               + " identities of the nodes and operators.");
     }
   }
@@ -298,7 +299,7 @@ final class ZookeeperSettings {
       ShortFile.require(Path.of(file), TlsFiles.LARGEST);
     } catch (IOException e) {
       throw new BackendException(
-          e.getMessage() + " in election.zookeeper.tls-keystore or tls-truststore.", e);
+          e.getMessage() + " in primacy.election.zookeeper.tls-keystore or tls-truststore.", e);
     }
   }
 
@@ -314,7 +315,8 @@ final class ZookeeperSettings {
     return duration.compareTo(LONGEST_SESSION) > 0 ? LONGEST_SESSION : duration;
   }
 
-  private static String connect(String raw) {
+  private static String connect(String written) {
+    String raw = written.replaceAll("\\s*,\\s*", ",");
     if (raw.isEmpty() || raw.startsWith("/") || raw.contains(" ")) {
       throw new IllegalArgumentException(CONNECT_FORM);
     }
@@ -342,7 +344,7 @@ final class ZookeeperSettings {
   }
 
   private static Access access(String raw) {
-    return switch (raw) {
+    return switch (raw.toLowerCase(Locale.ROOT)) {
       case "open" -> Access.OPEN;
       case "creator" -> Access.CREATOR;
       default -> throw new IllegalArgumentException(ACCESS_FORM);

@@ -50,7 +50,7 @@ final class ZookeeperSettingsTest {
         """
         election.zookeeper.acl = 'all': write open or creator.
         election.zookeeper.conect is not a setting. Closest: election.zookeeper.connect.
-        election.zookeeper.connect = '': write host:port,host:port without spaces, followed by /path \
+        election.zookeeper.connect = '': write host:port,host:port, followed by /path \
         for a chroot.
         election.zookeeper.root = 'primacy': write an absolute path without a trailing slash, for \
         example /primacy."""
@@ -129,8 +129,8 @@ final class ZookeeperSettingsTest {
             BackendException.class,
             () -> new ZookeeperProvider().open(context("a:1", "tls-truststore", "trust.p12")));
     assertEquals(
-        "election.zookeeper.tls-keystore or tls-truststore is set, but election.zookeeper.tls is"
-            + " false. Set election.zookeeper.tls = true, or remove the stores.",
+        "primacy.election.zookeeper.tls-keystore or tls-truststore is set, but primacy.election.zookeeper.tls is"
+            + " false. Set primacy.election.zookeeper.tls = true, or remove the stores.",
         failure.getMessage());
   }
 
@@ -143,7 +143,7 @@ final class ZookeeperSettingsTest {
             () ->
                 new ZookeeperProvider()
                     .open(context("a:1", "tls", "true", "ensemble-tracker", "true")));
-    assertThat(failure.getMessage()).startsWith("election.zookeeper.ensemble-tracker");
+    assertThat(failure.getMessage()).startsWith("primacy.election.zookeeper.ensemble-tracker");
   }
 
   @Test
@@ -185,12 +185,12 @@ final class ZookeeperSettingsTest {
   @Test
   void readersAndWritersRequireRestrictedAccess() {
     requireRefused(
-        "election.zookeeper.writers or readers is set, but election.zookeeper.acl = open lets every"
-            + " client write. Set election.zookeeper.acl = creator, or remove them.",
+        "primacy.election.zookeeper.writers or readers is set, but primacy.election.zookeeper.acl = open lets every"
+            + " client write. Set primacy.election.zookeeper.acl = creator, or remove them.",
         "readers",
         "world:anyone");
     requireRefused(
-        "election.zookeeper.writers contains world:anyone, which is every client. List the"
+        "primacy.election.zookeeper.writers contains world:anyone, which is every client. List the"
             + " identities of the nodes and operators.",
         "acl",
         "creator",
@@ -208,7 +208,7 @@ final class ZookeeperSettingsTest {
       requireRefused(
           image
               + " has 100000000 bytes; at most 4194304 are read. Check that this is the right file in"
-              + " election.zookeeper.tls-keystore or tls-truststore.",
+              + " primacy.election.zookeeper.tls-keystore or tls-truststore.",
           "tls",
           "true",
           setting,
@@ -228,13 +228,13 @@ final class ZookeeperSettingsTest {
     assertEquals(
         "Requested a session timeout of 2000 ms, but the server grants 4000 ms: its tickTime is 2000"
             + " ms, unless its minSessionTimeout is set. Keep tickTime x syncLimit at or below half"
-            + " the lease of 4000 ms, and set election.zookeeper.session-timeout = 4000ms.",
+            + " the lease of 4000 ms, and set primacy.election.zookeeper.session-timeout = 4000ms.",
         ZookeeperConnection.timeoutWarning(
             Duration.ofSeconds(2), Duration.ofSeconds(4), Duration.ofSeconds(4)));
     assertEquals(
         "Requested a session timeout of 20000 ms, but the server grants 10000 ms: its tickTime is"
             + " 500 ms, unless its maxSessionTimeout is set. Keep tickTime x syncLimit at or below"
-            + " half the lease of 40000 ms, and set election.zookeeper.session-timeout = 10000ms.",
+            + " half the lease of 40000 ms, and set primacy.election.zookeeper.session-timeout = 10000ms.",
         ZookeeperConnection.timeoutWarning(
             Duration.ofSeconds(20), Duration.ofSeconds(10), Duration.ofSeconds(40)));
   }

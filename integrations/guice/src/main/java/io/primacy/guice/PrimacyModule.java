@@ -37,7 +37,8 @@ import java.util.Optional;
  *
  * <p>The module also uses these types if the application binds them: an {@link ElectionProvider},
  * which replaces the configured store, an {@link Environment}, {@link LifecycleSettings} and a
- * {@link DatabaseConfig}.
+ * {@link DatabaseConfig}. The last two conflict with the sections {@code primacy.lifecycle} and
+ * {@code primacy.database}.
  */
 public final class PrimacyModule extends AbstractModule {
 

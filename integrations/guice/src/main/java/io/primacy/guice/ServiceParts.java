@@ -49,8 +49,8 @@ final class ServiceParts {
   }
 
   private ElectionService.Builder builder(Elections elections) {
-    ElectionService.Builder builder = ElectionService.builder(elections).environment(environment);
-    config.candidacies().forEach(builder::candidate);
+    ElectionService.Builder builder =
+        ElectionService.builder(elections).environment(environment).configure(config);
     steps.forEach(step -> step.accept(builder));
     return builder;
   }

@@ -101,7 +101,8 @@ public final class TestLeadership {
     @Nullable SimulatedStore simulatedStore(
         ConfigurableEnvironment properties, ObjectProvider<DataSource> database) {
       String provider = properties.getProperty("primacy.election.provider", "").strip();
-      if (!provider.equals(MemoryStore.NAME) && StoreChoice.exists(properties, database)) {
+      if (!StoreChoice.resolve(provider).equals(MemoryStore.NAME)
+          && StoreChoice.exists(properties, database)) {
         return null;
       }
       properties.getPropertySources().addFirst(settings());

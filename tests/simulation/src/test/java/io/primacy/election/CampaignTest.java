@@ -224,7 +224,7 @@ class CampaignTest {
               + ", incarnation "
               + earlier.session().incarnation()
               + "); this one takes over when that one ends. If both should run, give one of them"
-              + " another election.node",
+              + " another primacy.election.node",
           again.session().detail());
       Duration lease = ThreadedCluster.SHORT.lease();
       TimeoutException late =

@@ -221,7 +221,7 @@ class MoveTest {
 
     assertThat(n1.election("ledger").leadership()).isPresent();
     assertThat(n2.election("ledger").leadership()).isEmpty();
-    assertThat(n2.session().refusal().orElseThrow()).contains("remove election.move-from");
+    assertThat(n2.session().refusal().orElseThrow()).contains("remove primacy.election.move-from");
   }
 
   @Test

@@ -102,7 +102,8 @@ abstract class AdviceScenarios {
     try (Cluster local = newCluster("laptop")) {
       String report = local.start("n1", url(laptop)).awaitReport("did not check in");
       assertThat(report).contains("leave the original running");
-      Matcher setting = find("set election\\." + laptop.store() + "\\.(\\w+) = (\\w+)", report);
+      Matcher setting =
+          find("set primacy\\.election\\." + laptop.store() + "\\.(\\w+) = (\\w+)", report);
       local.stopNodes();
       local.start("n1", url(laptop), setting.group(1), setting.group(2));
       local.awaitAll();

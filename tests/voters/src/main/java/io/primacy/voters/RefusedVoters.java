@@ -39,7 +39,7 @@ public abstract class RefusedVoters<V extends LocalVoters<?>> {
    * @param files that a voter reads when it starts, below its directory
    */
   protected RefusedVoters(String provider, String directorySetting, List<String> files) {
-    this.prefix = "election." + provider + ".";
+    this.prefix = "primacy.election." + provider + ".";
     this.directorySetting = directorySetting;
     this.files = files;
   }

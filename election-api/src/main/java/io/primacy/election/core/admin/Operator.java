@@ -79,7 +79,7 @@ public final class Operator implements Administration {
           + " manual says what to do after a restore.";
 
   private static final String NO_MOVE =
-      "There is nothing to move: configure the new store, and the old one as election.move-from.";
+      "There is nothing to move: configure the new store, and the old one as primacy.election.move-from.";
 
   private final NodeScope node;
   private final LocalElections local;

@@ -23,7 +23,7 @@ final class MoveMessages {
     return state.phase() == Phase.ARRIVING
         ? "This store is reserved for the elections in "
             + other(state)
-            + ", which have not all arrived. Set election.move-from until 'primacy move' has"
+            + ", which have not all arrived. Set primacy.election.move-from until 'primacy move' has"
             + " finished."
         : movedAway(state);
   }
@@ -33,7 +33,7 @@ final class MoveMessages {
       case LEAVING ->
           "The elections are moving to "
               + other(state)
-              + ". Configure that store, with this one as election.move-from, and let 'primacy"
+              + ". Configure that store, with this one as primacy.election.move-from, and let 'primacy"
               + " move' finish.";
       case LEFT ->
           "The elections have moved to "
@@ -54,7 +54,7 @@ final class MoveMessages {
   static String wrongStage(Stage stage, StoreState old, String oldStore, String newStore) {
     return switch (stage) {
       case OLD_STORE_IS_RESERVED ->
-          "election.move-from names "
+          "primacy.election.move-from names "
               + oldStore
               + ", which is itself waiting for the elections in "
               + other(old)
@@ -64,7 +64,7 @@ final class MoveMessages {
               + oldStore
               + " for "
               + other(old)
-              + ", but election.provider names another store, or one that has lost its records: "
+              + ", but primacy.election.provider names another store, or one that has lost its records: "
               + newStore
               + ". Configure the store to which they went.";
       case NEW_STORE_IS_TAKEN ->
@@ -79,7 +79,7 @@ final class MoveMessages {
               + oldStore
               + " knows nothing of that move: it is another store, or was restored from an earlier"
               + " backup. If the elections in the new store are the right ones, remove"
-              + " election.move-from. Otherwise, move into an unused namespace.";
+              + " primacy.election.move-from. Otherwise, move into an unused namespace.";
       default ->
           "The state of the move from "
               + oldStore
@@ -90,10 +90,10 @@ final class MoveMessages {
   }
 
   static String oldStoreIsEmpty(String oldStore) {
-    return "election.move-from names "
+    return "primacy.election.move-from names "
         + oldStore
         + ", which contains no elections. Check its address and namespace, or remove"
-        + " election.move-from if there is nothing to move.";
+        + " primacy.election.move-from if there is nothing to move.";
   }
 
   static String oldStoreFails(Throwable cause, String oldStore, StoreState next) {
@@ -102,7 +102,7 @@ final class MoveMessages {
         + (next.hasReceivedElections()
             ? ". The new store has received the elections of "
                 + other(next)
-                + ": if these are the right ones, remove election.move-from."
+                + ": if these are the right ones, remove primacy.election.move-from."
             : ".");
   }
 
@@ -133,13 +133,13 @@ final class MoveMessages {
         + oldStore
         + " to "
         + newStore
-        + ". Remove election.move-from on all nodes, then switch off the old store.";
+        + ". Remove primacy.election.move-from on all nodes, then switch off the old store.";
   }
 
   static String unreadyNodes(List<String> nodes) {
     return "Nothing was moved, because these nodes are not ready: "
         + String.join(", ", nodes)
-        + ". Restart them with the new store and election.move-from, or see in their log why they"
+        + ". Restart them with the new store and primacy.election.move-from, or see in their log why they"
         + " cannot use the new store.";
   }
 
@@ -154,7 +154,7 @@ final class MoveMessages {
   static String tooManyRecords(RecordKey list) {
     return "This namespace has too many records for a move: "
         + list
-        + " is full. Remove election.move-from, and return to the old store.";
+        + " is full. Remove primacy.election.move-from, and return to the old store.";
   }
 
   static String existsInNewStore(RecordKey key, String newStore) {
@@ -162,7 +162,7 @@ final class MoveMessages {
         + newStore
         + " already contains "
         + key
-        + ". Stop the process that uses this store without election.move-from, and move into an"
+        + ". Stop the process that uses this store without primacy.election.move-from, and move into an"
         + " unused namespace.";
   }
 

@@ -48,6 +48,7 @@ import io.primacy.election.core.shards.ShardRules;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.SpiLinkage;
 import io.primacy.election.core.store.StoreClient;
+import io.primacy.election.internal.UnappliedSettings;
 import io.primacy.election.internal.VoterMonitor;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.Environment;
@@ -278,7 +279,7 @@ public final class Node implements Elections, NodeScope {
           "Shard group '"
               + group.name()
               + "' needs a fixed lease, because a lost session moves all shards of a node: replace"
-              + " election.timing.lease = auto by a length, for example 10s.");
+              + " primacy.election.timing.lease = auto by a length, for example 10s.");
     }
     Optional<ElectionException> ended = whyEnded();
     if (ended.isPresent()) {
@@ -465,6 +466,7 @@ public final class Node implements Elections, NodeScope {
   /** Lists the election for operators. A shard group is listed once, not shard by shard. */
   @Override
   public void campaigns(String election) {
+    UnappliedSettings.report(config);
     if (!shardGroups.isShard(election)) {
       list.add(election);
     }

@@ -65,7 +65,8 @@ final class RecoveryMessages {
   }
 
   private static String obstacle(String store, RecoveryRules rules, Decision.Blocked blocked) {
-    String forCopy = COPY + ", or set election." + store + ".recovery = always for its nodes.";
+    String forCopy =
+        COPY + ", or set primacy.election." + store + ".recovery = always for its nodes.";
     return switch (blocked.obstacle()) {
       case OTHER_PRIMARIES ->
           "That cannot happen while another server accepts writes: stop "
@@ -84,7 +85,7 @@ final class RecoveryMessages {
               + ACCEPT
               + " Then complete the move with 'primacy move --force --reason recovered' before you start them."
               + " If this is only a copy for staging, tests or development, leave the original"
-              + " running, drop Primacy's tables in the copy, and start without election.move-from.";
+              + " running, drop Primacy's tables in the copy, and start without primacy.election.move-from.";
       case MISSING_NODES ->
           "The previous server could still be serving "
               + nodes(blocked.names())

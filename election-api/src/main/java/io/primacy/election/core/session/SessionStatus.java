@@ -55,7 +55,7 @@ public record SessionStatus(
         + "incarnation "
         + last.incarnation()
         + "); this one takes over when that one ends. If both should run, give one of them"
-        + " another election.node";
+        + " another primacy.election.node";
   }
 
   /**

@@ -70,7 +70,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     private String option(String name) {
-      return "election." + provider + "." + name;
+      return "primacy.election." + provider + "." + name;
     }
 
     private static String oneLine(String text) {

@@ -9,6 +9,7 @@ import io.primacy.election.spi.Settings;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /** The settings that all stores with embedded voters share. */
@@ -71,7 +72,7 @@ public final class VoterSettings {
     CLIENT;
 
     private static Role parse(String raw) {
-      return switch (raw) {
+      return switch (raw.toLowerCase(Locale.ROOT)) {
         case "voter" -> VOTER;
         case "client" -> CLIENT;
         default -> throw new IllegalArgumentException("write voter or client");
@@ -89,7 +90,7 @@ public final class VoterSettings {
   public static Optional<VoterAddress> self(
       BackendContext context, String provider, Setting<String> directory) {
     Settings settings = context.settings();
-    String prefix = "election." + provider + ".";
+    String prefix = "primacy.election." + provider + ".";
     List<VoterAddress> members = settings.find(MEMBERS).orElse(List.of());
     String id = settings.find(ID).orElse(context.node());
     Optional<VoterAddress> self = members.stream().filter(peer -> peer.id().equals(id)).findFirst();
@@ -105,7 +106,7 @@ public final class VoterSettings {
                 + ", but "
                 + prefix
                 + directory.name()
-                + " is set, as for a voter. Add it to members, correct election.node or "
+                + " is set, as for a voter. Add it to members, correct primacy.election.node or "
                 + prefix
                 + "id, or remove "
                 + directory.name()

@@ -60,15 +60,12 @@ public final class CommandConfig {
   }
 
   /**
-   * Reads a HOCON file.
+   * Reads the file of a node, a witness or an application.
    *
    * @throws ConfigurationException listing all problems
    */
   public static CommandConfig read(Path file) {
-    NodeConfigReader reader = new NodeConfigReader(file);
-    CommandConfig config = reader.readForCommands();
-    reader.warnings().forEach(NodeConfig::warn);
-    return config;
+    return new ApplicationFile(file).read();
   }
 
   /**
@@ -205,7 +202,7 @@ public final class CommandConfig {
         + (why.endsWith(".") ? "" : ".")
         + serversMissingFrom(why)
         + (file.isPresent()
-            ? " Also check the settings election." + provider + ".*."
+            ? " Also check the settings primacy.election." + provider + ".*."
             : " Also check the URL, --user and PRIMACY_PASSWORD.");
   }
 

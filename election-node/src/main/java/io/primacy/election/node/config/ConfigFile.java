@@ -4,12 +4,18 @@ import static io.primacy.election.node.config.SourceFiles.refused;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigValue;
 import io.primacy.election.ConfigurationException;
+import io.primacy.election.service.internal.config.SettingTree;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -27,7 +33,58 @@ record ConfigFile(SourceFiles files) {
 
   private static final int MAX_DEPTH = ExpandedSize.MAX_DEPTH;
 
-  ConfigObject parse() {
+  /** The whole file. */
+  SettingTree parse() {
+    return parse(Config::resolve);
+  }
+
+  /**
+   * The key {@code primacy}, without resolving what only the application's keys need.
+   *
+   * @param all receives the whole file, in which only {@code primacy} is resolved
+   */
+  SettingTree parseOurs(Consumer<Map<String, Object>> all) {
+    return parse(
+        parsed -> {
+          Config ours = ConfigFactory.parseString("primacy = ${?primacy}").resolveWith(parsed);
+          Map<String, Object> keys = known(parsed.root());
+          keys.putAll(ours.root());
+          all.accept(keys);
+          return ours;
+        });
+  }
+
+  private static Map<String, Object> known(ConfigObject object) {
+    Map<String, Object> keys = new TreeMap<>();
+    try {
+      object.forEach((key, value) -> keys.put(key, known(value)));
+    } catch (ConfigException.NotResolved e) {
+      // The keys of this object depend on a substitution.
+    }
+    return keys;
+  }
+
+  private static Object known(ConfigValue value) {
+    return value instanceof ConfigObject object
+        ? known(object)
+        : value instanceof ConfigList list ? list.stream().map(ConfigFile::known).toList() : value;
+  }
+
+  private static SettingTree tree(ConfigValue value) {
+    if (value instanceof ConfigObject object) {
+      Map<String, SettingTree> fields = new TreeMap<>();
+      object.forEach((name, inner) -> fields.put(name, tree(inner)));
+      return SettingTree.object(fields, value.origin());
+    }
+    if (value instanceof ConfigList list) {
+      return SettingTree.list(list.stream().map(ConfigFile::tree).toList(), value.origin());
+    }
+    // The library keeps a number's original text, but unwrapped() does not return it.
+    String written = value.unwrapped() == null ? "null" : value.atKey("text").getString("text");
+    return SettingTree.text(written, value.unwrapped(), value.origin());
+  }
+
+  private SettingTree parse(Function<Config, Config> resolver) {
     try {
       Config parsed = files.parse().toConfig();
       if (files.isTooLarge()) {
@@ -36,11 +93,11 @@ record ConfigFile(SourceFiles files) {
                 + ": the values are too large, because substitutions (${...}) repeat each other."
                 + " Write short values directly.");
       }
-      Config config = parsed.resolve();
+      Config config = resolver.apply(parsed);
       if (isDeeperThan(MAX_DEPTH, config.root())) {
         throw tooDeep();
       }
-      return config.root();
+      return tree(config.root());
     } catch (StackOverflowError e) { // The HOCON library recurses for each level of nesting.
       throw tooDeep();
     } catch (ConfigException.UnresolvedSubstitution e) {

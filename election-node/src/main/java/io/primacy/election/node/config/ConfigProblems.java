@@ -3,7 +3,9 @@ package io.primacy.election.node.config;
 import com.typesafe.config.ConfigOrigin;
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.ConfigurationException.Problem;
+import io.primacy.election.internal.GeneralSettings;
 import io.primacy.election.node.config.SourceFiles.Place;
+import io.primacy.election.service.internal.config.Section;
 import io.primacy.election.spi.Excerpt;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,14 +17,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the errors and warnings for a configuration file and the files that it includes. */
-final class ConfigProblems {
+final class ConfigProblems implements Section.Problems {
 
   /** What is wrong with one key, and where it is. */
   private record Located(String key, Place place, String sentence) {
 
     Problem problem() {
       String readable = LONG.matcher(sentence).replaceAll(Located::shortened);
-      return new Problem(key, place + ": " + readable);
+      return new Problem(GeneralSettings.shortKey(key), place + ": " + readable);
     }
 
     private static String shortened(MatchResult word) {
@@ -39,34 +41,40 @@ final class ConfigProblems {
   private static final Pattern INDEXES = Pattern.compile("\\[\\d+]");
 
   private final SourceFiles files;
+  private final boolean isFlat;
   private final List<Located> found = new ArrayList<>();
   private final List<Located> warnings = new ArrayList<>();
 
-  ConfigProblems(SourceFiles files) {
+  ConfigProblems(SourceFiles files, boolean isFlat) {
+    this.isFlat = isFlat;
     this.files = files;
   }
 
-  /** Reports an error. A missing key has no origin. */
-  void add(String key, @Nullable ConfigOrigin origin, String sentence) {
+  @Override
+  public void add(String key, @Nullable Object origin, String sentence) {
     found.add(new Located(key, place(key, origin), sentence));
   }
 
-  /** Reports a value that is valid but probably a mistake. */
-  void warn(String key, @Nullable ConfigOrigin origin, String sentence) {
-    warn(key, place(key, origin), sentence);
+  @Override
+  public void warn(String key, @Nullable Object origin, String sentence) {
+    warnAt(key, place(key, origin), sentence);
   }
 
-  /* Messages write election keys without the leading "primacy.", so add it back. */
-  private Place place(String key, @Nullable ConfigOrigin origin) {
-    String full = key.startsWith("election.") ? "primacy." + key : key;
-    return files.place(INDEXES.matcher(full).replaceAll(""), origin);
+  private Place place(String key, @Nullable Object origin) {
+    return files.place(INDEXES.matcher(key).replaceAll(""), (ConfigOrigin) origin);
   }
 
-  void warn(String key, Place place, String sentence) {
+  void warnAt(String key, Place place, String sentence) {
     warnings.add(new Located(key, place, sentence));
   }
 
-  int count() {
+  @Override
+  public boolean isFlat() {
+    return isFlat;
+  }
+
+  @Override
+  public int count() {
     return found.size();
   }
 

@@ -1,5 +1,6 @@
 package io.primacy.election.node.config;
 
+import io.primacy.election.service.internal.config.Section;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Secrets;
 import io.primacy.election.spi.Setting;
@@ -57,9 +58,9 @@ public final class ConfigSnapshot {
               if (changeable.contains(section)) {
                 return;
               }
-              String key = section.equals("election") ? name : primacy.key() + "." + name;
+              String key = primacy.key() + "." + name;
               values.put(key, value);
-              if (PLAIN.contains(section) || isPlain(key, provider)) {
+              if (PLAIN.contains(section) || isPlain(name, provider)) {
                 shown.add(key);
               }
             });

@@ -2,6 +2,7 @@ package io.primacy.election.node.config;
 
 import static java.util.Objects.requireNonNull;
 
+import io.primacy.election.service.internal.config.Section;
 import io.primacy.election.spi.Setting;
 import java.util.List;
 import java.util.Optional;

@@ -1,16 +1,21 @@
 package io.primacy.election.node.config;
 
-import com.typesafe.config.ConfigFactory;
 import io.primacy.election.Candidacy;
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.Providers;
 import io.primacy.election.Timing;
+import io.primacy.election.internal.GeneralSettings;
 import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.election.node.config.NodeConfig.WitnessConfig;
 import io.primacy.election.service.LifecycleSettings;
 import io.primacy.election.service.health.CheckConfig;
 import io.primacy.election.service.health.DatabaseConfig;
+import io.primacy.election.service.internal.config.CandidacyReader;
+import io.primacy.election.service.internal.config.HealthSections;
+import io.primacy.election.service.internal.config.LifecycleSection;
+import io.primacy.election.service.internal.config.Section;
+import io.primacy.election.service.internal.config.SettingTree;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.embedded.VoterSettings;
@@ -46,6 +51,12 @@ final class NodeConfigReader {
   /** Sections that can change while the node runs, see {@link ConfigChange}. */
   private static final Set<String> CHANGEABLE = Set.of(ELECTIONS, LIFECYCLE);
 
+  /** Parses the files. */
+  interface Format {
+    SettingTree parse(SourceFiles files, ConfigProblems problems);
+  }
+
+  private final Format format;
   private final Path file;
   private final SourceFiles files;
   private final Supplier<Providers> installed;
@@ -63,14 +74,16 @@ final class NodeConfigReader {
    * @param installed the stores that the file can name
    */
   NodeConfigReader(Path file, Supplier<Providers> installed) {
-    this(file, SourceFiles.of(file), installed);
+    this(file, SourceFiles.of(file), installed, NodeConfigReader::wholeFile, false);
   }
 
-  private NodeConfigReader(Path file, SourceFiles files, Supplier<Providers> installed) {
+  NodeConfigReader(
+      Path file, SourceFiles files, Supplier<Providers> installed, Format format, boolean isFlat) {
+    this.format = format;
     this.file = file;
     this.files = files;
     this.installed = installed;
-    this.problems = new ConfigProblems(files);
+    this.problems = new ConfigProblems(files, isFlat);
   }
 
   /** Warnings about values that are valid but probably mistakes. */
@@ -86,15 +99,13 @@ final class NodeConfigReader {
   NodeConfig read(boolean alsoWitness) {
     Section primacy = primacy();
     Optional<ElectionsConfig> elections = election(primacy);
-    List<CandidacyConfig> candidacies =
-        (forCommands && !primacy.has(ELECTIONS)) || (alsoWitness && isOfWitness(primacy, elections))
-            ? List.of()
-            : CandidacyConfig.readAll(primacy);
-    List<CheckConfig> checks = HealthSections.checks(primacy, candidacies);
-    Optional<DatabaseConfig> database =
-        primacy
-            .find("database", "primacy.database { servers { ... } }")
-            .flatMap(section -> HealthSections.database(section, candidacies));
+    Map<String, Candidacy> listed =
+        candidacies(primacy, forCommands || (alsoWitness && isOfWitness(primacy, elections)));
+    List<CandidacyConfig> candidacies = new ArrayList<>();
+    listed.forEach((name, candidacy) -> candidacies.add(new CandidacyConfig(name, candidacy)));
+    HealthSections health = new HealthSections(primacy, listed, !forCommands);
+    List<CheckConfig> checks = health.checks();
+    Optional<DatabaseConfig> database = health.database();
     Optional<Timing> timing = elections.map(ElectionsConfig::timing);
     LifecycleSettings lifecycle = LifecycleSection.read(primacy, timing);
     Duration lease = timing.map(Timing::lease).orElse(Duration.ofDays(1));
@@ -111,10 +122,27 @@ final class NodeConfigReader {
         read, candidacies, checks, database, lifecycle, watchdog, http, statistics, exec, snapshot);
   }
 
+  private Map<String, Candidacy> candidacies(Section primacy, boolean areOptional) {
+    int before = problems.count();
+    Map<String, Candidacy> listed = CandidacyReader.read(primacy);
+    if (listed.isEmpty() && !areOptional && problems.count() == before) {
+      String key = "primacy.elections";
+      if (primacy.has(ELECTIONS)) {
+        primacy.problem(ELECTIONS, key + ": " + CandidacyReader.FORM);
+      } else {
+        primacy.report(
+            key, key + " is missing (the elections of this node): " + CandidacyReader.FORM);
+      }
+    }
+    return listed;
+  }
+
   /** A node that has no file, and therefore the defaults of all other sections. */
   static NodeConfig withDefaults(ElectionsConfig elections, String election) {
     Section empty =
-        Section.root(ConfigFactory.empty().root(), new ConfigProblems(SourceFiles.of(Path.of(""))));
+        Section.root(
+            SettingTree.object(Map.of(), null),
+            new ConfigProblems(SourceFiles.of(Path.of("")), false));
     Timing timing = elections.timing();
     return new NodeConfig(
         elections,
@@ -155,7 +183,9 @@ final class NodeConfigReader {
     SharedNames released;
     try {
       NodeConfig config =
-          new NodeConfigReader(file, SourceFiles.asReleased(file), installed).read(alsoWitness);
+          new NodeConfigReader(
+                  file, SourceFiles.asReleased(file), installed, NodeConfigReader::wholeFile, false)
+              .read(alsoWitness);
       released = SharedNames.of(config.elections(), config.candidacies());
     } catch (ConfigurationException e) {
       return; // The file is invalid without its includes, so no node can be running that way.
@@ -188,7 +218,7 @@ final class NodeConfigReader {
     if (elections.flatMap(ElectionsConfig::moveFrom).isPresent()) {
       primacy.problem(
           ELECTION,
-          "election.move-from: a witness votes in one store and takes no part in a move. Leave it"
+          "primacy.election.move-from: a witness votes in one store and takes no part in a move. Leave it"
               + " out. Keep the witness of the old store as it is, and start another one if the new"
               + " store needs it.");
     }
@@ -199,9 +229,15 @@ final class NodeConfigReader {
     return new WitnessConfig(read, http);
   }
 
+  /** The format of a node's own file: HOCON, with no other keys than ours. */
+  static SettingTree wholeFile(SourceFiles files, ConfigProblems problems) {
+    SettingTree root = new ConfigFile(files).parse();
+    files.reportWarnings(problems::warnAt);
+    return root;
+  }
+
   private Section primacy() {
-    Section root = Section.root(new ConfigFile(files).parse(), problems);
-    files.reportWarnings(problems::warn);
+    Section root = Section.root(format.parse(files, problems), problems);
     root.refuseUnknownKeys(List.of(ROOT));
     if (!root.has(ROOT)) {
       root.report(
@@ -217,7 +253,7 @@ final class NodeConfigReader {
   // election: node, namespace, provider, timing
 
   private Optional<ElectionsConfig> election(Section primacy) {
-    Section found = primacy.section(ELECTION, "primacy.election { ... }").as(ELECTION);
+    Section found = primacy.section(ELECTION, "primacy.election { ... }");
     Optional<ElectionProvider> store = provider(found, "provider");
     Optional<ElectionProvider> oldStore = provider(found, SharedNames.MOVE_FROM + "provider");
     Section election = found.naming(SharedNames.inElection(store, oldStore));
@@ -231,16 +267,20 @@ final class NodeConfigReader {
               ? CommandConfig.parse(keys, providers())
               : ElectionsConfig.parse(keys, providers()));
     } catch (ConfigurationException e) {
-      e.details().forEach(problem -> election.report(problem.key(), sentence(problem)));
+      e.details()
+          .forEach(
+              problem ->
+                  election.report(GeneralSettings.fullKey(problem.key()), sentence(problem)));
       return Optional.empty();
     }
   }
 
   private Optional<ElectionProvider> provider(Section election, String key) {
-    String chosen = election.values().getOrDefault(key, "").strip();
-    return providers().available().stream()
-        .filter(provider -> provider.name().equals(chosen))
-        .findFirst();
+    try {
+      return Optional.of(providers().get(election.values().getOrDefault(key, "").strip()));
+    } catch (ConfigurationException e) {
+      return Optional.empty(); // Reported with the other problems of the section.
+    }
   }
 
   /* Explains a misplaced closing bracket, which nests the next section inside this one. */

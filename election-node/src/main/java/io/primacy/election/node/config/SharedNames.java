@@ -1,6 +1,7 @@
 package io.primacy.election.node.config;
 
 import io.primacy.election.ElectionsConfig;
+import io.primacy.election.service.internal.config.Section;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Excerpt;
 import io.primacy.election.spi.Setting;
@@ -29,14 +30,14 @@ record SharedNames(Map<String, String> values, List<String> elections) {
 
   static SharedNames of(ElectionsConfig config, List<CandidacyConfig> candidacies) {
     Map<String, String> values = new TreeMap<>();
-    values.put("election.node", config.node());
-    values.put("election.namespace", config.namespace());
+    values.put("primacy.election.node", config.node());
+    values.put("primacy.election.namespace", config.namespace());
     ElectionProvider provider = config.provider();
-    values.put("election.provider", provider.name());
+    values.put("primacy.election.provider", provider.name());
     for (Setting<?> setting : provider.settings()) {
       Object value = setting.isVerbatim() ? null : config.settings().find(setting).orElse(null);
       if (value instanceof String || value instanceof Collection) {
-        values.put("election." + provider.name() + "." + setting.name(), value.toString());
+        values.put("primacy.election." + provider.name() + "." + setting.name(), value.toString());
       }
     }
     return new SharedNames(values, candidacies.stream().map(CandidacyConfig::election).toList());

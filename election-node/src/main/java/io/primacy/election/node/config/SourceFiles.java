@@ -205,9 +205,23 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
     return size.isTooLarge();
   }
 
+  /** The main file as the text of Java properties, which may also be in ISO 8859-1. */
+  String propertiesText() {
+    byte[] content = bytes(main, mainFile(), "");
+    String text = new String(content, StandardCharsets.UTF_8);
+    if (text.indexOf('\0') >= 0) {
+      throw refused(mainFile() + "is not text in UTF-8. Save it as UTF-8.");
+    }
+    return text.contains("\uFFFD") ? new String(content, StandardCharsets.ISO_8859_1) : text;
+  }
+
+  private String mainFile() {
+    return "Configuration file '" + Excerpt.of(main.toString()) + "' ";
+  }
+
   /** Parses the main file with everything that it includes. */
   ConfigObject parse() {
-    String file = "Configuration file '" + Excerpt.of(main.toString()) + "' ";
+    String file = mainFile();
     if (!Files.exists(main)) {
       throw refused(file + "does not exist. Name an existing one with --config.");
     }
@@ -370,7 +384,7 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
       " If it contains the name of a node, namespace, election or store, stop all nodes first.";
 
   /* Reads a file. An error message consists of 'what', the reason and 'caution'. */
-  private String read(Path path, String what, String caution) {
+  private byte[] bytes(Path path, String what, String caution) {
     if (Files.isDirectory(path)) {
       throw refused(what + "is a directory. Name the file in it." + caution);
     }
@@ -391,6 +405,11 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
               + " KB with this memory (-Xmx). Remove what is not configuration."
               + caution);
     }
+    return content;
+  }
+
+  private String read(Path path, String what, String caution) {
+    byte[] content = bytes(path, what, caution);
     ByteBuffer bytes = ByteBuffer.wrap(content);
     try {
       String text = StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();

@@ -58,7 +58,7 @@ final class SuspiciousValues {
     for (int i = 0; i < written.values().size(); i++) {
       Value value = written.values().get(i);
       Value next = i + 1 < written.values().size() ? written.values().get(i + 1) : null;
-      String name = value.key().replaceFirst("^primacy\\.(?=election\\.)", "");
+      String name = value.key();
       Optional<String> replaced = replaced(value, texts);
       Optional<String> oneProgram =
           isOnlyWord(before, value, next) ? Optional.of(ONE_PROGRAM) : Optional.empty();
@@ -66,7 +66,10 @@ final class SuspiciousValues {
           .or(() -> replaced)
           .or(() -> oneProgram)
           .ifPresent(why -> warnings.add(new Warning(name, value.line(), name + ": " + why)));
-      if (value.key().equals(LISTED) && value.shape() == Shape.LIST && !value.isAdded()) {
+      if (value.key().equals(LISTED)
+          && value.shape() == Shape.LIST
+          && !value.isAdded()
+          && !value.isElement()) {
         Integer other = lists.put(LISTED, value.line());
         if (other != null) {
           warnings.add(

@@ -1,5 +1,6 @@
 package io.primacy.election.node.config;
 
+import io.primacy.election.service.internal.config.Section;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.Settings;
 import java.nio.file.Path;

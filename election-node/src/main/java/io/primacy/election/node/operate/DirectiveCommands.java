@@ -27,8 +27,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -193,8 +191,6 @@ public final class DirectiveCommands {
       mixinStandardHelpOptions = true)
   public static final class Pause extends DirectiveCommand {
 
-    private static final Pattern LENGTH = Pattern.compile("(\\d{1,6})(s|m|h)");
-
     @Mixin private final ElectionSelection selection = new ElectionSelection();
 
     @Option(
@@ -206,7 +202,7 @@ public final class DirectiveCommands {
     @Option(
         names = "--for",
         paramLabel = "LENGTH",
-        description = "How long: a number followed by s, m or h; at most 24h.")
+        description = "How long: " + Seconds.FORM + "; at most 24h.")
     private @Nullable String length;
 
     @Option(
@@ -279,17 +275,11 @@ public final class DirectiveCommands {
     }
 
     private Duration ofLength(String text) {
-      Matcher matcher = LENGTH.matcher(text);
-      if (!matcher.matches()) {
-        throw options.usage(
-            "--for " + text + ": write a number followed by s, m or h, for example 30m.");
-      }
-      long number = Long.parseLong(matcher.group(1));
-      return switch (matcher.group(2)) {
-        case "s" -> Duration.ofSeconds(number);
-        case "m" -> Duration.ofMinutes(number);
-        default -> Duration.ofHours(number);
-      };
+      return Seconds.parse(text)
+          .orElseThrow(
+              () ->
+                  options.usage(
+                      "--for " + text + ": write " + Seconds.FORM + ", for example 30m."));
     }
   }
 

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
     name = "move",
     description = {
       "Move the elections to another store, without changing a leader.",
-      "First restart all nodes with the new store, and the old one as election.move-from. Then run"
+      "First restart all nodes with the new store, and the old one as primacy.election.move-from. Then run"
           + " this command with the same file, or with --url for the new store and --from for the"
           + " old one. If it is interrupted, run it again."
     },
@@ -117,12 +117,13 @@ public final class MoveCommand implements Callable<Integer> {
       throw options.usage("--from-user, --from-set and --from-namespace belong to --from URL.");
     }
     if (from != null && isInFile) {
-      throw options.usage("The file names the old store as election.move-from: leave out --from.");
+      throw options.usage(
+          "The file names the old store as primacy.election.move-from: leave out --from.");
     }
     if (from == null && !isInFile) {
       throw OperatorSession.refused(
-          "Name the old store with --from URL, or as election.move-from in the file. All nodes need"
-              + " election.move-from before the move.");
+          "Name the old store with --from URL, or as primacy.election.move-from in the file. All nodes need"
+              + " primacy.election.move-from before the move.");
     }
     if (from == null) {
       return config;
@@ -155,7 +156,7 @@ public final class MoveCommand implements Callable<Integer> {
     }
     String ready =
         move.readyNodes().isEmpty()
-            ? "No node is running with election.move-from. "
+            ? "No node is running with primacy.election.move-from. "
             : "Ready: " + Texts.some(move.readyNodes()) + ". ";
     String unready =
         move.unreadyNodes().isEmpty()

@@ -54,14 +54,14 @@ record MoveReport(String text, ObjectNode json, Verdict verdict, boolean needsOl
               ? "All running nodes are ready. Run 'primacy move'."
               : "Not ready: "
                   + Texts.some(move.unreadyNodes())
-                  + ". Restart each of these nodes with the new store and election.move-from. If it"
+                  + ". Restart each of these nodes with the new store and primacy.election.move-from. If it"
                   + " has both, its log says why it cannot use the new store. If it is dead, run"
                   + " 'primacy fence NODE --reason host-is-off'.";
       case MOVING ->
           "Both stores are needed until the move is complete. Unless 'primacy move' is running, run"
               + " it again.";
       case MOVED ->
-          "Remove election.move-from and restart the nodes one after the other. Then switch off"
+          "Remove primacy.election.move-from and restart the nodes one after the other. Then switch off"
               + " the old store, or revoke the nodes' access to it: releases that cannot move"
               + " do not know that it was left.";
     };

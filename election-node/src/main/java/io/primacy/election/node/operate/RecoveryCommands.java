@@ -28,8 +28,6 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -120,8 +118,6 @@ public final class RecoveryCommands {
       mixinStandardHelpOptions = true)
   public static final class Repair implements Callable<Integer> {
 
-    private static final Pattern LENGTH = Pattern.compile("(\\d{1,6})(ms|s|m)");
-
     @Mixin private final CommandOptions options = new CommandOptions();
     @Mixin private final Confirmation confirmation = new Confirmation();
 
@@ -145,7 +141,7 @@ public final class RecoveryCommands {
         names = "--lease",
         paramLabel = "LENGTH",
         description =
-            "The longest lease of all nodes: a number followed by ms, s or m. Default: the lease of"
+            "The longest lease of all nodes, for example 30s. Default: the lease of"
                 + " the configuration. Required with a URL.")
     private @Nullable String lease;
 
@@ -290,22 +286,14 @@ public final class RecoveryCommands {
       if (lease == null) {
         return timing.lease();
       }
-      Matcher matcher = LENGTH.matcher(lease);
-      Duration length = Duration.ZERO;
-      if (matcher.matches()) {
-        long number = Long.parseLong(matcher.group(1));
-        length =
-            switch (matcher.group(2)) {
-              case "ms" -> Duration.ofMillis(number);
-              case "s" -> Duration.ofSeconds(number);
-              default -> Duration.ofMinutes(number);
-            };
-      }
+      Duration length = Seconds.parse(lease).orElse(Duration.ZERO);
       if (length.compareTo(timing.lease()) < 0 || length.compareTo(Timing.LONGEST_LEASE) > 0) {
         throw options.usage(
             "--lease "
                 + lease
-                + ": write a number followed by ms, s or m, from "
+                + ": write "
+                + Seconds.FORM
+                + ", from "
                 + timing.lease().toMillis()
                 + "ms (the lease of this configuration) to "
                 + Timing.LONGEST_LEASE.toMinutes()

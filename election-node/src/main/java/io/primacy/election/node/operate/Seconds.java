@@ -1,35 +1,35 @@
 package io.primacy.election.node.operate;
 
 import io.primacy.election.spi.Excerpt;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import io.primacy.election.spi.Setting;
+import java.time.Duration;
+import java.util.Optional;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads a length of time from the command line: seconds, or a number followed by s, m or h. */
+/** Reads a duration from the command line: as in a setting, or a bare number of seconds. */
 public final class Seconds implements ITypeConverter<Integer> {
 
-  private static final Pattern WITH_UNIT = Pattern.compile("(\\d{1,5})([smh])");
+  static final String FORM = "a number of seconds, or a number followed by ms, s, m or h";
 
+  /** Empty if the text is not a duration. Each option checks its own range. */
+  static Optional<Duration> parse(String text) {
+    try {
+      return Optional.of(
+          text.matches("[+-]?\\d+")
+              ? Duration.ofSeconds(Integer.parseInt(text))
+              : Setting.duration("length", "a duration").parse(text));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Rounds up to whole seconds. */
   @Override
   public Integer convert(String text) {
-    Matcher length = WITH_UNIT.matcher(text);
-    if (length.matches()) {
-      int unit =
-          switch (length.group(2)) {
-            case "h" -> 3600;
-            case "m" -> 60;
-            default -> 1;
-          };
-      return Integer.parseInt(length.group(1)) * unit;
-    }
-    try {
-      return Integer.valueOf(text);
-    } catch (NumberFormatException e) {
-      throw new TypeConversionException(
-          "'"
-              + Excerpt.of(text)
-              + "' is not a whole number of seconds, or one followed by s, m or h");
-    }
+    return parse(text)
+        .map(length -> Math.toIntExact(length.plusMillis(999).toSeconds()))
+        .orElseThrow(
+            () -> new TypeConversionException("'" + Excerpt.of(text) + "' is not " + FORM));
   }
 }

@@ -175,7 +175,7 @@ public final class Texts {
         + "; failover takes "
         + now
         + (longest.equals(timing.lease()) ? "" : leases(present))
-        + ". timing.lease = auto would choose "
+        + ". primacy.election.timing.lease = auto would choose "
         + lease.toMillis()
         + " ms"
         + (withAuto.equals(now) ? "" : ", for a failover in " + withAuto)

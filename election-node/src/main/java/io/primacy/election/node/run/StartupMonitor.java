@@ -84,7 +84,7 @@ final class StartupMonitor {
         .nodeAsWritten()
         .map(
             written ->
-                " The configuration contains election.node = "
+                " The configuration contains primacy.election.node = "
                     + written
                     + " without quotes, which is the number "
                     + config.elections().node()

@@ -186,7 +186,7 @@ public final class WitnessProcess {
     String provider = config.provider().name();
     return "Node "
         + config.node()
-        + " cannot run as a witness: with the settings election."
+        + " cannot run as a witness: with the settings primacy.election."
         + provider
         + ".* it is not a voter of the store ("
         + provider

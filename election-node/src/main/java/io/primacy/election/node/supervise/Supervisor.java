@@ -112,7 +112,7 @@ public final class Supervisor {
     if (node.elections().takesFreeName() && leaders.isEmpty()) {
       throw new ConfigurationException(
           List.of(
-              "election.node is missing. A supervisor finds the session of its node by this name,"
+              "primacy.election.node is missing. A supervisor finds the session of its node by this name,"
                   + " so 'run --supervised' cannot take a free name."));
     }
     Supervisor supervisor = new Supervisor(node, events, new NodeProgram(arguments), leaders);

@@ -65,7 +65,7 @@ class CommonMistakesTest {
         "3 | = n1 | = 'n1' | single quotes",
         "3 | = n1 | = [a, b] | not a list",
         "6 | = secret | = [a, b] | not a list",
-        "10 | [ { name = ledger } ] | ledger | write a list",
+        "10 | [ { name = ledger } ] | [] | write a list",
         "10 | [ { name = ledger } ] | { name = ledger } | write a list",
         "8 | timing.lease = 10s | timing { lease = 10s | never closed",
         "4 | = postgres | = pg | No election provider",

@@ -77,9 +77,10 @@ class ConfigChangeTest {
 
     assertEquals(
         List.of(
-            "election.namespace was not there and is other" + NEEDS_RESTART,
-            "election.node was n1 and is n2" + NEEDS_RESTART,
-            "election.zookeeper.connect was 127.0.0.1:2181 and is 127.0.0.1:2182" + NEEDS_RESTART,
+            "primacy.election.namespace was not there and is other" + NEEDS_RESTART,
+            "primacy.election.node was n1 and is n2" + NEEDS_RESTART,
+            "primacy.election.zookeeper.connect was 127.0.0.1:2181 and is 127.0.0.1:2182"
+                + NEEDS_RESTART,
             "primacy.elections no longer names 'reports'" + NEEDS_RESTART,
             "primacy.elections names 'audit', which is new" + NEEDS_RESTART),
         refused.problems());
@@ -97,10 +98,11 @@ class ConfigChangeTest {
     assertThat(all).doesNotContain("hunter2").doesNotContain("swordfish").doesNotContain("27182");
     assertEquals(
         List.of(
-            "election.raft.password was not there and is a value that is not shown" + NEEDS_RESTART,
-            "election.zookeeper.auth was a value that is not shown and is another one"
+            "primacy.election.raft.password was not there and is a value that is not shown"
                 + NEEDS_RESTART,
-            "election.zookeeper.client.x was a value that is not shown and is another one"
+            "primacy.election.zookeeper.auth was a value that is not shown and is another one"
+                + NEEDS_RESTART,
+            "primacy.election.zookeeper.client.x was a value that is not shown and is another one"
                 + NEEDS_RESTART),
         refused.problems());
   }

@@ -163,11 +163,11 @@ class DifficultValuesTest {
   /* The text itself, unless a warning says what is read instead. */
   private static String asWarned(EachSetting setting, String value, List<String> warnings) {
     for (String warning : warnings) {
-      if (warning.contains(": " + setting.inMessages() + ": spaces and line ends around")) {
+      if (warning.contains(": " + setting.key() + ": spaces and line ends around")) {
         return setting.before().isEmpty() ? value.strip() : value.stripTrailing();
       }
       Matcher number = NUMBER.matcher(warning);
-      if (warning.contains(": " + setting.inMessages() + " = ") && number.find()) {
+      if (warning.contains(": " + setting.key() + " = ") && number.find()) {
         return number.group(1);
       }
     }
@@ -188,7 +188,7 @@ class DifficultValuesTest {
               .filter(setting -> setting.inFile().equals(key))
               .findFirst()
               .orElseThrow(() -> new AssertionError(problem + " But the line is: " + key));
-      assertThat(problem).containsAnyOf(found.inMessages(), " is not HOCON: ");
+      assertThat(problem).containsAnyOf(found.key(), " is not HOCON: ");
       refused.add(found);
     }
     return refused;
@@ -222,11 +222,11 @@ class DifficultValuesTest {
             .filter(setting -> setting.key().startsWith("primacy.election."))
             .toList();
     Map<String, String> keys = new HashMap<>(Map.of("election.provider", store));
-    settings.forEach(each -> keys.put(each.inMessages(), each.before() + each.word()));
+    settings.forEach(each -> keys.put(each.key(), each.before() + each.word()));
     List<Object> plain = ConfigTexts.of(ElectionsConfig.parse(keys, STORES));
     for (String value : values()) {
       for (EachSetting setting : settings) {
-        String key = setting.inMessages();
+        String key = setting.key();
         Map<String, String> difficult = new HashMap<>(keys);
         difficult.put(key, setting.before() + value);
         try {

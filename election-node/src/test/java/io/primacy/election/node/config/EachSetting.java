@@ -118,11 +118,6 @@ record EachSetting(String key, String form, String word) {
     return key.replace(ELECTION, "");
   }
 
-  /** The key as messages contain it. */
-  String inMessages() {
-    return key.replaceFirst("^primacy\\.(?=election\\.)", "");
-  }
-
   boolean isInList() {
     return form.equals(LIST);
   }

@@ -57,7 +57,7 @@ class IncludedFilesTest {
     assertEquals(
         List.of(
             plain
-                + ": An included file changes election.namespace from 'default' to 'prod'. The"
+                + ": An included file changes primacy.election.namespace from 'default' to 'prod'. The"
                 + " first release ignored included files if --config named no directory, so a node"
                 + " that still runs with 'default' could lead at the same time. To use the included"
                 + " file, stop all nodes, and start them with --config ./"
@@ -85,7 +85,7 @@ class IncludedFilesTest {
 
     List<String> problems = problems(plain);
     assertEquals(1, problems.size());
-    String key = change.startsWith("elections") ? "primacy.elections" : change.split(" ", 2)[0];
+    String key = "primacy." + change.split(" ", 2)[0];
     assertThat(problems.get(0)).as(problems::toString).contains("An included file changes " + key);
   }
 
@@ -116,7 +116,7 @@ class IncludedFilesTest {
         directory.resolve("conf.d/site.conf"), "# Site\nprimacy.election.timing.lease = soon");
     assertEquals(
         List.of(
-            "conf.d/site.conf:2: election.timing.lease = 'soon': write a number followed by ms, s,"
+            "conf.d/site.conf:2: primacy.election.timing.lease = 'soon': write a number followed by ms, s,"
                 + " m or h, for example 500ms, or auto."),
         problems(main("include \"conf.d/site.conf\"")));
   }

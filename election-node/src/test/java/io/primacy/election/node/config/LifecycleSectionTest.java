@@ -52,7 +52,7 @@ class LifecycleSectionTest {
     assertEquals(
         List.of(
             "node.conf:4: primacy.lifecycle.stop-limit = 4000ms is longer than"
-                + " election.timing.drain-limit (3000ms), after which another node takes over"
+                + " primacy.election.timing.drain-limit (3000ms), after which another node takes over"
                 + " anyway. Shorten it, or lengthen the drain limit."),
         problems("lifecycle { stop-limit = 4s }"));
   }

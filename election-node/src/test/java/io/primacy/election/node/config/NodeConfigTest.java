@@ -102,7 +102,8 @@ class NodeConfigTest {
 
     String path = Excerpt.of(System.getenv("PATH"));
     List<String> problems = problems(GOOD.replace("namespace = demo", "namespace = ${PATH}"));
-    assertThat(problems.get(0)).startsWith("node.conf:4: election.namespace = '" + path + "'");
+    assertThat(problems.get(0))
+        .startsWith("node.conf:4: primacy.election.namespace = '" + path + "'");
   }
 
   @Test
@@ -121,7 +122,7 @@ class NodeConfigTest {
             { name = "a b" }
             { name = b, eligible = maybe }
             { name = b, attributes = 3 }
-            ledger
+            [ledger]
           ]
           election.timing.lease = 3
           elektions = []
@@ -130,13 +131,13 @@ class NodeConfigTest {
         """;
     assertEquals(
         List.of(
-            "node.conf: election.node is missing (the name of this node, stable across restarts).",
-            "node.conf: election.zookeeper.connect is missing (the ensemble, as host:port,host:port,"
+            "node.conf: primacy.election.node is missing (the name of this node, stable across restarts).",
+            "node.conf: primacy.election.zookeeper.connect is missing (the ensemble, as host:port,host:port,"
                 + " followed by /path for a chroot).",
-            "node.conf:3: election.nod is not a setting. Closest: election.node.",
-            "node.conf:5: election.timing.leese is not a setting. Closest: election.timing.lease.",
-            "node.conf:6: election.zookeeper.conect is not a setting. Closest:"
-                + " election.zookeeper.connect.",
+            "node.conf:3: primacy.election.nod is not a setting. Closest: primacy.election.node.",
+            "node.conf:5: primacy.election.timing.leese is not a setting. Closest: primacy.election.timing.lease.",
+            "node.conf:6: primacy.election.zookeeper.conect is not a setting. Closest:"
+                + " primacy.election.zookeeper.connect.",
             "node.conf:9: primacy.elections[0].nam is not a setting. Closest:"
                 + " primacy.elections[0].name.",
             "node.conf:9: primacy.elections[0].name is missing (the name of the election).",
@@ -150,7 +151,7 @@ class NodeConfigTest {
             "node.conf:12: primacy.elections[3].attributes: write an object, for example { rack ="
                 + " r7 }.",
             "node.conf:13: primacy.elections[4]: write an object, for example { name = ledger }.",
-            "node.conf:15: election.timing.lease = '3': write a number followed by ms, s, m or h, for"
+            "node.conf:15: primacy.election.timing.lease = '3': write a number followed by ms, s, m or h, for"
                 + " example 500ms, or auto.",
             "node.conf:16: primacy.elektions is not a setting. Closest: primacy.elections.",
             "node.conf:18: prmacy is not a setting. Closest: primacy."),

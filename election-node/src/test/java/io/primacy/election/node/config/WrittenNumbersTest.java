@@ -91,8 +91,8 @@ class WrittenNumbersTest {
         List.of("1.1"), config.candidacies().stream().map(CandidacyConfig::election).toList());
     assertEquals(
         List.of(
-            warning(3, "election.node", "007", "7"),
-            warning(4, "election.namespace", "2024.10", "2024.1"),
+            warning(3, "primacy.election.node", "007", "7"),
+            warning(4, "primacy.election.namespace", "2024.10", "2024.1"),
             warning(10, "primacy.elections[0].name", "1.10", "1.1"),
             warning(12, "primacy.health.checks.app.elections", "1.10", "1.1")),
         reader.warnings());
@@ -109,7 +109,7 @@ class WrittenNumbersTest {
       assertEquals(
           written.equals(read)
               ? List.of()
-              : List.of(warning(4, "election.namespace", written, read)),
+              : List.of(warning(4, "primacy.election.namespace", written, read)),
           reader.warnings());
     }
     NodeConfigReader quoted = reader(text.replace("= " + written, "= \"" + written + "\""));

@@ -118,7 +118,12 @@ class MoveCommandTest {
     expect(2, "Name the old store with --from URL", "move", "--url", url);
     expect(2, "belong to --from URL", "move", "--url", url, "--from-user", "ann");
     expect(2, "leave out --from", "move", "-c", file(""), "--from", url);
-    expect(78, "Closest: election.move-from.raft.connect", "move", "-c", file(", raft.conect = x"));
+    expect(
+        78,
+        "Closest: primacy.election.move-from.raft.connect",
+        "move",
+        "-c",
+        file(", raft.conect = x"));
   }
 
   @Test

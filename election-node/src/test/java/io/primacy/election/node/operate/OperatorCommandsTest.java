@@ -289,7 +289,7 @@ class OperatorCommandsTest {
 
     String found = run("doctor").out().replaceAll("\\s+", " ");
     assertThat(found).contains("size of election books: its record is 89 % full");
-    assertThat(found).matches(".*The records use 8\\d % of election.raft.storage-limit.*");
+    assertThat(found).matches(".*The records use 8\\d % of primacy.election.raft.storage-limit.*");
   }
 
   private Answer run(String... command) {

@@ -252,7 +252,7 @@ class StatusReportTest {
   @Test
   void aLeaseThatIsLongForLackOfObservationIsShownWithItsLaterLength() {
     assertEquals(
-        "renewals were interrupted for at most 75 ms; failover takes about 10 s. timing.lease = auto"
+        "renewals were interrupted for at most 75 ms; failover takes about 10 s. primacy.election.timing.lease = auto"
             + " would choose 10000 ms. That is based on only 7 s of observation; after a week like"
             + " this, the lease would be 1000 ms",
         Texts.interruptions(
@@ -263,7 +263,7 @@ class StatusReportTest {
   void thePresentLeaseIsThatOfTheLeaderAndNotThatOfTheFile() {
     assertEquals(
         "renewals were interrupted for at most 700 ms; failover takes about 4.1 s (n2's lease is"
-            + " 4000 ms). timing.lease = auto would choose 2100 ms, for a failover in about 2.2 s",
+            + " 4000 ms). primacy.election.timing.lease = auto would choose 2100 ms, for a failover in about 2.2 s",
         Texts.interruptions(
             new Interruptions(Duration.ofMillis(700), Duration.ofDays(7)),
             Map.of("n2", Duration.ofSeconds(4)),

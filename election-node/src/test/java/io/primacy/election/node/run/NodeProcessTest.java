@@ -264,7 +264,7 @@ class NodeProcessTest {
     assertEquals(
         NodeEvents.notReloaded(
             List.of(
-                "election.node was n1 and is n2: it cannot change while the node runs. Restart"
+                "primacy.election.node was n1 and is n2: it cannot change while the node runs. Restart"
                     + " it, or undo that.")),
         last());
     assertEquals(10, candidate("ledger").priority());

@@ -54,7 +54,7 @@ class StartupMonitorTest {
         assertThat(event.kind()).isEqualTo("waiting");
         assertThat(event.toString())
             .contains(
-                "The configuration contains election.node = 1.10 without quotes, which is"
+                "The configuration contains primacy.election.node = 1.10 without quotes, which is"
                     + " the number 1.1, and may therefore clash with another node's name. Write"
                     + " \"1.10\".");
       } finally {

@@ -45,7 +45,9 @@ public final class SqliteProvider implements ElectionProvider {
     Path directory = file.getParent();
     if (directory == null || !Files.isWritable(directory) || Files.isDirectory(file)) {
       throw new BackendException(
-          "Cannot use election.sqlite.file = " + file + ". Write a file in a writable directory.");
+          "Cannot use primacy.election.sqlite.file = "
+              + file
+              + ". Write a file in a writable directory.");
     }
     // A write waits for a lock at most twice: to open the file, and to begin its transaction.
     Duration lockTimeout = context.callTimeout().dividedBy(3);

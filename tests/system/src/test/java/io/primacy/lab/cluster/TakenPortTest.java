@@ -62,7 +62,7 @@ class TakenPortTest {
             "The voter cannot accept clients at 127.0.0.1:"
                 + (own + 1)
                 + ", the port after its own: Address already in use (Bind failed). If this voter is"
-                + " already running, stop it; otherwise correct election.raft.members or bind.\n"),
+                + " already running, stop it; otherwise correct primacy.election.raft.members or bind.\n"),
         withoutCause(start(command, "raft", "")));
   }
 
@@ -128,7 +128,7 @@ class TakenPortTest {
       }
       assertThat(reason)
           .contains("its port " + own + " is taken")
-          .contains("Stop what uses it, or correct election.raft.members");
+          .contains("Stop what uses it, or correct primacy.election.raft.members");
 
       Processes.signal("HUP", witness.pid());
       assertFalse(witness.waitFor(2, TimeUnit.SECONDS), "a witness continues after SIGHUP");

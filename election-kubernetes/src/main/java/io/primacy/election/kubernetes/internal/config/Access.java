@@ -107,7 +107,7 @@ public record Access(
                 + account
                 + " nor the file "
                 + file
-                + ". Run this in a pod, or set election.kubernetes.kubeconfig.");
+                + ". Run this in a pod, or set primacy.election.kubernetes.kubeconfig.");
       }
       return of(new Kubeconfig(List.of(file)));
     }

@@ -83,7 +83,7 @@ final class Kubeconfig {
                         "The kubeconfig "
                             + names
                             + " has no current context. Choose one with 'kubectl config"
-                            + " use-context NAME', or set election.kubernetes.context."));
+                            + " use-context NAME', or set primacy.election.kubernetes.context."));
     JsonNode context = entry("context", name).content();
     KubeContext.Entry cluster = entry("cluster", context.path("cluster").asText());
     String userName = context.path("user").asText();
@@ -99,7 +99,7 @@ final class Kubeconfig {
       warnings.add(
           ("The context '%s' of the kubeconfig %s gets its namespace '%s' only from a merge key (<<)."
                   + " Earlier releases ignored that, so the namespace 'default' stays in use. To"
-                  + " move, stop all nodes and set election.kubernetes.namespace.")
+                  + " move, stop all nodes and set primacy.election.kubernetes.namespace.")
               .formatted(name, names, namespace));
       namespace = "";
     }
@@ -108,7 +108,7 @@ final class Kubeconfig {
       warnings.add(
           ("The context '%s' of the kubeconfig %s gets its namespace '%s' from an alias. Earlier"
                   + " releases used a namespace '%s' instead. If nodes still run there, set"
-                  + " election.kubernetes.namespace, or both will have a leader.")
+                  + " primacy.election.kubernetes.namespace, or both will have a leader.")
               .formatted(name, names, namespace, Excerpt.of(alias)));
     }
     return new KubeContext(

@@ -68,7 +68,7 @@ public final class KubernetesSettings {
     List<String> missing =
         all.stream()
             .filter(setting -> settings.find(setting).isEmpty())
-            .map(setting -> "election.kubernetes." + setting.name())
+            .map(setting -> "primacy.election.kubernetes." + setting.name())
             .toList();
     if (missing.size() == all.size()) {
       return Optional.empty();

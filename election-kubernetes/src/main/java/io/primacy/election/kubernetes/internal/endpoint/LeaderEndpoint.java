@@ -152,7 +152,7 @@ public final class LeaderEndpoint {
         rules.change(slice, record.flatMap(found -> new RecordText(found.value()).term()), own);
     if (record.isEmpty() && change.isEmpty()) {
       throw BackendException.refused(
-          "The election '%s' does not exist in the namespace '%s' of Primacy. Check election.kubernetes.endpoint-election."
+          "The election '%s' does not exist in the namespace '%s' of Primacy. Check primacy.election.kubernetes.endpoint-election."
               .formatted(election.name(), context.namespace()));
     }
     return change;

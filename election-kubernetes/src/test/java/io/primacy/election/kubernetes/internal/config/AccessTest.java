@@ -337,7 +337,7 @@ final class AccessTest {
             + account
             + " nor the file "
             + directory.resolve(".kube/config")
-            + ". Run this in a pod, or set election.kubernetes.kubeconfig.",
+            + ". Run this in a pod, or set primacy.election.kubernetes.kubeconfig.",
         problem());
   }
 }

@@ -92,6 +92,6 @@ final class EndpointRulesTest {
         assertThrows(BackendException.class, () -> KubernetesSettings.endpoint(settings))
             .getMessage();
 
-    assertThat(problem).contains("also needs election.kubernetes.endpoint-election.");
+    assertThat(problem).contains("also needs primacy.election.kubernetes.endpoint-election.");
   }
 }

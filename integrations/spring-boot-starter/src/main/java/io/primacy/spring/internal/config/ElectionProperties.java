@@ -129,9 +129,9 @@ final class ElectionProperties {
     return valueOf(coreKey).isPresent();
   }
 
-  /** Rewrites a problem that the core found, so that it names the application's properties. */
+  /** Describes a problem that the core found, with its likely cause in YAML. */
   String describe(Problem problem) {
-    String text = problem.sentence().replaceAll("(?<![\\w.])election\\.", PREFIX);
+    String text = problem.sentence();
     boolean isDeclared =
         declaredNames.values().stream().anyMatch(name -> problem.key().equals(CORE_PREFIX + name));
     return isDeclared && valueOf(problem.key()).filter(String::isBlank).isPresent()

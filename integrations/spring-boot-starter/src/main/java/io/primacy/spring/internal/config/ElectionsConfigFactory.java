@@ -70,7 +70,8 @@ public final class ElectionsConfigFactory {
 
   private Optional<ElectionProvider> chooseStore(Map<String, String> settings) {
     try {
-      if (settings.getOrDefault("provider", "").strip().equals(MemoryStore.NAME)) {
+      if (StoreChoice.resolve(settings.getOrDefault("provider", "").strip())
+          .equals(MemoryStore.NAME)) {
         if (!inTest) {
           StoreChoice.requireNoDatabaseBesideMemory(database);
         }
@@ -91,7 +92,7 @@ public final class ElectionsConfigFactory {
 
   /** The application's own database, if the old store is of that kind and has no URL. */
   private Optional<ElectionProvider> oldDatabase(Map<String, String> settings) {
-    String provider = settings.getOrDefault("provider", "");
+    String provider = StoreChoice.resolve(settings.getOrDefault("provider", ""));
     if (provider.isEmpty() || settings.containsKey(provider + ".url")) {
       return Optional.empty();
     }

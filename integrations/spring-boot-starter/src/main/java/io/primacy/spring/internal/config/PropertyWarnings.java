@@ -1,5 +1,8 @@
 package io.primacy.spring.internal.config;
 
+import io.primacy.election.Elections;
+import io.primacy.election.service.internal.config.ByteOrderMark;
+import io.primacy.election.service.internal.config.MisplacedKeys;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
@@ -52,11 +55,16 @@ final class PropertyWarnings {
                     .formatted(key, text, value, value, text));
   }
 
-  /** Warns about properties under {@code primacy} that have no effect. */
+  /** Warns about properties that look like Primacy's, but have no effect. */
   static List<String> withoutEffect(Environment environment) {
     List<String> warnings = new ArrayList<>();
     if (environment instanceof ConfigurableEnvironment sources) {
       for (PropertySource<?> source : sources.getPropertySources()) {
+        if (source instanceof EnumerablePropertySource<?> all) {
+          for (String name : all.getPropertyNames()) {
+            misplaced(name, all, environment).ifPresent(warnings::add);
+          }
+        }
         if (source instanceof EnumerablePropertySource<?> all && isOfApplication(source)) {
           for (String name : all.getPropertyNames()) {
             String plain = name.toLowerCase(Locale.ROOT);
@@ -78,6 +86,25 @@ final class PropertyWarnings {
       }
     }
     return warnings;
+  }
+
+  private static Optional<String> misplaced(
+      String name, PropertySource<?> source, Environment environment) {
+    String bare = ByteOrderMark.strip(name); // Spring ignores the mark too.
+
+    // Spring also binds timing.drainLimit and ELECTION_NAMESPACE.
+    String key =
+        bare.replaceAll("(?<=[a-z])(?=[A-Z])", "-")
+            .replace('_', bare.contains(".") ? '-' : '.')
+            .toLowerCase(Locale.ROOT);
+    return MisplacedKeys.meant(key, Elections::providers)
+        .filter(meant -> KNOWN.matcher(meant).matches() && !key.startsWith("spring.primacy."))
+        .filter(
+            meant ->
+                !environment
+                    .resolvePlaceholders("${" + meant + "}")
+                    .equals(String.valueOf(source.getProperty(name))))
+        .map(meant -> MisplacedKeys.warning(name, meant));
   }
 
   /* The node and the CLI use environment variables and system properties with the same prefix. */

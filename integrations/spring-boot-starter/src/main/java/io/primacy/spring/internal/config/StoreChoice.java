@@ -1,6 +1,8 @@
 package io.primacy.spring.internal.config;
 
+import io.primacy.election.Elections;
 import io.primacy.election.Providers;
+import io.primacy.election.internal.ProviderNames;
 import io.primacy.election.jdbc.SqlProvider;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionProvider;
@@ -8,6 +10,7 @@ import io.primacy.election.spi.jdbc.ApplicationDataSource;
 import io.primacy.spring.internal.StartupException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -201,6 +204,17 @@ public final class StoreChoice {
     return found != null && in(found, possible).isPresent();
   }
 
+  /** The name of the store that the application means, for example with {@code PostgreSQL}. */
+  public static String resolve(String written) {
+    if (written.equals(ProviderNames.usual(written))) {
+      return written; // Saves searching the class path.
+    }
+    List<String> names = new ArrayList<>(List.of(MemoryStore.NAME));
+    EXCLUDABLE.forEach(store -> names.add(store.provider));
+    Elections.providers().forEach(store -> names.add(store.name()));
+    return ProviderNames.resolve(written, names);
+  }
+
   private static List<Store> possible(@Nullable String provider) {
     Map<String, Store> stores = new LinkedHashMap<>();
     EXCLUDABLE.forEach(store -> stores.put(store.provider, store));
@@ -215,8 +229,9 @@ public final class StoreChoice {
                 : new Store(sql.name(), sql.title(), known.scheme, known.needs, Optional.of(sql)));
       }
     }
+    String meant = provider == null ? null : resolve(provider);
     return stores.values().stream()
-        .filter(store -> provider == null || provider.equals(store.provider))
+        .filter(store -> meant == null || meant.equals(store.provider))
         .toList();
   }
 

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.target.SingletonTargetSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -193,6 +194,10 @@ final class PropertiesTest {
       quoteCharacter = '`',
       value = {
         "primacy.namespace | north | has no effect",
+        "election.namespace | north | Write primacy.election.namespace.",
+        "ELECTION_SHARED | true | Write primacy.election.shared.",
+        "election.timing.drainLimit | 3s | Write primacy.election.timing.drain-limit.",
+        "elections[0].priority | 3 | Write primacy.elections[0].priority.",
         "primacy.timing.lease | 3s | has no effect",
         "primacy.elections.ledger | true | has no effect",
         "primacy | `` | In YAML, indent election",
@@ -221,6 +226,20 @@ final class PropertiesTest {
     String warning = String.valueOf(log.records().get(0).getParameters()[0]);
     assertThat(warning).startsWith(key).contains(doubt);
     assertThat(warning).doesNotContain("secret");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\uFEFF", "\u00EF\u00BB\u00BF"})
+  void springReadsAKeyBehindAByteOrderMark(String mark) {
+    application
+        .withBean(ElectionProvider.class, StoreWithSetting::new)
+        .withPropertyValues(
+            "primacy.election.simulated.key-file=/etc/key",
+            mark + "primacy.election.namespace=north")
+        .run(
+            context ->
+                assertThat(context.getBean(Elections.class).config().namespace())
+                    .isEqualTo("north"));
   }
 
   @ParameterizedTest

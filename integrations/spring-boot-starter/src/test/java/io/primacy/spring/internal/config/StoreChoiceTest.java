@@ -45,6 +45,7 @@ class StoreChoiceTest {
   @ParameterizedTest
   @CsvSource({
     "provider, postgres, postgres",
+    "provider, PostgreSQL, postgres",
     "postgres.url, jdbc:postgresql://db2/elections, postgres",
     "mysql.url, jdbc:mysql://db2/elections, mysql",
     "provider, zookeeper, another",

@@ -114,7 +114,7 @@ class AdaptiveLeaseTest extends ManualNodeFixture {
             () -> adaptive.shards(ShardGroup.numbered("flows", 2), shard -> idle));
     assertEquals(
         "Shard group 'flows' needs a fixed lease, because a lost session moves all shards of a"
-            + " node: replace election.timing.lease = auto by a length, for example 10s.",
+            + " node: replace primacy.election.timing.lease = auto by a length, for example 10s.",
         refused.getMessage());
   }
 

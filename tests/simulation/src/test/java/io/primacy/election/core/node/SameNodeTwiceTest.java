@@ -46,7 +46,7 @@ class SameNodeTwiceTest extends ManualNodeFixture {
     String error =
         "Node n1 cannot open its session: another process runs as this node (4711@host-a,"
             + " incarnation 3); this one takes over when that one ends. If both should run, give"
-            + " one of them another election.node";
+            + " one of them another primacy.election.node";
     assertEquals(List.of(error), log.messages());
     for (int i = 0; i < 120; i++) {
       other("open");

@@ -1,4 +1,4 @@
-package io.primacy.election.node.config;
+package io.primacy.election.service.internal.config;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.Names;
@@ -21,7 +21,7 @@ import java.util.TreeSet;
 /**
  * Reads {@code primacy.health} and {@code primacy.database}: what decides whether a node may lead.
  */
-final class HealthSections {
+public final class HealthSections {
 
   private static final Setting<Duration> EVERY =
       Setting.duration("every", "the interval between checks").optional();
@@ -45,7 +45,15 @@ final class HealthSections {
               "the kind of database",
               "write postgresql, or mysql, which includes MariaDB",
               Section.choice(
-                  Map.of("postgresql", DatabaseType.POSTGRESQL, "mysql", DatabaseType.MYSQL)))
+                  Map.of(
+                      "postgresql",
+                      DatabaseType.POSTGRESQL,
+                      "postgres",
+                      DatabaseType.POSTGRESQL,
+                      "mysql",
+                      DatabaseType.MYSQL,
+                      "mariadb",
+                      DatabaseType.MYSQL)))
           .withDefault(DatabaseType.POSTGRESQL);
   private static final Setting<Integer> BOOST =
       Setting.integer("boost", "what a writable server near this node adds to its priority")
@@ -101,7 +109,21 @@ final class HealthSections {
     }
   }
 
-  static List<CheckConfig> checks(Section primacy, List<CandidacyConfig> candidacies) {
+  private final Section primacy;
+  private final Map<String, Candidacy> candidacies;
+  private final boolean needsDrivers;
+
+  /**
+   * @param needsDrivers false for a command, which runs no check and lacks the application's JDBC
+   *     drivers
+   */
+  public HealthSections(Section primacy, Map<String, Candidacy> candidacies, boolean needsDrivers) {
+    this.primacy = primacy;
+    this.candidacies = candidacies;
+    this.needsDrivers = needsDrivers;
+  }
+
+  public List<CheckConfig> checks() {
     Optional<Section> health = primacy.find("health", "primacy.health { checks { ... } }");
     if (health.isEmpty()) {
       return List.of();
@@ -126,20 +148,19 @@ final class HealthSections {
                     section.key()
                         + ": section primacy.database uses this name. Choose another one.");
               }
-              check(name, section, candidacies).ifPresent(checks::add);
+              check(name, section).ifPresent(checks::add);
             });
     return checks;
   }
 
-  private static Optional<CheckConfig> check(
-      String name, Section section, List<CandidacyConfig> candidacies) {
+  private Optional<CheckConfig> check(String name, Section section) {
     // This is not a constant, because loading all check classes would slow down every command.
     List<String> types = CheckConfig.types().stream().map(CheckConfig.Type::name).toList();
     Optional<String> asked =
         section.read(Setting.text("type", "what to check: " + String.join(", ", types)));
     Optional<CheckConfig.Type> type =
         CheckConfig.types().stream()
-            .filter(each -> asked.equals(Optional.of(each.name())))
+            .filter(each -> each.name().equalsIgnoreCase(asked.orElse("")))
             .findFirst();
     if (asked.isPresent() && type.isEmpty()) {
       section.problem(
@@ -158,7 +179,7 @@ final class HealthSections {
                 .read(and(known.settings(), COMMON))
                 .flatMap(
                     settings -> {
-                      Set<String> elections = decidesAbout(section, settings, candidacies);
+                      Set<String> elections = decidesAbout(section, settings);
                       return schedule(section, settings, known.schedule())
                           .filter(schedule -> Names.isValid(name))
                           .map(
@@ -167,7 +188,11 @@ final class HealthSections {
                     }));
   }
 
-  static Optional<DatabaseConfig> database(Section section, List<CandidacyConfig> candidacies) {
+  public Optional<DatabaseConfig> database() {
+    return primacy.find("database", "primacy.database { servers { ... } }").flatMap(this::database);
+  }
+
+  private Optional<DatabaseConfig> database(Section section) {
     String example = "for example { pg1 { url = \"jdbc:postgresql://host/name\", near = true } }";
     Optional<Section> all = section.find("servers", example);
     if (!section.has("servers") || all.filter(found -> found.names().isEmpty()).isPresent()) {
@@ -183,7 +208,7 @@ final class HealthSections {
         .read(and(List.of(DATABASE_TYPE, BOOST), COMMON))
         .flatMap(
             settings -> {
-              Set<String> elections = decidesAbout(section, settings, candidacies);
+              Set<String> elections = decidesAbout(section, settings);
               List<DatabaseConfig.Server> ofType =
                   servers.stream()
                       .flatMap(server -> server.of(settings.get(DATABASE_TYPE)).stream())
@@ -193,10 +218,10 @@ final class HealthSections {
                       schedule ->
                           new DatabaseConfig(ofType, schedule, settings.get(BOOST), elections));
             })
-        .filter(database -> movesLeaders(section, database, candidacies));
+        .filter(database -> movesLeaders(section, database));
   }
 
-  private static Optional<Server> server(String name, Section section) {
+  private Optional<Server> server(String name, Section section) {
     if (!Names.isValid(name)) {
       section.problem(notAName(section, name));
       return Optional.empty();
@@ -207,15 +232,18 @@ final class HealthSections {
   }
 
   /* Requires failback, because a higher priority alone does not replace a leader. */
-  private static boolean movesLeaders(
-      Section section, DatabaseConfig database, List<CandidacyConfig> candidacies) {
-    List<CandidacyConfig> unmoved =
-        candidacies.stream().filter(candidacy -> candidacy.ignoresBoostOf(database)).toList();
-    for (CandidacyConfig candidacy : unmoved) {
+  private boolean movesLeaders(Section section, DatabaseConfig database) {
+    List<String> unmoved =
+        candidacies.entrySet().stream()
+            .filter(each -> database.boost() > 0 && !each.getValue().failback().isWanted())
+            .map(Map.Entry::getKey)
+            .filter(database::concerns)
+            .toList();
+    for (String election : unmoved) {
       section.problem(
           section.key()
               + ".boost moves the leader of '"
-              + candidacy.election()
+              + election
               + "' to the writable server only with failback: write failback { hold-off"
               + " = 30s } in that election, or "
               + section.key()
@@ -236,10 +264,8 @@ final class HealthSections {
                 settings.find(RISE).orElse(usual.rise())));
   }
 
-  private static Set<String> decidesAbout(
-      Section section, Settings settings, List<CandidacyConfig> candidacies) {
-    Set<String> known = new TreeSet<>();
-    candidacies.forEach(candidacy -> known.add(candidacy.election()));
+  private Set<String> decidesAbout(Section section, Settings settings) {
+    Set<String> known = new TreeSet<>(candidacies.keySet());
     Set<String> named = new TreeSet<>(settings.find(DECIDES).orElse(List.of()));
     for (String name : named) {
       // If no election was read, that error is enough.
@@ -260,11 +286,16 @@ final class HealthSections {
     return section.key() + ": '" + name + "' is not a valid name: write " + Names.FORM + ".";
   }
 
-  private static List<Setting<?>> and(List<Setting<?>> some, List<Setting<?>> more) {
+  private List<Setting<?>> and(List<Setting<?>> some, List<Setting<?>> more) {
     List<Setting<?>> all = new ArrayList<>(some);
     all.addAll(more);
+    if (!needsDrivers) {
+      all.replaceAll(
+          each ->
+              JdbcAccess.SETTINGS.contains(each) && each.name().equals("url")
+                  ? Setting.text(each.name(), each.meaning()).secret()
+                  : each);
+    }
     return all;
   }
-
-  private HealthSections() {}
 }

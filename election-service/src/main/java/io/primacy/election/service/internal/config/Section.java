@@ -1,21 +1,16 @@
-package io.primacy.election.node.config;
+package io.primacy.election.service.internal.config;
 
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigList;
-import com.typesafe.config.ConfigObject;
-import com.typesafe.config.ConfigOrigin;
-import com.typesafe.config.ConfigValue;
-import com.typesafe.config.ConfigValueType;
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.spi.Excerpt;
 import io.primacy.election.spi.Nearest;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.Settings;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -23,19 +18,20 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One object of a configuration file: {@code primacy.http}, for example, or one health check. Reads
  * the values in it and reports each problem with its key and its line.
  */
-final class Section {
+public final class Section {
 
   /**
    * Decides which values are names that all nodes must read identically, including nodes of older
    * versions.
    */
   @FunctionalInterface
-  interface NameRule {
+  public interface NameRule {
 
     /**
      * Whether a value is such a name.
@@ -47,26 +43,39 @@ final class Section {
     boolean isName(String setting, String written, String number);
   }
 
+  /** Receives what is wrong, by its full key. A missing key has no origin. */
+  public interface Problems {
+    void add(String key, @Nullable Object origin, String sentence);
+
+    /** Reports a value that is valid but probably a mistake. */
+    void warn(String key, @Nullable Object origin, String sentence);
+
+    /** The number of errors so far. */
+    int count();
+
+    /** Whether the values come from {@link FlatSettings}, and not from the text of a HOCON file. */
+    boolean isFlat();
+  }
+
   private static final Pattern INDEX = Pattern.compile("\\[\\d+]$");
-  private static final String ONLY = "value";
 
   private final String key;
-  private final ConfigObject object;
+  private final SettingTree object;
   private final boolean entry;
-  private final ConfigProblems problems;
+  private final Problems problems;
   private final NameRule names;
   private final Map<String, String> values = new TreeMap<>();
-  private final Map<String, ConfigOrigin> origins = new TreeMap<>();
+  private final Map<String, @Nullable Object> origins = new TreeMap<>();
   private final Map<String, String> numbers = new TreeMap<>(); // In HOCON's normalized form.
   private final Map<String, String> retyped = new TreeMap<>();
   private final Set<String> nested = new TreeSet<>(); // Lists that contain a list or an object.
 
-  private Section(String key, ConfigObject object, boolean entry, ConfigProblems problems) {
+  private Section(String key, SettingTree object, boolean entry, Problems problems) {
     this(key, object, entry, problems, (setting, written, number) -> false);
   }
 
   private Section(
-      String key, ConfigObject object, boolean entry, ConfigProblems problems, NameRule names) {
+      String key, SettingTree object, boolean entry, Problems problems, NameRule names) {
     this.key = key;
     this.object = object;
     this.entry = entry;
@@ -75,12 +84,12 @@ final class Section {
   }
 
   /** The whole file. */
-  static Section root(ConfigObject file, ConfigProblems problems) {
+  public static Section root(SettingTree file, Problems problems) {
     return new Section("", file, false, problems);
   }
 
   /** The full key. */
-  String key() {
+  public String key() {
     return key;
   }
 
@@ -88,20 +97,20 @@ final class Section {
    * The values in this object and in the objects below it as they are written: {@code restart.most
    * = 5}. Those of a list have keys of their own: {@code elections[0]}.
    */
-  Map<String, String> values() {
+  public Map<String, String> values() {
     if (values.isEmpty()) {
-      object.forEach(this::flatten);
+      object.fields.forEach(this::flatten);
     }
     return values;
   }
 
   /** The keys directly in this section. */
   Set<String> names() {
-    return object.keySet();
+    return object.fields.keySet();
   }
 
-  boolean has(String name) {
-    return object.containsKey(name);
+  public boolean has(String name) {
+    return object.fields.containsKey(name);
   }
 
   /**
@@ -109,45 +118,42 @@ final class Section {
    *
    * @param example of what to write, for the error if the value is something else
    */
-  Section section(String name, String example) {
+  public Section section(String name, String example) {
     return object(name, example, false).orElseGet(() -> empty(name));
   }
 
   /** An object in this one; empty if the file does not contain it or contains something else. */
-  Optional<Section> find(String name, String example) {
+  public Optional<Section> find(String name, String example) {
     return object(name, example, false);
   }
 
   /** The objects in this one by name. A HOCON object has no order, so they are sorted. */
   Map<String, Section> entries(String example) {
     Map<String, Section> entries = new TreeMap<>();
-    object
-        .keySet()
+    names()
         .forEach(name -> object(name, example, true).ifPresent(entry -> entries.put(name, entry)));
     return entries;
   }
 
-  /** The objects in a list. The error for anything but a list with content is {@code form}. */
-  List<Section> list(String name, String form, String example) {
-    if (!(object.get(name) instanceof ConfigList list) || list.isEmpty()) {
-      problem(name, full(name) + ": " + form);
-      return List.of();
-    }
-    List<Section> sections = new ArrayList<>();
-    for (int i = 0; i < list.size(); i++) {
-      section(full(name) + "[" + i + "]", list.get(i), example, true).ifPresent(sections::add);
-    }
-    return sections;
+  boolean isFlat() {
+    return problems.isFlat();
+  }
+
+  /** The value of a key that can have several shapes. */
+  Optional<SettingTree> tree(String name) {
+    return Optional.ofNullable(object.fields.get(name));
+  }
+
+  /** An object in a list of this section. */
+  Optional<Section> element(String list, int index, SettingTree value, String example) {
+    return section(full(list) + "[" + index + "]", value, example, true);
   }
 
   /** This section without one of its keys, which is read in another way. */
   Section without(String name) {
-    return new Section(key, object.withoutKey(name), entry, problems, names);
-  }
-
-  /** This section under another key in error messages. */
-  Section as(String documentedKey) {
-    return new Section(documentedKey, object, entry, problems, names);
+    SettingTree rest = SettingTree.object(object.fields, object.origin);
+    rest.fields.remove(name);
+    return new Section(key, rest, entry, problems, names);
   }
 
   /**
@@ -155,7 +161,7 @@ final class Section {
    * release read an unquoted {@code 1.10} as the number 1.1. If this changed, two nodes of
    * different versions could both lead, each under its own name. Each such name causes a warning.
    */
-  Section naming(NameRule rule) {
+  public Section naming(NameRule rule) {
     return new Section(key, object, entry, problems, rule);
   }
 
@@ -163,14 +169,14 @@ final class Section {
    * The original text of a name that was read as a different number; empty if it was read as
    * written.
    */
-  Optional<String> retyped(String name) {
+  public Optional<String> retyped(String name) {
     values();
     return Optional.ofNullable(retyped.get(name));
   }
 
   /** Reports every key that is not known. */
-  void refuseUnknownKeys(Collection<String> known) {
-    for (String name : new TreeMap<>(object).keySet()) {
+  public void refuseUnknownKeys(Collection<String> known) {
+    for (String name : names()) {
       if (!known.contains(name)) {
         String unknown = full(Excerpt.of(name)) + " is not a setting.";
         problem(name, unknown + nearest(name, known, full("")));
@@ -186,20 +192,20 @@ final class Section {
   }
 
   /** The values of the declared settings; empty if something is wrong with them. */
-  Optional<Settings> read(List<Setting<?>> declared) {
+  public Optional<Settings> read(List<Setting<?>> declared) {
     int before = problems.count();
     Settings settings = readAll(declared);
     return problems.count() == before ? Optional.of(settings) : Optional.empty();
   }
 
   /** The values of the declared settings. A value that is wrong is left out. */
-  Settings readAll(List<Setting<?>> declared) {
+  public Settings readAll(List<Setting<?>> declared) {
     return Settings.check(full(""), declared, given(declared), this::report);
   }
 
   /** The value of one setting; empty if it is wrong, or missing without a default. */
-  <T> Optional<T> read(Setting<T> setting) {
-    if (object.get(setting.name()) instanceof ConfigObject) {
+  public <T> Optional<T> read(Setting<T> setting) {
+    if (tree(setting.name()).filter(value -> value.isObject).isPresent()) {
       problem(setting.name(), full(setting.name()) + ": write a value, not an object.");
       return Optional.empty();
     }
@@ -214,7 +220,7 @@ final class Section {
    *
    * @param name the key of the setting in this section
    */
-  void checkText(String name, Setting<?> setting) {
+  public void checkText(String name, Setting<?> setting) {
     String only = values().get(name);
     List<String> written = only == null ? elements(name) : List.of(only);
     List<String> stripped = written.stream().map(String::strip).toList();
@@ -223,6 +229,13 @@ final class Section {
       String sentence = ": spaces and line ends around this value are ignored. Remove them.";
       problems.warn(full(name), origins.get(name), full(name) + sentence);
       values.replaceAll((key, value) -> withoutIndex(key).equals(name) ? value.strip() : value);
+    }
+    if (only != null && setting.isVerbatim() && isFlat()) {
+      FlatSettings.checkVerbatim(
+          full(name),
+          tree(name).map(value -> value.parsed).orElse(only),
+          origins.get(name),
+          problems);
     }
     if (nested.contains(name)) {
       problem(name, full(name) + ": write strings in this list, not lists or objects.");
@@ -271,33 +284,34 @@ final class Section {
   }
 
   /** A command with its arguments, which may contain commas; empty if the file contains none. */
-  List<String> words(String name) {
-    ConfigValue value = object.get(name);
+  public List<String> words(String name) {
+    SettingTree value = object.fields.get(name);
     if (value == null) {
       return List.of();
     }
-    if (!(value instanceof ConfigList list)
-        || list.isEmpty()
-        || list.stream()
-            .anyMatch(each -> each instanceof ConfigObject || each instanceof ConfigList)) {
+    Collection<SettingTree> list = value.elements.values();
+    if (list.isEmpty() || !list.stream().allMatch(SettingTree::isText)) {
       problem(name, full(name) + ": write a list, for example [java, -jar, node.jar].");
       return List.of();
     }
-    return list.stream().map(Section::text).toList();
+    return list.stream().map(SettingTree::asText).toList();
   }
 
-  /** The string values in this section, whose keys are chosen by the user. */
+  /** The string values below this section, whose keys are chosen by the user. */
   Map<String, String> texts() {
     Map<String, String> texts = new TreeMap<>();
-    object.forEach(
-        (name, value) -> {
-          if (value instanceof ConfigObject || value instanceof ConfigList) {
-            problem(name, full(name) + ": write a text. A name with a dot needs double quotes.");
-          } else {
-            texts.put(name, text(value));
-          }
-        });
+    object.fields.forEach((name, value) -> addTexts(name, value, texts));
     return texts;
+  }
+
+  private void addTexts(String name, SettingTree value, Map<String, String> texts) {
+    value.fields.forEach((rest, inner) -> addTexts(name + "." + rest, inner, texts));
+    Collection<SettingTree> parts = value.isList ? value.elements.values() : List.of(value);
+    if (parts.stream().allMatch(part -> part.written != null)) {
+      texts.put(name, String.join(",", parts.stream().map(SettingTree::asText).toList()));
+    } else if (value.fields.isEmpty()) {
+      problem(name, full(name) + ": write a text.");
+    }
   }
 
   /**
@@ -319,24 +333,24 @@ final class Section {
   }
 
   /** Reports a problem with this section. */
-  void problem(String sentence) {
-    problems.add(key, object.origin(), sentence);
+  public void problem(String sentence) {
+    problems.add(key, object.origin, sentence);
   }
 
   /** Reports a problem with one key of this section, at the section if the key is missing. */
-  void problem(String name, String sentence) {
-    ConfigValue value = object.get(name);
-    ConfigOrigin origin = origins.getOrDefault(name, value == null ? null : value.origin());
-    problems.add(full(name), origin == null ? object.origin() : origin, sentence);
+  public void problem(String name, String sentence) {
+    SettingTree value = object.fields.get(name);
+    Object origin = origins.getOrDefault(name, value == null ? null : value.origin);
+    problems.add(full(name), origin == null ? object.origin : origin, sentence);
   }
 
   /**
    * Reports a problem by its full key. A missing key is reported at the line of the entry that
    * needs it.
    */
-  void report(String fullKey, String sentence) {
+  public void report(String fullKey, String sentence) {
     String name = fullKey.startsWith(full("")) ? fullKey.substring(full("").length()) : fullKey;
-    problems.add(fullKey, origins.getOrDefault(name, entry ? object.origin() : null), sentence);
+    problems.add(fullKey, origins.getOrDefault(name, entry ? object.origin : null), sentence);
   }
 
   private String full(String name) {
@@ -344,48 +358,48 @@ final class Section {
   }
 
   private Section empty(String name) {
-    return new Section(full(name), ConfigFactory.empty().root(), false, problems);
+    return new Section(full(name), SettingTree.object(Map.of(), null), false, problems);
   }
 
   private Optional<Section> object(String name, String example, boolean asEntry) {
-    ConfigValue value = object.get(name);
+    SettingTree value = object.fields.get(name);
     return value == null ? Optional.empty() : section(full(name), value, example, asEntry);
   }
 
   private Optional<Section> section(
-      String fullKey, ConfigValue value, String example, boolean asEntry) {
-    if (value instanceof ConfigObject inner) {
-      return Optional.of(new Section(fullKey, inner, asEntry, problems));
+      String fullKey, SettingTree value, String example, boolean asEntry) {
+    if (value.isObject && !value.isList && value.written == null) {
+      return Optional.of(new Section(fullKey, value, asEntry, problems));
     }
-    problems.add(fullKey, value.origin(), fullKey + ": write an object, " + example + ".");
+    problems.add(fullKey, value.origin, fullKey + ": write an object, " + example + ".");
     return Optional.empty();
   }
 
-  private void flatten(String name, ConfigValue value) {
-    if (value instanceof ConfigObject inner) {
-      inner.forEach((rest, each) -> flatten(name + "." + rest, each));
+  private void flatten(String name, SettingTree value) {
+    value.fields.forEach((rest, each) -> flatten(name + "." + rest, each));
+    if (value.written == null && !value.isList) {
       return;
     }
-    if (value.valueType() == ConfigValueType.NULL) {
+    if (value.isText() && value.parsed == null) {
       String fullKey = full(name);
-      problems.add(fullKey, value.origin(), fullKey + " is null. Give it a value or leave it out.");
+      problems.add(fullKey, value.origin, fullKey + " is null. Give it a value or leave it out.");
     }
-    origins.put(name, value.origin());
-    if (value instanceof ConfigList list && !list.isEmpty()) {
-      for (int i = 0; i < list.size(); i++) {
-        values.put(name + "[" + i + "]", read(name, list.get(i)));
-        if (list.get(i) instanceof ConfigList || list.get(i) instanceof ConfigObject) {
-          nested.add(name);
-        }
-      }
-    } else {
-      values.put(name, value instanceof ConfigList ? "" : read(name, value));
+    origins.put(name, value.origin);
+    value.elements.forEach(
+        (index, element) -> {
+          values.put(name + "[" + index + "]", read(name, element));
+          if (!element.isText()) {
+            nested.add(name);
+          }
+        });
+    if (value.elements.isEmpty()) {
+      values.put(name, value.isList ? "" : read(name, value));
     }
   }
 
-  private String read(String name, ConfigValue value) {
-    String written = text(value);
-    String number = String.valueOf(value.unwrapped());
+  private String read(String name, SettingTree value) {
+    String written = value.asText();
+    String number = Objects.toString(value.parsed, written);
     if (written.equals(number)) {
       return written;
     }
@@ -394,7 +408,7 @@ final class Section {
       return written;
     }
     retyped.put(name, written);
-    problems.warn(full(name), value.origin(), retyping(full(name), written, number));
+    problems.warn(full(name), value.origin, retyping(full(name), written, number));
     return number;
   }
 
@@ -411,20 +425,13 @@ final class Section {
         + "\", stop all nodes first.";
   }
 
-  static String withoutIndex(String name) {
+  public static String withoutIndex(String name) {
     return INDEX.matcher(name).replaceFirst("");
   }
 
-  /* The library keeps a number's original text, but unwrapped() does not return it. */
-  private static String text(ConfigValue value) {
-    return switch (value.valueType()) {
-      case STRING, NUMBER, BOOLEAN -> value.atKey(ONLY).getString(ONLY);
-      case OBJECT, LIST, NULL -> String.valueOf(value.unwrapped());
-    };
-  }
-
   /** Reports a duration that is out of bounds. */
-  void requireWithin(Setting<Duration> setting, Duration found, Duration least, Duration most) {
+  public void requireWithin(
+      Setting<Duration> setting, Duration found, Duration least, Duration most) {
     if (found.compareTo(least) < 0 || found.compareTo(most) > 0) {
       problem(
           setting.name(),
@@ -443,7 +450,7 @@ final class Section {
 
   static <T> Function<String, T> choice(Map<String, T> choices) {
     return text -> {
-      T value = choices.get(text);
+      T value = choices.get(text.toLowerCase(Locale.ROOT));
       if (value == null) {
         throw new IllegalArgumentException();
       }
@@ -451,7 +458,7 @@ final class Section {
     };
   }
 
-  static void require(boolean holds, String form) {
+  public static void require(boolean holds, String form) {
     if (!holds) {
       throw new IllegalArgumentException(form);
     }

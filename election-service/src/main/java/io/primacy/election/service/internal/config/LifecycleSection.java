@@ -1,4 +1,4 @@
-package io.primacy.election.node.config;
+package io.primacy.election.service.internal.config;
 
 import io.primacy.election.Timing;
 import io.primacy.election.service.LifecycleSettings;
@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Reads {@code primacy.lifecycle}: how components start and stop. */
-final class LifecycleSection {
+public final class LifecycleSection {
 
   private static final Duration LONGEST_STOP = Duration.ofHours(24);
   private static final Setting<Duration> START_LIMIT =
@@ -29,7 +29,7 @@ final class LifecycleSection {
               Section.choice(Map.of("report", WhenStuck.REPORT, "halt", WhenStuck.HALT)))
           .withDefault(LifecycleSettings.defaults(LONGEST_STOP).whenStuck());
 
-  static LifecycleSettings read(Section primacy, Optional<Timing> timing) {
+  public static LifecycleSettings read(Section primacy, Optional<Timing> timing) {
     Section section = primacy.section("lifecycle", "for example { stop-limit = 5s }");
     Duration drainLimit = timing.map(Timing::drainLimit).orElse(LONGEST_STOP);
     return section
@@ -43,7 +43,7 @@ final class LifecycleSection {
                     section.key()
                         + ".stop-limit = "
                         + stop.toMillis()
-                        + "ms is longer than election.timing.drain-limit ("
+                        + "ms is longer than primacy.election.timing.drain-limit ("
                         + drainLimit.toMillis()
                         + "ms), after which another node takes over anyway. Shorten it, or"
                         + " lengthen the drain limit.");

@@ -1,0 +1,145 @@
+package io.primacy.election.node.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.primacy.election.spi.Environment;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ApplicationFileTest {
+
+  private static final String HOCON =
+      """
+      primacy.election { node = big, provider = zookeeper, zookeeper.connect = "127.0.0.1:1" }
+      primacy.elections = [ { name = ledger } ]
+      """;
+  private static final String PROPERTIES =
+      """
+      primacy.election.node = big
+      primacy.election.provider = zookeeper
+      primacy.election.zookeeper.connect = 127.0.0.1:1
+      primacy.elections[0].name = ledger
+      """;
+
+  @TempDir Path directory;
+
+  @Test
+  void onlyTheSubstitutionsThatOurKeysNeedAreResolved() throws IOException {
+    CommandConfig config =
+        read(
+            "app.conf",
+            HOCON
+                + """
+        app { name = pay, password = ${NOT_SET_ANYWHERE}, plugins = ${app.plugins} [a] }
+        pool = ${reference.pool} { size = 3 }
+        http.port = 80
+        primacy.election.namespace = ${app.name}
+        primacy.election.namespace = ${primacy.election.namespace}-${primacy.election.node}
+        primacy.election.namespace = ${?NOT_SET_ANYWHERE}
+        primacy.elections += reports
+        """);
+
+    assertThat(config.store().namespace()).isEqualTo("pay-big");
+    assertThat(config.elections()).containsExactly("ledger", "reports");
+    assertThatThrownBy(
+            () ->
+                read(
+                    "app.conf",
+                    HOCON + "a = ${NOT_SET_ANYWHERE}\nprimacy.election.namespace = ${?a}"))
+        .hasMessageStartingWith("app.conf:3: ${NOT_SET_ANYWHERE} has no value");
+  }
+
+  @Test
+  void ourWholeSectionCanBeASubstitution() throws IOException {
+    assertThat(
+            read(
+                    "app.conf",
+                    "shared {" + HOCON + "}\nprimacy = ${shared.primacy} { election.node = small }")
+                .node())
+        .contains("small");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "election.namespace",
+        "election.zookeeper.root",
+        "prmacy.election.namespace",
+        "app.primacy.election.namespace",
+        "primacy.namespace"
+      })
+  void aMisplacedKeyIsReportedWithItsLine(String key) {
+    assertThatThrownBy(() -> read("app.conf", HOCON + key + " = a"))
+        .hasMessageStartingWith("app.conf:3: " + key);
+    assertThatThrownBy(() -> read("app.properties", PROPERTIES + key + " = a"))
+        .hasMessageStartingWith("app.properties:5: " + key);
+  }
+
+  @Test
+  void aNodeAndAWitnessRefuseTheApplicationsKeys() throws IOException {
+    Path file = Files.writeString(directory.resolve("app.conf"), HOCON + "election.day = monday");
+
+    assertThat(CommandConfig.read(file).node()).contains("big");
+    assertThatThrownBy(() -> NodeConfig.read(file))
+        .hasMessageContaining("election is not a setting");
+    assertThatThrownBy(() -> NodeConfig.WitnessConfig.read(file))
+        .hasMessageContaining("election is not a setting");
+  }
+
+  @Test
+  void aNodesHoconIsReadWhateverItIsCalled() throws IOException {
+    String text =
+        "primacy.election.provider = \"zookeeper\"\nprimacy.election.zookeeper.connect = \"127.0.0.1:1\"";
+
+    assertThat(read("node.properties", text).store().provider().name()).isEqualTo("zookeeper");
+    assertThatThrownBy(() -> read("node.properties", HOCON + "primacy.http.port = 0"))
+        .hasMessageStartingWith("node.properties:3: primacy.http.port");
+  }
+
+  @Test
+  void aCommandUsesTheNamespaceInWhichTheApplicationRuns() throws IOException {
+    assertThat(
+            read("a.properties", "\uFEFFprimacy.election.namespace = pay\n" + PROPERTIES)
+                .store()
+                .namespace())
+        .isEqualTo("default");
+    assertThat(read("a.properties", "\uFEFF" + PROPERTIES).node()).contains("big");
+    assertThat(
+            read("a.properties", PROPERTIES + "spring.application.name = pay").store().namespace())
+        .isEqualTo("pay");
+  }
+
+  @Test
+  void aCommandIsOnlyAClientAndNeedsNoDriverForHealthChecks() throws IOException {
+    CommandConfig config =
+        read(
+            "app.conf",
+            HOCON + "primacy.health.checks.db { type = jdbc, url = \"jdbc:other:ledger\" }");
+
+    assertThat(config.store().backendContext(Environment.system()).clientOnly()).isTrue();
+  }
+
+  @Test
+  void propertiesMayBeInLatin1ButNotMalformed() throws IOException {
+    Path file =
+        Files.writeString(
+            directory.resolve("a.properties"),
+            PROPERTIES + "city = Zürich",
+            StandardCharsets.ISO_8859_1);
+
+    assertThat(CommandConfig.read(file).elections()).containsExactly("ledger");
+    assertThatThrownBy(() -> read("a.properties", PROPERTIES + "home = C:\\users"))
+        .hasMessageContaining("For a backslash, write two");
+  }
+
+  private CommandConfig read(String name, String text) throws IOException {
+    return CommandConfig.read(Files.writeString(directory.resolve(name), text));
+  }
+}

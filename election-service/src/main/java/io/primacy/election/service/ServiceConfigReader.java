@@ -1,0 +1,163 @@
+package io.primacy.election.service;
+
+import static io.primacy.election.service.internal.config.FlatSettings.ROOT;
+import static io.primacy.election.service.internal.config.FlatSettings.isIn;
+
+import io.primacy.election.Candidacy;
+import io.primacy.election.ConfigurationException;
+import io.primacy.election.ConfigurationException.Problem;
+import io.primacy.election.ElectionsConfig;
+import io.primacy.election.internal.GeneralSettings;
+import io.primacy.election.internal.ProviderNames;
+import io.primacy.election.internal.UnappliedSettings;
+import io.primacy.election.service.health.CheckConfig;
+import io.primacy.election.service.health.DatabaseConfig;
+import io.primacy.election.service.internal.config.CandidacyReader;
+import io.primacy.election.service.internal.config.FlatSettings;
+import io.primacy.election.service.internal.config.HealthSections;
+import io.primacy.election.service.internal.config.LifecycleSection;
+import io.primacy.election.service.internal.config.Section;
+import io.primacy.election.spi.ElectionProvider;
+import io.primacy.election.spi.Excerpt;
+import io.primacy.election.spi.Setting;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Passes an application's settings to the reader of each section, and collects the problems. */
+final class ServiceConfigReader implements Section.Problems {
+
+  record Result(
+      ElectionsConfig elections,
+      Map<String, Candidacy> candidacies,
+      List<CheckConfig> checks,
+      Optional<DatabaseConfig> database,
+      Optional<LifecycleSettings> lifecycle,
+      List<String> warnings) {}
+
+  private static final String ELECTION = "primacy.election";
+  private static final List<String> SECTIONS =
+      List.of("election", "elections", "health", "database", "lifecycle");
+
+  /** The name of the kit's store, on which this module cannot depend. */
+  private static final String SIMULATED = "simulated";
+
+  private final List<Problem> problems = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
+  private final FlatSettings settings;
+  private final Section primacy;
+
+  ServiceConfigReader(Map<String, ?> values) {
+    settings = new FlatSettings(values, Map.of());
+    primacy = settings.primacy(this);
+  }
+
+  Map<String, Candidacy> uncheckedCandidacies() {
+    return CandidacyReader.read(primacy);
+  }
+
+  Map<String, Candidacy> candidacies() {
+    Map<String, Candidacy> candidacies = uncheckedCandidacies();
+    throwIfAny();
+    return candidacies;
+  }
+
+  Result read(@Nullable ElectionProvider store) {
+    for (String key : settings.values().keySet()) {
+      if (!isIn("primacy.elections", key)
+          && SECTIONS.stream().noneMatch(name -> (key + ".").startsWith(ROOT + "." + name + "."))) {
+        add(
+            key,
+            null,
+            Excerpt.of(key)
+                + " is not a setting of an application. Its sections are primacy."
+                + String.join(", primacy.", SECTIONS)
+                + ".");
+      }
+    }
+    Optional<ElectionsConfig> elections = election(store);
+    Map<String, Candidacy> candidacies = uncheckedCandidacies();
+    HealthSections health = new HealthSections(primacy, candidacies, true);
+    List<CheckConfig> checks = health.checks();
+    Optional<DatabaseConfig> database = health.database();
+    Optional<LifecycleSettings> lifecycle =
+        primacy.has("lifecycle")
+            ? Optional.of(LifecycleSection.read(primacy, elections.map(ElectionsConfig::timing)))
+            : Optional.empty();
+    throwIfAny();
+    UnappliedSettings.set(
+        elections.orElseThrow(),
+        Stream.of("health", "database", "lifecycle").filter(primacy::has).toList());
+    return new Result(elections.orElseThrow(), candidacies, checks, database, lifecycle, warnings);
+  }
+
+  private Optional<ElectionsConfig> election(@Nullable ElectionProvider store) {
+    Map<String, Object> values = new TreeMap<>(settings.values());
+    values.keySet().removeIf(key -> !isIn(ELECTION, key));
+    if (store != null) {
+      dropReplacedStores(values, store);
+    }
+    ElectionsConfig.Builder builder = ElectionsConfig.builder();
+    values.forEach((key, value) -> builder.set(key, value.toString()));
+    try {
+      ElectionsConfig config = (store == null ? builder : builder.provider(store)).build();
+      checkVerbatim(ELECTION, config.provider());
+      config.moveFrom().ifPresent(old -> checkVerbatim(ELECTION + ".move-from", old.provider()));
+      return Optional.of(config);
+    } catch (ConfigurationException e) {
+      e.details().forEach(each -> add(GeneralSettings.fullKey(each.key()), null, each.sentence()));
+      return Optional.empty();
+    }
+  }
+
+  /* A replaced store need not be on the class path, so its settings cannot be checked. */
+  private static void dropReplacedStores(Map<String, Object> values, ElectionProvider store) {
+    String configured =
+        values.getOrDefault(ELECTION + ".provider", store.name()).toString().strip();
+    Stream.of(configured, ProviderNames.usual(configured))
+        .filter(name -> !name.equals(store.name()))
+        .forEach(name -> values.keySet().removeIf(key -> isIn(ELECTION + "." + name, key)));
+    if (store.name().equals(SIMULATED)) {
+      values.keySet().removeIf(key -> isIn(ELECTION + ".move-from", key));
+    }
+  }
+
+  private void checkVerbatim(String section, ElectionProvider store) {
+    for (Setting<?> setting : store.settings()) {
+      String key = section + "." + store.name() + "." + setting.name();
+      if (setting.isVerbatim()) {
+        FlatSettings.checkVerbatim(key, settings.values().get(key), null, this);
+      }
+    }
+  }
+
+  private void throwIfAny() {
+    if (!problems.isEmpty()) {
+      throw ConfigurationException.of(problems);
+    }
+  }
+
+  @Override
+  public void add(String key, @Nullable Object origin, String sentence) {
+    problems.add(new Problem(key, sentence));
+  }
+
+  @Override
+  public void warn(String key, @Nullable Object origin, String sentence) {
+    warnings.add(sentence);
+  }
+
+  @Override
+  public int count() {
+    return problems.size();
+  }
+
+  @Override
+  public boolean isFlat() {
+    return true;
+  }
+}

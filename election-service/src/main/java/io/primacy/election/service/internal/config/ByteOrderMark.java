@@ -1,0 +1,106 @@
+package io.primacy.election.service.internal.config;
+
+import io.primacy.election.ConfigurationException;
+import io.primacy.election.spi.Excerpt;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/**
+ * An application's settings, with and without the property that a byte-order mark hides: {@link
+ * Properties} takes the mark for a part of the first key. Older nodes ignore that property, and a
+ * node that obeyed a hidden namespace would lead beside them. So it counts only if no node can
+ * start without it.
+ */
+public final class ByteOrderMark {
+
+  /** As it is decoded in UTF-8 and in ISO 8859-1. */
+  private static final Pattern MARK = Pattern.compile("^(?:\\uFEFF|\\u00EF\\u00BB\\u00BF)");
+
+  private final Map<String, Object> visible = new TreeMap<>();
+  private final Map<String, Object> hidden = new TreeMap<>();
+
+  public ByteOrderMark(Map<?, ?> settings) {
+    settings.forEach((key, value) -> visible.put(String.valueOf(key), value));
+    if (settings instanceof Properties properties) { // Its Map methods do not see its defaults.
+      properties
+          .stringPropertyNames()
+          .forEach(key -> visible.putIfAbsent(key, properties.getProperty(key)));
+    }
+    Map<String, Object> marked = new TreeMap<>();
+    for (String key : List.copyOf(visible.keySet())) {
+      String bare = strip(key);
+      if (bare.isEmpty() && !key.isEmpty()) { // An indented line is the value of the mark.
+        String[] line = String.valueOf(visible.remove(key)).split("\\s*[=:\\s]\\s*", 2);
+        marked.put(line[0], line.length > 1 ? line[1] : "");
+      } else if (!bare.equals(key)) {
+        marked.put(bare, visible.remove(key));
+      }
+    }
+    marked.forEach(
+        (key, value) -> {
+          if (!FlatSettings.isIn(FlatSettings.ROOT, key)) {
+            visible.putIfAbsent(key, value);
+          }
+        });
+    hidden.putAll(new FlatSettings(marked, Map.of()).values());
+    hidden.keySet().removeAll(visible.keySet()); // A later line wins anyway.
+  }
+
+  public static String strip(String key) {
+    return MARK.matcher(key).replaceFirst("");
+  }
+
+  private static String warning(String key) {
+    return Excerpt.of(key)
+        + " is ignored, because a byte-order mark precedes it. Save the file as UTF-8 without that mark."
+        + MisplacedKeys.CAUTION;
+  }
+
+  /** The settings, including the hidden property. */
+  public Map<String, Object> all() {
+    Map<String, Object> all = new TreeMap<>(visible);
+    all.putAll(hidden);
+    return all;
+  }
+
+  /** Reads the visible settings, or all of them if the reader refuses those. */
+  public <T> T read(Function<Map<String, Object>, T> reader, Consumer<String> warnings) {
+    if (hidden.isEmpty() || hidesEssential()) {
+      return reader.apply(all());
+    }
+    try {
+      T read = reader.apply(visible);
+      hidden.keySet().forEach(key -> warnings.accept(warning(key)));
+      return read;
+    } catch (ConfigurationException e) {
+      return reader.apply(all());
+    }
+  }
+
+  /* A reader can accept the lack of these, but the node then cannot open its store. */
+  private boolean hidesEssential() {
+    Map<String, Object> values = new FlatSettings(visible, Map.of()).values();
+    Function<String, String> value =
+        name -> String.valueOf(values.getOrDefault("primacy.election." + name, "")).strip();
+    Predicate<String> hides = name -> hidden.containsKey("primacy.election." + name);
+    Predicate<String> lacks =
+        name ->
+            values.keySet().stream()
+                .noneMatch(key -> FlatSettings.isIn("primacy.election." + name, key));
+    String store = value.apply("provider").toLowerCase(Locale.ROOT);
+    String id = value.apply(lacks.test(store + ".id") ? "node" : store + ".id");
+    boolean isVoter =
+        !value.apply(store + ".role").equalsIgnoreCase("client")
+            && ("," + value.apply(store + ".members")).replace(" ", "").contains("," + id + "=");
+    return (hides.test("node") && lacks.test("application"))
+        || (hides.test("raft.members") && lacks.test("raft.connect"))
+        || (isVoter && (hides.test("raft.log-dir") || hides.test("atomix.data-dir")));
+  }
+}

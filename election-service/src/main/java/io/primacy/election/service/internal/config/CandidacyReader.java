@@ -1,0 +1,191 @@
+package io.primacy.election.service.internal.config;
+
+import static io.primacy.election.service.CandidacySettings.ELIGIBLE;
+import static io.primacy.election.service.CandidacySettings.HOLD_OFF;
+import static io.primacy.election.service.CandidacySettings.MOVES_PER_HOUR;
+import static io.primacy.election.service.CandidacySettings.NAME;
+import static io.primacy.election.service.CandidacySettings.PRIORITY;
+
+import io.primacy.election.Candidacy;
+import io.primacy.election.Candidacy.Failback;
+import io.primacy.election.service.CandidacySettings;
+import io.primacy.election.spi.Excerpt;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/** Reads {@code primacy.elections}, whose entries are names or objects. */
+public final class CandidacyReader {
+
+  public static final String FORM =
+      "write a list, for example [ { name = ledger, priority = 10 } ].";
+
+  private static final String LIST = "elections";
+  private static final String KEY = "primacy.elections";
+  private static final Pattern NO_INDEX =
+      Pattern.compile("elections(\\.(?!\\d{1,9}(\\.|$))|\\[(?!\\d{1,9}]$))");
+
+  private final Section primacy;
+  private final Map<Integer, SettingTree> entries = new TreeMap<>();
+  private final Map<String, String> spellings = new HashMap<>(); // Of the names read so far.
+  private final Map<String, Candidacy> candidacies = new LinkedHashMap<>();
+
+  private CandidacyReader(Section primacy) {
+    this.primacy = primacy;
+  }
+
+  /** The candidacies in the configured order. Has each valid name, even if the rest is wrong. */
+  public static Map<String, Candidacy> read(Section primacy) {
+    CandidacyReader reader = new CandidacyReader(primacy);
+    primacy.tree(LIST).ifPresent(reader::collect);
+    if (primacy.isFlat()) {
+      primacy.values().keySet().stream()
+          .filter(key -> NO_INDEX.matcher(key).lookingAt())
+          .forEach(
+              key ->
+                  primacy.problem(
+                      key,
+                      "primacy.%s is not a setting. %s is a list, with keys such as %2$s[0].name and %2$s[0].priority."
+                          .formatted(Excerpt.of(key), KEY)));
+    }
+    reader.entries.forEach(
+        (index, entry) ->
+            primacy
+                .element(LIST, index, entry, "for example { name = ledger }")
+                .map(section -> section.naming((key, written, number) -> key.equals(NAME.name())))
+                .ifPresent(reader::candidacy));
+    return Collections.unmodifiableMap(reader.candidacies);
+  }
+
+  /* Properties can mix "elections = a, b", "elections[0].priority" and "elections.0.priority". */
+  private void collect(SettingTree list) {
+    if (list.written != null && !list.written.isBlank()) {
+      String[] names = list.written.split(",", -1);
+      for (int i = 0; i < names.length; i++) {
+        String name = names[i].strip();
+        add(
+            i,
+            SettingTree.text(
+                name, list.parsed instanceof String ? name : list.parsed, list.origin));
+      }
+    }
+    list.elements.forEach(this::add);
+    Map<String, SettingTree> numbered = new TreeMap<>(list.fields);
+    if (numbered.keySet().removeIf(index -> !index.matches("\\d{1,9}")) && !primacy.isFlat()) {
+      primacy.problem(LIST, KEY + ": " + FORM);
+    }
+    numbered.forEach((index, entry) -> add(Integer.parseInt(index), entry));
+  }
+
+  private void add(int index, SettingTree part) {
+    SettingTree entry =
+        entries.computeIfAbsent(index, absent -> SettingTree.object(Map.of(), part.origin));
+    String key = LIST + "[" + index + "]";
+    entry.isList |= part.isList;
+    merge(key, entry, part.fields);
+    if (part.written != null) {
+      merge(
+          key,
+          entry,
+          Map.of(NAME.name(), SettingTree.text(part.written, part.parsed, part.origin)));
+    }
+  }
+
+  private void merge(String key, SettingTree into, Map<String, SettingTree> fields) {
+    fields.forEach(
+        (name, value) -> {
+          SettingTree other = into.fields.putIfAbsent(name, value);
+          String inner = key + "." + name;
+          if (other == null) {
+            return;
+          }
+          if (value.written != null && other.written != null) {
+            primacy.problem(inner, "primacy." + inner + " is set twice. Remove one of the two.");
+          } else if (value.written != null) {
+            other.written = value.written;
+            other.parsed = value.parsed;
+          }
+          other.isObject |= value.isObject;
+          merge(inner, other, value.fields);
+        });
+  }
+
+  private void candidacy(Section section) {
+    section.refuseUnknownKeys(List.of("name", "priority", "eligible", "attributes", "failback"));
+    Optional<String> name = section.read(NAME);
+    name.ifPresent(read -> refuseRepeated(section, read));
+    int priority = section.read(PRIORITY).orElse(0);
+    boolean eligible = section.read(ELIGIBLE).orElse(true);
+    Map<String, String> attributes =
+        attributes(section.section("attributes", "for example { rack = r7 }"));
+    Candidacy candidacy =
+        new Candidacy(priority, eligible, attributes, failback(section).orElse(Failback.NEVER));
+    name.ifPresent(read -> candidacies.putIfAbsent(read, candidacy));
+  }
+
+  private void refuseRepeated(Section section, String name) {
+    String written = section.retyped(NAME.name()).orElse(name);
+    String other = spellings.putIfAbsent(name, written);
+    if (other != null) {
+      String advice =
+          written.equals(other)
+              ? "Remove one of the two entries."
+              : "Without quotes, %s and %s are the same number: write \"%1$s\" and \"%2$s\"."
+                  .formatted(other, written);
+      section.problem(
+          NAME.name(), section.key() + ".name = '" + name + "' is listed twice. " + advice);
+    }
+  }
+
+  private static Map<String, String> attributes(Section section) {
+    Map<String, String> all = section.texts();
+    if (!section.isFlat()) { // One at a time, so that an error can name the line.
+      all.entrySet()
+          .removeIf(
+              each ->
+                  !areValid(
+                      Map.ofEntries(each),
+                      why ->
+                          section.problem(
+                              each.getKey(), section.key() + "." + each.getKey() + ": " + why)));
+    }
+    return areValid(all, why -> section.problem(section.key() + ": " + why)) ? all : Map.of();
+  }
+
+  private static boolean areValid(Map<String, String> attributes, Consumer<String> whyNot) {
+    try {
+      CandidacySettings.checkAttributes(attributes);
+      Candidacy.plain().withAttributes(attributes);
+      return true;
+    } catch (IllegalArgumentException e) {
+      whyNot.accept(String.valueOf(e.getMessage()));
+      return false;
+    }
+  }
+
+  private static Optional<Failback> failback(Section entry) {
+    if (entry.isFlat() && entry.values().containsKey("failback")) {
+      entry.problem(
+          "failback",
+          "%s.failback is a section. To turn failback on, set %1$s.failback.hold-off, for example to 30s."
+              .formatted(entry.key()));
+      return Optional.empty();
+    }
+    return entry
+        .find("failback", "for example { hold-off = 5m }")
+        .flatMap(
+            section ->
+                section
+                    .read(List.of(HOLD_OFF, MOVES_PER_HOUR))
+                    .flatMap(
+                        read ->
+                            section.make(
+                                () -> new Failback(read.get(HOLD_OFF), read.get(MOVES_PER_HOUR)))));
+  }
+}

@@ -1,0 +1,145 @@
+package io.primacy.election.service.internal.config;
+
+import io.primacy.election.ConfigurationException;
+import io.primacy.election.ConfigurationException.Problem;
+import io.primacy.election.spi.Excerpt;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Primacy's part of an application's configuration, which can mix nested maps with keys such as
+ * {@code primacy.elections[0].priority}.
+ */
+public final class FlatSettings {
+
+  public static final String ROOT = "primacy";
+
+  /** Ends the recursion in a map that contains itself, which YAML's anchors can produce. */
+  private static final int MAX_DEPTH = 32;
+
+  private static final Pattern ELEMENT = Pattern.compile("(.+)\\[(\\d{1,9})]");
+
+  /** The objects whose keys are names, which can contain dots. */
+  private static final Set<String> NAMED =
+      Set.of("primacy.health.checks", "primacy.database.servers");
+
+  private final Map<String, Object> values = new TreeMap<>();
+  private final SettingTree root = new SettingTree(null);
+  private final List<Problem> problems = new ArrayList<>();
+  private final Map<String, ?> origins;
+
+  /**
+   * @param origins where each key is written, if that is known
+   * @throws ConfigurationException if a value is null, or is set twice
+   */
+  public FlatSettings(Map<String, ?> settings, Map<String, ?> origins) {
+    this.origins = origins;
+    settings.forEach(
+        (key, value) -> {
+          if (isIn(ROOT, key)) {
+            add(key, below(root, key, key), value, 0);
+          }
+        });
+    if (!problems.isEmpty()) {
+      throw ConfigurationException.of(problems);
+    }
+    root.dropEmptyParts();
+  }
+
+  private void add(String key, SettingTree tree, @Nullable Object value, int depth) {
+    if (depth > MAX_DEPTH) {
+      throw new ConfigurationException(
+          List.of(
+              Excerpt.of(key) + " is nested too deeply. Check that it does not contain itself."));
+    }
+    if (value instanceof Map<?, ?> map) {
+      tree.isObject = true;
+      map.forEach(
+          (name, inner) -> {
+            String path = String.valueOf(name);
+            boolean isName = NAMED.contains(key) && inner instanceof Map;
+            add(
+                key + "." + path,
+                isName ? field(tree, path, key) : below(tree, path, key),
+                inner,
+                depth + 1);
+          });
+    } else if (value instanceof Collection<?> list) {
+      tree.isList = true;
+      int index = 0;
+      for (Object inner : list) {
+        add(key + "[" + index + "]", element(tree, index, key), inner, depth + 1);
+        index++;
+      }
+    } else if (value == null) {
+      problems.add(new Problem(key, key + " is null. Give it a value or leave it out."));
+    } else if (values.put(key, value) != null || tree.written != null) {
+      problems.add(new Problem(key, key + " is set twice. Remove one of the two."));
+    } else {
+      tree.written = value.toString();
+      tree.parsed = value;
+    }
+  }
+
+  private SettingTree below(SettingTree start, String path, String key) {
+    SettingTree tree = start;
+    for (String name : path.split("\\.", MAX_DEPTH)) {
+      Matcher indexed = ELEMENT.matcher(name);
+      tree =
+          indexed.matches()
+              ? element(field(tree, indexed.group(1), key), Integer.parseInt(indexed.group(2)), key)
+              : field(tree, name, key);
+    }
+    return tree;
+  }
+
+  private SettingTree field(SettingTree object, String name, String key) {
+    object.isObject = true;
+    return object.fields.computeIfAbsent(name, absent -> new SettingTree(origins.get(key)));
+  }
+
+  private SettingTree element(SettingTree list, int index, String key) {
+    list.isList = true;
+    return list.elements.computeIfAbsent(index, absent -> new SettingTree(origins.get(key)));
+  }
+
+  public SettingTree root() {
+    return root;
+  }
+
+  /** The keys below {@code primacy}, whether or not that has a value of its own. */
+  public Section primacy(Section.Problems found) {
+    SettingTree keys = SettingTree.object(field(root, ROOT, ROOT).fields, null);
+    return Section.root(SettingTree.object(Map.of(ROOT, keys), null), found).section(ROOT, "");
+  }
+
+  /** The values by their full keys. */
+  public Map<String, Object> values() {
+    return values;
+  }
+
+  /** Checks a value such as a password, because the failed login would not say what is wrong. */
+  public static void checkVerbatim(
+      String key, @Nullable Object value, @Nullable Object origin, Section.Problems problems) {
+    if (value instanceof Number || value instanceof Boolean) { // A parser turns 0815 into 815.
+      problems.add(key, origin, key + " must be a string. Put it in quotes.");
+    } else if (value instanceof String text && (text.endsWith(" ") || text.endsWith("\t"))) {
+      problems.warn(
+          key,
+          origin,
+          key
+              + ": the spaces at the end belong to this value. Remove them if you did not mean them.");
+    }
+  }
+
+  public static boolean isIn(String section, String key) {
+    return key.equals(section) || key.startsWith(section + ".") || key.startsWith(section + "[");
+  }
+}

@@ -1,0 +1,195 @@
+package io.primacy.election.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.primacy.election.Candidacy;
+import io.primacy.election.Elections;
+import io.primacy.election.EndReason;
+import io.primacy.election.internal.UnappliedSettings;
+import io.primacy.election.service.health.HealthCheck;
+import io.primacy.election.service.health.NamedCheck;
+import io.primacy.election.service.health.Schedule;
+import io.primacy.election.tck.sim.SimulatedStore;
+import io.primacy.election.tck.sim.VirtualTime;
+import io.primacy.testing.LogCapture;
+import java.io.IOException;
+import java.io.StringReader;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.logging.Level;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** From an application's properties to its service. */
+final class ConfiguredServiceTest {
+
+  private static final String NODE = "primacy.election.node = n1\n";
+  private static final String LEDGER = "primacy.elections[0].name = ledger\n";
+  private static final String SECTIONS =
+      """
+      primacy.health.checks.disk.type = disk
+      primacy.health.checks.disk.directory = .
+      primacy.database.boost = 0
+      primacy.database.servers.a.url = jdbc:postgresql://127.0.0.1:1/a
+      primacy.lifecycle.stop-limit = 9s
+      primacy.election.timing.drain-limit = 10s
+      """;
+
+  private final VirtualTime time = VirtualTime.seeded(1);
+  private final SimulatedStore store = SimulatedStore.in(time);
+  @AutoClose private final LogCapture log = LogCapture.of(Level.WARNING, ServiceConfig.class);
+
+  @AutoClose
+  private final LogCapture unapplied = LogCapture.of(Level.WARNING, UnappliedSettings.class);
+
+  @Test
+  void checksInCodeAddToThoseInTheFile() throws IOException {
+    ServiceConfig config = parse(NODE + LEDGER + SECTIONS);
+    ElectionService service = builder(config).healthCheck(check("broker")).build();
+    service.status().elections().election("ledger").campaign(config.candidacy("ledger"));
+    time.advance(Duration.ofSeconds(1));
+
+    assertThat(service.status().checks())
+        .extracting(HealthCheck.Status::name)
+        .containsExactlyInAnyOrder("disk", "broker", "database");
+    assertThat(unapplied.messages()).isEmpty();
+  }
+
+  @Test
+  void theConfiguredStopLimitApplies() throws IOException {
+    assertThatThrownBy(
+            builder(parse(NODE + LEDGER + SECTIONS))
+                    .components("ledger", new Idle("a"), new Idle("b"))
+                ::build)
+        .hasMessageContaining("stop-limit = 9000ms for each of the 2 components");
+  }
+
+  @Test
+  void whatIsSetInBothPlacesIsAConflict() throws IOException {
+    ServiceConfig config = parse(NODE + LEDGER + SECTIONS);
+    ElectionService.Builder builder =
+        builder(config)
+            .healthCheck(check("disk"))
+            .candidate("ledger", Candidacy.plain().withPriority(1))
+            .database(config.database().orElseThrow())
+            .lifecycle(LifecycleSettings.defaults(Duration.ofSeconds(1)));
+
+    assertThatThrownBy(builder::build)
+        .hasMessageContainingAll(
+            "primacy.health.checks.disk is set in the configuration and in code",
+            "'ledger' is set",
+            "primacy.database is set",
+            "primacy.lifecycle is set");
+  }
+
+  @Test
+  void aCampaignWithoutTheSectionsGetsOneWarning() throws IOException {
+    Elections elections = open(parse(NODE + LEDGER + SECTIONS));
+    elections.election("ledger").campaign(Candidacy.plain());
+    elections.election("reports").campaign(Candidacy.plain());
+    time.advance(Duration.ofSeconds(1));
+
+    assertThat(unapplied.messages())
+        .singleElement()
+        .asString()
+        .contains("primacy.health and primacy.database and primacy.lifecycle");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"", "\uFEFF", "\uFEFFprimacy.", "\uFEFF  primacy.", "\u00EF\u00BB\u00BFprimacy."})
+  void aNamespaceThatOlderNodesIgnoreOnlyGetsAWarning(String prefix) throws IOException {
+    assertThat(parse(prefix + "election.namespace = pay\n" + NODE).elections().namespace())
+        .isEqualTo("default");
+    assertThat(log.messages())
+        .singleElement()
+        .asString()
+        .contains("primacy.election.namespace", "stop all nodes");
+  }
+
+  @Test
+  void theApplicationsOwnKeysGetNoWarning() throws IOException {
+    parse("\uFEFFelection.day = 1\ndatabase.url = a\nhealth.port = 1\nelection.node = n1\n" + NODE);
+
+    assertThat(log.messages()).isEmpty();
+  }
+
+  @Test
+  void aHiddenKeyIsReadIfTheStartNeedsIt() throws IOException {
+    assertThat(parse("\uFEFF" + NODE).elections().node()).isEqualTo("n1");
+    assertThat(parse("\uFEFF" + LEDGER + NODE + "primacy.elections[0].priority = 1").candidacies())
+        .containsOnlyKeys("ledger");
+
+    ServiceConfig config = parse("\uFEFF" + LEDGER + NODE);
+    assertThat(config.candidacies()).isEmpty();
+    assertThat(config.candidacy("ledger")).isEqualTo(Candidacy.plain());
+    builder(config).components("ledger", new Idle("a")).validate();
+  }
+
+  @Test
+  void anAttributeCanBeginWithTheNameOfAnother() throws IOException {
+    assertThat(
+            parse(
+                    NODE
+                        + LEDGER
+                        + "primacy.elections[0].attributes.a = 1\nprimacy.elections.0.attributes.a.b = 2")
+                .candidacy("ledger")
+                .attributes())
+        .isEqualTo(Map.of("a", "1", "a.b", "2"));
+  }
+
+  @Test
+  void emptyPartsMeanNothing() {
+    Map<String, ?> primacy =
+        Map.of(
+            "election.node",
+            "n1",
+            "health",
+            Map.of("checks", Map.of()),
+            "elections",
+            List.of(Map.of("name", "a", "failback", Map.of())));
+
+    assertThat(ServiceConfig.parse(Map.of("primacy", primacy), store).candidacies())
+        .isEqualTo(Map.of("a", Candidacy.plain()));
+  }
+
+  @Test
+  void spacesAfterAUserGetAWarning() throws IOException {
+    parse(NODE + SECTIONS + "primacy.database.servers.a.user = app ");
+
+    assertThat(log.messages()).singleElement().asString().contains("a.user: the spaces at the end");
+  }
+
+  private ServiceConfig parse(String text) throws IOException {
+    Properties properties = new Properties();
+    properties.load(new StringReader(text));
+    return ServiceConfig.parse(properties, store);
+  }
+
+  private Elections open(ServiceConfig config) {
+    return Elections.open(config.elections().closedByApplication(), store.machine("n1"));
+  }
+
+  private ElectionService.Builder builder(ServiceConfig config) {
+    return ElectionService.builder(open(config)).environment(store.machine("n1")).configure(config);
+  }
+
+  private static NamedCheck check(String name) {
+    return new NamedCheck(
+        name, Set.of(), Schedule.DEFAULT, limit -> HealthCheck.Result.healthy("fine"));
+  }
+
+  private record Idle(String name) implements Component {
+    @Override
+    public void start(Activation activation) {}
+
+    @Override
+    public void stop(Activation activation, EndReason reason) {}
+  }
+}
