@@ -1,7 +1,9 @@
 package io.primacy.election.atomix;
 
+import com.esotericsoftware.kryo.Kryo;
 import com.google.common.collect.Maps;
 import io.atomix.utils.serializer.Serializer;
+import io.primacy.election.internal.Library;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.Capability;
@@ -56,6 +58,8 @@ public final class AtomixProvider implements ElectionProvider {
   /** Opens a voter if the node is among the members, otherwise a client of the voters. */
   @Override
   public ElectionBackend open(BackendContext context) {
+    new Library("Kryo", "com.esotericsoftware:kryo", "4.0", AtomixProvider.class)
+        .require(() -> new Kryo.DefaultInstantiatorStrategy());
     JavaAccess.require();
     return AtomixBackend.open(context);
   }

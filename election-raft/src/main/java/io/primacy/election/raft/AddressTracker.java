@@ -105,8 +105,8 @@ final class AddressTracker {
               + " must not listen at "
               + listening.getHostAddress()
               + " without TLS: every program that reaches its ports can decide who leads. Set"
-              + " election.raft.tls-keystore and tls-truststore (see docs/operate/security.md), or"
-              + " election.raft.insecure = true if only nodes reach this network.");
+              + " primacy.election.raft.tls-keystore and tls-truststore (see docs/operate/security.md), or"
+              + " primacy.election.raft.insecure = true if only nodes reach this network.");
     }
   }
 }

@@ -107,7 +107,7 @@ final class ClientListener implements AutoCloseable {
               + port
               + ", the port after its own: "
               + e.getMessage()
-              + ". If this voter is already running, stop it; otherwise correct election.raft.members or"
+              + ". If this voter is already running, stop it; otherwise correct primacy.election.raft.members or"
               + " bind.",
           e);
     }

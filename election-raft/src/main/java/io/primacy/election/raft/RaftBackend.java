@@ -68,6 +68,7 @@ final class RaftBackend implements EmbeddedBackend {
    */
   static RaftBackend open(BackendContext context, int newest, UnaryOperator<List<Protocol>> tap) {
     Optional<VoterAddress> self = RaftSettings.self(context);
+    self.ifPresent(voter -> JgroupsVersion.requireSupported());
     Optional<RaftTls> tls =
         RaftTls.of(context.settings(), self.isPresent() ? RaftTls.Role.VOTER : RaftTls.Role.READER);
     RecordStore store =
@@ -151,8 +152,8 @@ final class RaftBackend implements EmbeddedBackend {
     List<String> warnings = new ArrayList<>();
     if (context.settings().get(VoterSettings.INSECURE) && tls.isEmpty()) {
       warnings.add(
-          "election.raft.insecure = true: every program that reaches the ports of the voters can"
-              + " decide who leads. Set election.raft.tls-keystore and tls-truststore.");
+          "primacy.election.raft.insecure = true: every program that reaches the ports of the voters can"
+              + " decide who leads. Set primacy.election.raft.tls-keystore and tls-truststore.");
     }
     tls.flatMap(used -> used.files().expiryWarning()).ifPresent(warnings::add);
     if (context.clientOnly() && RaftSettings.isNodeVoter(context)) {
@@ -164,7 +165,7 @@ final class RaftBackend implements EmbeddedBackend {
                 + " The node "
                 + context.node()
                 + " cannot start with this configuration. If only commands use it, set"
-                + " election.raft.role = client.");
+                + " primacy.election.raft.role = client.");
       }
     }
     if (!context.clientOnly()) {

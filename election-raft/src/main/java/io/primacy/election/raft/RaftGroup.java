@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jgroups.Address;
@@ -65,6 +66,7 @@ final class RaftGroup {
   private volatile boolean stuck;
   private volatile @Nullable Joined joined;
   private volatile boolean failed;
+  private volatile Executor errors = Runnable::run;
   private volatile String obstacle = "it is joining the others";
 
   /** The Raft leader among the voters, as opposed to the leader of an application's election. */
@@ -102,7 +104,11 @@ final class RaftGroup {
     this.joining = RaftThreads.daemon("raft-join-" + stack.self().id(), this::keepJoined);
   }
 
-  void start() {
+  /**
+   * @param loop gets an error that no retry can cure, which ends the node's elections
+   */
+  void start(Executor loop) {
+    errors = loop;
     joining.start();
   }
 
@@ -296,6 +302,8 @@ final class RaftGroup {
         awaitEnd(now.raft());
       } catch (InterruptedException e) {
         // Closing; the loop ends.
+      } catch (LinkageError e) {
+        giveUp(e);
       } catch (Exception | Error e) { // Even an OutOfMemoryError can be temporary.
         if (!failed) {
           obstacle = reason(e);
@@ -346,8 +354,19 @@ final class RaftGroup {
     }
   }
 
+  private void giveUp(LinkageError error) {
+    LinkageError explained = JgroupsVersion.explain(error);
+    errors.execute(
+        () -> {
+          throw explained;
+        });
+    fail(explained.toString());
+  }
+
   private void joinAgain(String why, @Nullable Throwable error, CountDownLatch over) {
-    if (over.getCount() > 0 && !isClosed()) {
+    if (error instanceof LinkageError linkage) {
+      giveUp(linkage);
+    } else if (over.getCount() > 0 && !isClosed()) {
       obstacle = why + ", so it has left the others and joins them again";
       over.countDown();
       LOG.log(Level.ERROR, "The voter " + stack.self().id() + ": " + obstacle, error);
@@ -400,7 +419,7 @@ final class RaftGroup {
             + stack.self().port()
             + " is taken ("
             + cause.getMessage()
-            + "). Stop what uses it, or correct election.raft.members";
+            + "). Stop what uses it, or correct primacy.election.raft.members";
       }
     }
     return "it could not join: " + error;

@@ -96,8 +96,8 @@ final class RaftSettings {
     Optional<VoterAddress> self = VoterSettings.self(context, "raft", LOG_DIR);
     if (self.isEmpty() && endpoints(context.settings()).isEmpty()) {
       throw new BackendException(
-          "A client needs the address of a voter. Set election.raft.members or"
-              + " election.raft.connect.");
+          "A client needs the address of a voter. Set primacy.election.raft.members or"
+              + " primacy.election.raft.connect.");
     }
     return self;
   }

@@ -67,7 +67,10 @@ final class RaftTls {
   static Optional<RaftTls> of(Settings settings, Role required) {
     String file = settings.find(TlsFiles.KEYSTORE).orElse("");
     return TlsFiles.open(
-            settings, "election.raft.", own -> requireRole(file, own, required), RaftTls::context)
+            settings,
+            "primacy.election.raft.",
+            own -> requireRole(file, own, required),
+            RaftTls::context)
         .map(RaftTls::new);
   }
 
@@ -135,7 +138,7 @@ final class RaftTls {
         if (e.getCause() instanceof EOFException || "Connection reset".equals(e.getMessage())) {
           throw new IOException(
               "it closed the connection during the TLS handshake. If it does not use TLS, set"
-                  + " election.raft.tls-keystore and tls-truststore there, too; otherwise its log"
+                  + " primacy.election.raft.tls-keystore and tls-truststore there, too; otherwise its log"
                   + " names the reason",
               e);
         }
@@ -172,7 +175,7 @@ final class RaftTls {
       return expired.get() + ". Replace it there, or correct the clock of this machine";
     }
     if (message.contains("unrecognized SSL message")) {
-      return "it does not use TLS, and this process does. Set election.raft.tls-keystore and"
+      return "it does not use TLS, and this process does. Set primacy.election.raft.tls-keystore and"
           + " tls-truststore there, too";
     }
     if (message.contains("Empty client certificate chain")) {

@@ -449,6 +449,13 @@ final class RemoteStore implements RecordStore {
           converse(endpoint);
         } catch (IOException e) {
           note(endpoint, tls.map(used -> used.whyRefused(e)).orElseGet(() -> RaftTls.reason(e)));
+        } catch (LinkageError e) { // No retry cures it, so it ends the node's elections.
+          note(endpoint, e.toString());
+          loop.execute(
+              () -> {
+                throw e;
+              });
+          return;
         } catch (RuntimeException | Error e) { // Even an OutOfMemoryError can be temporary.
           note(endpoint, e.toString());
         }

@@ -221,7 +221,8 @@ record Stack(VoterAddress self, List<VoterAddress> members, Duration silence, Se
         }
         if (is(part, "TCP")
             && part.getProperties().keySet().stream().anyMatch(name -> name.startsWith("tls"))) {
-          problems.add("TCP sets TLS, which election.raft.tls-keystore and tls-truststore decide");
+          problems.add(
+              "TCP sets TLS, which primacy.election.raft.tls-keystore and tls-truststore decide");
         }
         if (is(part, RAFT_NAME)) {
           requireOurs(problems, part.getProperties());
@@ -235,7 +236,9 @@ record Stack(VoterAddress self, List<VoterAddress> members, Duration silence, Se
       attributes
           .keySet()
           .forEach(
-              name -> problems.add(RAFT_NAME + " sets " + name + ", which election.raft decides"));
+              name ->
+                  problems.add(
+                      RAFT_NAME + " sets " + name + ", which primacy.election.raft decides"));
     }
 
     private void requireOrder(List<String> problems, String below, String above, String why) {

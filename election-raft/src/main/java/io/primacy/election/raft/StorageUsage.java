@@ -39,7 +39,7 @@ final class StorageUsage {
             percent ->
                 "The records use "
                     + percent
-                    + " % of election.raft.storage-limit. At 100 %, nodes with a new name get no"
+                    + " % of primacy.election.raft.storage-limit. At 100 %, nodes with a new name get no"
                     + " session. Every node name that was ever used keeps a record, so reuse names,"
                     + " and raise the limit on all voters.");
   }

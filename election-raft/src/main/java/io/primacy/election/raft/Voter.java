@@ -182,7 +182,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
     try {
       Voter voter = new Voter(context, self, directory, tls, newest, tap);
       voter.listen();
-      voter.group.start();
+      voter.group.start(voter.loop);
       voter.loop.execute(voter::tend);
       return voter;
     } catch (BackendException e) {
@@ -281,7 +281,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
     String found =
         "the records take "
             + records.size()
-            + " bytes, and election.raft.storage-limit is "
+            + " bytes, and primacy.election.raft.storage-limit is "
             + storageLimit
             + ". Find out what creates records, or raise the limit on all voters.";
     synchronized (lock) {
@@ -458,7 +458,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
         "Voters with empty directories have founded a new cluster (id "
             + id
             + "). This is normal at the very first start. Otherwise all earlier tokens and job records"
-            + " are gone: put election.raft.log-dir on a persistent disk, and see"
+            + " are gone: put primacy.election.raft.log-dir on a persistent disk, and see"
             + " docs/operate/runbooks.md#the-store-is-lost");
   }
 

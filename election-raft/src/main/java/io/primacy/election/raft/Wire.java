@@ -282,11 +282,11 @@ final class Wire {
     private static String describe(int length) {
       int type = length >>> 24;
       if ((type == TLS_ALERT || type == TLS_HANDSHAKE) && ((length >>> 16) & 0xff) == TLS_VERSION) {
-        return "it uses TLS, and this process does not. Set election.raft.tls-keystore and"
+        return "it uses TLS, and this process does not. Set primacy.election.raft.tls-keystore and"
             + " tls-truststore";
       }
       return length == JGROUPS
-          ? "it is a voter that uses this port for voters. Correct election.raft.members there"
+          ? "it is a voter that uses this port for voters. Correct primacy.election.raft.members there"
           : "it sent a frame of " + length + " bytes";
     }
 

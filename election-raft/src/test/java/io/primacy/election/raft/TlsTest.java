@@ -375,7 +375,7 @@ final class TlsTest {
                 + " (CN=alice,OU=primacy-writer) has the role writer, but a voter needs the role"
                 + " voter. Use one with OU=primacy-voter; docs/operate/security.md shows how to create it."
                 + " The node n1 cannot start with this configuration. If only commands use it, set"
-                + " election.raft.role = client."),
+                + " primacy.election.raft.role = client."),
         warningsForCommands(raw));
 
     raw.put("role", "client");
@@ -406,7 +406,7 @@ final class TlsTest {
       voters.awaitLeader();
       Map<String, String> plain = new HashMap<>(Map.of("members", voters.members()));
       requireReason(
-          "it uses TLS, and this process does not. Set election.raft.tls-keystore and"
+          "it uses TLS, and this process does not. Set primacy.election.raft.tls-keystore and"
               + " tls-truststore",
           plain);
       awaitLog(log, "it does not use TLS, and this process does.");
@@ -462,7 +462,7 @@ final class TlsTest {
       settings.put("members", voters.members());
       requireReason(
           "it closed the connection during the TLS handshake. If it does not use TLS, set"
-              + " election.raft.tls-keystore and tls-truststore there, too; otherwise its log names"
+              + " primacy.election.raft.tls-keystore and tls-truststore there, too; otherwise its log names"
               + " the reason",
           settings);
       awaitLog(log, "it uses TLS, and this process does not.");

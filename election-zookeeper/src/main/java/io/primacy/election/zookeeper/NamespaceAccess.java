@@ -202,12 +202,12 @@ final class NamespaceAccess {
   private List<String> findings(List<ZnodeAcl> found, List<String> excluded) {
     String advice =
         excluded.isEmpty()
-            ? "Set the same election.zookeeper.auth and election.zookeeper.acl = creator on all"
+            ? "Set the same primacy.election.zookeeper.auth and primacy.election.zookeeper.acl = creator on all"
                 + " nodes, and restart them one after another: the last one restricts access."
             : "Access is not restricted yet, because these nodes would lose it: "
                 + excluded.stream().limit(10).collect(Collectors.joining(", "))
                 + (excluded.size() > 10 ? " and others" : "")
-                + ". Restart each with the election.zookeeper.auth and acl of this node. If they no"
+                + ". Restart each with the primacy.election.zookeeper.auth and acl of this node. If they no"
                 + " longer exist, "
                 + manualFix();
     return found.stream()

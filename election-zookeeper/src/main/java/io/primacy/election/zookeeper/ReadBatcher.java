@@ -51,7 +51,7 @@ final class ReadBatcher {
   boolean offer(Read read) {
     List<Read> batch;
     synchronized (this) {
-      if (unanswered < MANY || failed || maxBatchSize < 2) {
+      if (unanswered < MANY || failed || maxBatchSize < 2 || !ClientVersion.BATCHES_READS) {
         return false;
       }
       waiting.add(read);

@@ -58,7 +58,7 @@ final class RecordWatches {
   private final Object lock = new Object();
   private final Map<String, WatchedRecord> records = new HashMap<>(); // Guarded by lock.
   private @Nullable ZookeeperSession session; // Guarded by lock.
-  private boolean persistent = true; // Until the connected server refuses it. Guarded by lock.
+  private boolean persistent; // Until the connected server refuses it. Guarded by lock.
   private boolean postpones; // Whether a check for postponed watches is scheduled. Guarded by lock.
 
   RecordWatches(ZookeeperErrors errors, EventLoop loop) {
@@ -89,7 +89,7 @@ final class RecordWatches {
     List<WatchedRecord> hinted = new ArrayList<>();
     synchronized (lock) {
       session = now;
-      persistent = true;
+      persistent = ClientVersion.HAS_PERSISTENT_WATCHES;
       boolean asked = false; // Whether a request has probed this server for persistent watches.
       for (WatchedRecord record : records.values()) {
         if (record.watchedBy == now && (asked || !record.persistent)) {
@@ -264,10 +264,10 @@ final class RecordWatches {
     }
   }
 
-  /* A record's version is the zxid of its last change; servers before 3.9 do not report it. */
+  /* A record's version is the zxid of its last change. */
   private static long versionMadeBy(WatchedEvent event) {
-    boolean known = event.getType() != EventType.NodeDeleted && event.getZxid() > 0;
-    return known ? event.getZxid() : Hint.UNKNOWN;
+    long zxid = ClientVersion.zxid(event);
+    return event.getType() != EventType.NodeDeleted && zxid > 0 ? zxid : Hint.UNKNOWN;
   }
 
   private void hint(WatchedRecord record, long version) {

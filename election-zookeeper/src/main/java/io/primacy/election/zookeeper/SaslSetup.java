@@ -5,7 +5,6 @@ import java.util.Optional;
 import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.Configuration;
 import org.apache.zookeeper.client.ZKClientConfig;
-import org.apache.zookeeper.common.X509Util;
 
 /** Reads the JVM's JAAS configuration as ZooKeeper's client will. */
 record SaslSetup(ZKClientConfig config) {
@@ -27,12 +26,12 @@ record SaslSetup(ZKClientConfig config) {
 
   /** Why no login can succeed, even with the right credentials, and what to do. */
   Optional<String> obstacle() {
-    return usesDigest() && X509Util.getFipsMode(config)
+    return usesDigest() && ClientVersion.isInFipsMode(config)
         ? Optional.of(
             "The JAAS section "
                 + sectionName()
                 + " has no Kerberos login, and ZooKeeper's FIPS mode forbids DIGEST-MD5. Set"
-                + " election.zookeeper.client.zookeeper.fips-mode = false, and from ZooKeeper 3.9"
+                + " primacy.election.zookeeper.client.zookeeper.fips-mode = false, and from ZooKeeper 3.9"
                 + " fips-mode=false on the servers.")
         : Optional.empty();
   }

@@ -189,7 +189,7 @@ final class ZnodeReader {
         failed.accept(
             new BackendException(
                 ("Request 'read %s' failed: the record has %d bytes, and ZooKeeper's client accepts"
-                        + " answers of %d. Remove election.zookeeper.client.jute.maxbuffer or the"
+                        + " answers of %d. Remove primacy.election.zookeeper.client.jute.maxbuffer or the"
                         + " system property jute.maxbuffer.")
                     .formatted(path, length, session.largestAnswer())));
       }

@@ -212,7 +212,7 @@ final class ZookeeperConnection {
       replaceClient();
     } else if (lacksLogin(client)) {
       try {
-        client.getTestable().closeSocket(); // The client logs in before it connects again.
+        ClientVersion.reconnect(client);
       } catch (IOException e) {
         LOG.log(Level.DEBUG, "Cannot close a connection without credentials", e);
       }
@@ -412,7 +412,7 @@ final class ZookeeperConnection {
     boolean raised = granted.compareTo(requested) > 0;
     return ("Requested a session timeout of %d ms, but the server grants %d ms: its tickTime is %d"
             + " ms, unless its %s is set. Keep tickTime x syncLimit at or below half the lease of"
-            + " %d ms, and set election.zookeeper.session-timeout = %2$dms.")
+            + " %d ms, and set primacy.election.zookeeper.session-timeout = %2$dms.")
         .formatted(
             requested.toMillis(),
             granted.toMillis(),
@@ -426,7 +426,7 @@ final class ZookeeperConnection {
       if (!everConnected) {
         LOG.log(
             Level.WARNING,
-            ("No server of %s answered within %d ms. Check election.zookeeper.connect and the"
+            ("No server of %s answered within %d ms. Check primacy.election.zookeeper.connect and the"
                     + " servers. Still trying.")
                 .formatted(servers, sinceLost().toMillis()));
       }

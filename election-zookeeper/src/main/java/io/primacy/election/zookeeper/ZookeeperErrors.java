@@ -48,7 +48,8 @@ final class ZookeeperErrors {
    * Whether a retry of the read may succeed: the connection was lost, or the server is overloaded.
    */
   static boolean isTemporary(Code code) {
-    return isConnectionLoss(code) || code == Code.THROTTLEDOP;
+    return isConnectionLoss(code)
+        || String.valueOf(code).equals("THROTTLEDOP"); // Not in the 3.6 client.
   }
 
   /**
@@ -89,17 +90,17 @@ final class ZookeeperErrors {
           case NOAUTH ->
               "permission denied (NoAuth). Allow this client to read, write and create below "
                   + root
-                  + ", or set election.zookeeper.auth.";
+                  + ", or set primacy.election.zookeeper.auth.";
           case INVALIDACL ->
               "the server knows no credentials of this client to restrict access to (InvalidACL)."
-                  + " Set election.zookeeper.auth, correct election.zookeeper.writers and readers,"
-                  + " or set election.zookeeper.acl = open.";
+                  + " Set primacy.election.zookeeper.auth, correct primacy.election.zookeeper.writers and readers,"
+                  + " or set primacy.election.zookeeper.acl = open.";
           case AUTHFAILED ->
               sasl.obstacle()
                   .map(why -> "this client cannot log in (AuthFailed). " + why)
                   .orElse(
                       "the server rejects this client's credentials (AuthFailed). Correct"
-                          + " election.zookeeper.auth-scheme and auth, or the SASL configuration."
+                          + " primacy.election.zookeeper.auth-scheme and auth, or the SASL configuration."
                           + sasl.hintAboutServers());
           case SESSIONCLOSEDREQUIRESASLAUTH ->
               "the server requires a SASL login (SessionClosedRequireAuth). Add or correct the"
@@ -124,7 +125,7 @@ final class ZookeeperErrors {
     String advice =
         sasl.obstacle()
             .orElse(
-                "Correct election.zookeeper.auth-scheme and auth, or the SASL configuration, or"
+                "Correct primacy.election.zookeeper.auth-scheme and auth, or the SASL configuration, or"
                     + " start its key server."
                     + sasl.hintAboutServers());
     return "Authentication with " + servers + " failed. " + advice + " Still trying.";
@@ -135,8 +136,8 @@ final class ZookeeperErrors {
     String message =
         "Request 'create "
             + path
-            + "' failed: its parent does not exist. Create the parent of election.zookeeper.root,"
-            + " or the path at the end of election.zookeeper.connect.";
+            + "' failed: its parent does not exist. Create the parent of primacy.election.zookeeper.root,"
+            + " or the path at the end of primacy.election.zookeeper.connect.";
     logOnce("parent", message);
     return new BackendException(message);
   }

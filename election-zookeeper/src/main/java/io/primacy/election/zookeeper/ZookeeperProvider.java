@@ -36,6 +36,7 @@ public final class ZookeeperProvider implements ElectionProvider {
 
   @Override
   public ElectionBackend open(BackendContext context) {
+    ClientVersion.requireSupported();
     return ZookeeperBackend.open(context);
   }
 }

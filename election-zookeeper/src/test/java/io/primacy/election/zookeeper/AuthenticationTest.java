@@ -161,7 +161,7 @@ final class AuthenticationTest {
           "Request 'create /primacy/"
               + namespace
               + "/elections/ledger' failed: the server rejects this client's credentials"
-              + " (AuthFailed). Correct election.zookeeper.auth-scheme and auth, or the SASL"
+              + " (AuthFailed). Correct primacy.election.zookeeper.auth-scheme and auth, or the SASL"
               + " configuration.";
       Set<ZookeeperSession> clients = new HashSet<>();
       for (int i = 1; i <= 3; i++) {

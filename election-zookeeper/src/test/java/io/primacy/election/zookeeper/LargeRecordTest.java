@@ -79,7 +79,8 @@ final class LargeRecordTest {
 
       var failure = assertThrows(ExecutionException.class, () -> read(node, "small"));
 
-      assertThat(failure.getMessage()).contains("Remove election.zookeeper.client.jute.maxbuffer");
+      assertThat(failure.getMessage())
+          .contains("Remove primacy.election.zookeeper.client.jute.maxbuffer");
     }
   }
 

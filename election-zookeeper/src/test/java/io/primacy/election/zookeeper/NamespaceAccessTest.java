@@ -146,7 +146,7 @@ final class NamespaceAccessTest {
 
   private static String openToAnyone(String path) {
     return anyoneCanChange(path)
-        + "Set the same election.zookeeper.auth and election.zookeeper.acl = creator on all nodes,"
+        + "Set the same primacy.election.zookeeper.auth and primacy.election.zookeeper.acl = creator on all nodes,"
         + " and restart them one after another: the last one restricts access.";
   }
 
@@ -154,7 +154,7 @@ final class NamespaceAccessTest {
     return anyoneCanChange(space)
         + "Access is not restricted yet, because these nodes would lose it: "
         + nodes
-        + ". Restart each with the election.zookeeper.auth and acl of this node. If they no longer"
+        + ". Restart each with the primacy.election.zookeeper.auth and acl of this node. If they no longer"
         + " exist, "
         + manualFix();
   }
@@ -318,8 +318,8 @@ final class NamespaceAccessTest {
           "Request 'restrict access to "
               + space
               + "/sessions/n1' failed: the server knows no credentials of this client to restrict"
-              + " access to (InvalidACL). Set election.zookeeper.auth, correct"
-              + " election.zookeeper.writers and readers, or set election.zookeeper.acl = open.",
+              + " access to (InvalidACL). Set primacy.election.zookeeper.auth, correct"
+              + " primacy.election.zookeeper.writers and readers, or set primacy.election.zookeeper.acl = open.",
           failure(nameless));
       long version = read(nameless, "ledger").orElseThrow().version();
       committed(write(nameless, "ledger", version, "two"));
@@ -332,7 +332,7 @@ final class NamespaceAccessTest {
           "Request 'restrict access to "
               + space
               + "' failed: permission denied (NoAuth). Allow this client to read, write and create"
-              + " below /primacy, or set election.zookeeper.auth. Otherwise, "
+              + " below /primacy, or set primacy.election.zookeeper.auth. Otherwise, "
               + manualFix(),
           failure(node));
     }

@@ -47,7 +47,7 @@ final class PermissionsTest {
   void aRootWithoutPermissionToCreateItIsReportedAndLoggedOnce() throws Exception {
     String sentence =
         "Request 'create /primacy' failed: permission denied (NoAuth). Allow this client to read,"
-            + " write and create below /primacy, or set election.zookeeper.auth.";
+            + " write and create below /primacy, or set primacy.election.zookeeper.auth.";
     try (var logged = Nodes.captureWarnings();
         var backend = Nodes.open(ensemble.connect() + "/locked")) {
       assertEquals(sentence, unknown(write(backend, "ledger", 0, "one")).getMessage());
@@ -61,7 +61,7 @@ final class PermissionsTest {
     try (var backend = Nodes.open(ensemble.connect(), "root", "/nowhere/primacy")) {
       assertEquals(
           "Request 'create /nowhere/primacy' failed: its parent does not exist. Create the parent of"
-              + " election.zookeeper.root, or the path at the end of election.zookeeper.connect.",
+              + " primacy.election.zookeeper.root, or the path at the end of primacy.election.zookeeper.connect.",
           unknown(write(backend, "ledger", 0, "one")).getMessage());
     }
     assertEquals(null, operator.zooKeeper().exists("/nowhere", false));
@@ -90,7 +90,7 @@ final class PermissionsTest {
       String path = "/shared/ours/test/elections/ledger";
       String refused =
           "' failed: permission denied (NoAuth). Allow this client to read, write and create below"
-              + " /shared/ours, or set election.zookeeper.auth.";
+              + " /shared/ours, or set primacy.election.zookeeper.auth.";
       var failure = assertThrows(ExecutionException.class, () -> read(stranger, "ledger"));
       assertEquals("Request 'read " + path + refused, failure.getCause().getMessage());
       assertEquals(
@@ -110,7 +110,7 @@ final class PermissionsTest {
           "Request 'write "
               + path
               + "' failed: permission denied (NoAuth). Allow this client to read, write and create"
-              + " below /readable, or set election.zookeeper.auth.",
+              + " below /readable, or set primacy.election.zookeeper.auth.",
           unknown(write(backend, "ledger", version, "two")).getMessage());
       assertEquals("one", text(read(backend, "ledger").orElseThrow()));
     }
@@ -136,8 +136,8 @@ final class PermissionsTest {
     try (var backend = Nodes.open(ensemble.connect(), "root", "/own", "acl", "creator")) {
       assertEquals(
           "Request 'create /own/test/elections/ledger' failed: the server knows no credentials of"
-              + " this client to restrict access to (InvalidACL). Set election.zookeeper.auth,"
-              + " correct election.zookeeper.writers and readers, or set election.zookeeper.acl ="
+              + " this client to restrict access to (InvalidACL). Set primacy.election.zookeeper.auth,"
+              + " correct primacy.election.zookeeper.writers and readers, or set primacy.election.zookeeper.acl ="
               + " open.",
           unknown(write(backend, "ledger", 0, "one")).getMessage());
     }

@@ -34,6 +34,8 @@ public final class StoreClient {
   private final ElectionBackend backend;
   private final TimeSource time;
   private final StoreCalls calls;
+  private final LinkageLimit readLinkage = new LinkageLimit();
+  private final LinkageLimit writeLinkage = new LinkageLimit();
   private final StoreFailures failures;
   private Optional<Diagnosis> diagnosis = Optional.empty();
   private long lastChangeSeen;
@@ -115,6 +117,7 @@ public final class StoreClient {
         urgent,
         () -> backend.read(key),
         (record, error) -> {
+          readLinkage.answered(error);
           if (record == null || error != null) {
             explain(
                 cause(error),
@@ -158,6 +161,7 @@ public final class StoreClient {
       @Nullable WriteOutcome answer,
       @Nullable Throwable failure,
       Consumer<WriteOutcome> then) {
+    writeLinkage.answered(answer instanceof WriteOutcome.Unknown lost ? lost.cause() : failure);
     WriteOutcome outcome =
         answer == null || failure != null
             ? new WriteOutcome.Unknown(cause(failure))

@@ -1,5 +1,6 @@
 package io.primacy.election.core.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -72,6 +73,20 @@ class LoopFailureTest extends ManualNodeFixture {
     assertFalse(leadership.isHeld());
     assertTrue(waiting.isDone());
     requireFailed(node);
+  }
+
+  @Test
+  void aWriteThatNeverLinksIsNotRetriedForEver() {
+    lead(node);
+    for (int i = 0; i < 100; i++) {
+      store.beforeWrites.add(
+          () -> {
+            throw new NoSuchMethodError("thrown by a test");
+          });
+    }
+    pass(120_000);
+    assertThat(node.failed().toCompletableFuture().getNow(null))
+        .hasCauseInstanceOf(NoSuchMethodError.class);
   }
 
   /* A class that Java could not initialize for lack of memory is lost for good, logging's too. */

@@ -1,0 +1,23 @@
+package io.primacy.election.raft;
+
+import io.primacy.election.internal.Library;
+
+/** Checks the application's JGroups, which only voters need. */
+final class JgroupsVersion {
+
+  private static final Library LIBRARY =
+      new Library("JGroups", "org.jgroups:jgroups", "5.4.11", JgroupsVersion.class);
+
+  private JgroupsVersion() {}
+
+  static void requireSupported() {
+    LIBRARY.require(() -> new ParallelTcp());
+  }
+
+  /** Adds the versions to an error that is about JGroups. */
+  static LinkageError explain(LinkageError error) {
+    return error instanceof IncompatibleClassChangeError && error.toString().contains("jgroups")
+        ? new LinkageError(LIBRARY.mismatch(), error)
+        : error;
+  }
+}

@@ -1,0 +1,58 @@
+package io.primacy.election.zookeeper;
+
+import io.primacy.election.internal.Library;
+import java.io.IOException;
+import java.util.stream.Stream;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.WatchedEvent;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ZKClientConfig;
+import org.apache.zookeeper.common.X509Util;
+
+/** What differs between ZooKeeper's clients from 3.5 on. An application can bring its own. */
+final class ClientVersion {
+
+  static final boolean HAS_PERSISTENT_WATCHES = has(ZooKeeper.class, "addWatch");
+  static final boolean BATCHES_READS = has(Op.class, "getData");
+  private static final boolean EVENTS_HAVE_ZXID = has(WatchedEvent.class, "getZxid");
+
+  private ClientVersion() {}
+
+  private static boolean has(Class<?> type, String name) {
+    return Stream.of(type.getMethods()).anyMatch(method -> method.getName().equals(name));
+  }
+
+  static void requireSupported() {
+    Library curator =
+        new Library(
+            "Curator", "org.apache.curator:curator-framework", "5.2 or later", ClientVersion.class);
+    // First, because an old Curator is what usually brings an old client.
+    curator.require(() -> CuratorFrameworkFactory.builder().ensembleTracker(false));
+    new Library("ZooKeeper", "org.apache.zookeeper:zookeeper", "3.6 or later", ClientVersion.class)
+        .require(() -> ZKClientConfig.class);
+    curator.require(() -> CuratorFrameworkFactory.builder().zkClientConfig(new ZKClientConfig()));
+  }
+
+  /** The zxid of the change. Negative unless both the client and the server are 3.9 or later. */
+  static long zxid(WatchedEvent event) {
+    return EVENTS_HAVE_ZXID ? event.getZxid() : -1;
+  }
+
+  /** Makes the client connect again, and so log in again. Before 3.9, that takes a new session. */
+  static void reconnect(ZooKeeper client) throws IOException {
+    try {
+      client.getTestable().closeSocket();
+    } catch (NoSuchMethodError olderClient) {
+      client.getTestable().injectSessionExpiration();
+    }
+  }
+
+  static boolean isInFipsMode(ZKClientConfig config) {
+    try {
+      return X509Util.getFipsMode(config);
+    } catch (IncompatibleClassChangeError olderClient) {
+      return false; // It lacks this method, and allows DIGEST-MD5.
+    }
+  }
+}
