@@ -12,6 +12,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
@@ -91,6 +92,20 @@
       <artifactId>snappy-java</artifactId>
       <version>1.1.10.12</version>
       <scope>runtime</scope>
+    </dependency>
+
+    <!-- The simulated store. -->
+    <dependency>
+      <groupId>io.primacy</groupId>
+      <artifactId>primacy-tck</artifactId>
+      <version>${primacy.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <version>5.14.4</version>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 

@@ -44,4 +44,83 @@
     <!-- The example has no parent POM, so Error Prone sees its sources here. -->
     <sourceDirectory>../../examples/hot-cold/src/main/java</sourceDirectory>
   </build>
+
+  <profiles>
+    <!-- The long tests also run the commands, and the example with an application's own libraries. -->
+    <profile>
+      <id>soak</id>
+      <activation>
+        <property>
+          <name>soak</name>
+        </property>
+      </activation>
+      <dependencies>
+        <!-- Only makes Maven build the commands first. -->
+        <dependency>
+          <groupId>io.primacy</groupId>
+          <artifactId>primacy-election-node</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>other-libraries</id>
+                <phase>generate-test-resources</phase>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/other-libraries</outputDirectory>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>org.apache.zookeeper</groupId>
+                      <artifactId>zookeeper</artifactId>
+                      <version>3.6.3</version>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.apache.zookeeper</groupId>
+                      <artifactId>zookeeper-jute</artifactId>
+                      <version>3.6.3</version>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.apache.curator</groupId>
+                      <artifactId>curator-framework</artifactId>
+                      <version>4.3.0</version>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.apache.curator</groupId>
+                      <artifactId>curator-client</artifactId>
+                      <version>4.3.0</version>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.jgroups</groupId>
+                      <artifactId>jgroups</artifactId>
+                      <version>5.3.13.Final</version>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>com.esotericsoftware</groupId>
+                      <artifactId>kryo</artifactId>
+                      <version>5.6.2</version>
+                    </artifactItem>
+                  </artifactItems>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

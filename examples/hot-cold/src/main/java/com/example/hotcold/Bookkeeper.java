@@ -7,7 +7,6 @@ import io.primacy.election.service.Component;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -18,7 +17,6 @@ import org.slf4j.LoggerFactory;
 final class Bookkeeper implements Component {
 
   private static final Logger LOG = LoggerFactory.getLogger(Bookkeeper.class);
-  private static final Duration COOL_DOWN = Duration.ofSeconds(30);
 
   private final Ledger ledger;
   private final LeaderElection election;
@@ -69,10 +67,10 @@ final class Bookkeeper implements Component {
           "The ledger refused token {}, because it has seen {}", activation.token(), e.highest);
       election.reportRefusedWrite();
       election.raiseAbove(e.highest); // Matters with a new backend, whose tokens start low again.
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | Error e) {
       // An exception that escaped would end the schedule, and leave a master that does nothing.
-      LOG.error("Cannot book. Handing over, if the other node is ready", e);
-      election.stepDown(COOL_DOWN);
+      LOG.error("Cannot book. Handing over, if the other node is ready");
+      activation.fail(e); // Logs the cause, and shows it to operators.
     }
   }
 }

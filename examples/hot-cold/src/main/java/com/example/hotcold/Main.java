@@ -8,9 +8,11 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import io.primacy.election.Elections;
+import io.primacy.guice.PrimacyBinder;
 import io.primacy.guice.PrimacyModule;
 import io.primacy.guice.PrimacyService;
 import java.io.File;
+import java.net.URI;
 import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,10 +32,7 @@ public final class Main {
     Config config = read(args[1]).withFallback(read(args[0])).resolve();
 
     // A witness is in no election. It only helps an embedded backend to reach a majority.
-    Module work =
-        config.hasPath("primacy.elections")
-            ? new LedgerModule(Path.of(config.getString("ledger.file")))
-            : Modules.EMPTY_MODULE;
+    Module work = config.hasPath("primacy.elections") ? ledger(config) : Modules.EMPTY_MODULE;
     Injector injector = Guice.createInjector(new PrimacyModule(config.root().unwrapped()), work);
 
     try (PrimacyService primacy = injector.getInstance(PrimacyService.class)) {
@@ -45,6 +44,13 @@ public final class Main {
       LOG.error("The elections have failed", elections.failed().toCompletableFuture().join());
     }
     System.exit(1);
+  }
+
+  private static Module ledger(Config config) {
+    Probe probe = new Probe(URI.create(config.getString("ledger.probe")));
+    return Modules.combine(
+        new LedgerModule(Path.of(config.getString("ledger.file"))),
+        binder -> PrimacyBinder.newBinder(binder).addExtension().toInstance(probe));
   }
 
   private static Config read(String file) {

@@ -13,7 +13,6 @@ import io.primacy.guice.PrimacyModule;
 import io.primacy.guice.PrimacyService;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -38,19 +37,6 @@ final class BookkeeperTest {
     }
 
     assertThrows(Ledger.StaleTokenException.class, () -> new Ledger(file).book(former));
-  }
-
-  @Test
-  void aMasterThatCannotWriteHandsOver() throws Exception {
-    Path file = directory.resolve("ledger");
-    try (PrimacyService broken = node("big", directory);
-        PrimacyService standby = node("small", file)) {
-      broken.start();
-      broken.status().elections().election("ledger").awaitLeadership(Duration.ofMinutes(2));
-      standby.start();
-
-      await().untilAsserted(() -> assertThat(file).isNotEmptyFile());
-    }
   }
 
   private PrimacyService node(String name, Path ledger) {

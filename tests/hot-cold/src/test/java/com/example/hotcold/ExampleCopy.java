@@ -21,9 +21,16 @@ final class ExampleCopy implements AutoCloseable {
 
   static final Path SOURCE = Path.of("..", "..", "examples", "hot-cold").toAbsolutePath();
 
+  /** What Atomix needs outside the example's jar, whose manifest has the same. */
+  static final List<String> OPENS =
+      List.of(
+          "--add-opens=java.base/java.util=ALL-UNNAMED",
+          "--add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED");
+
   private static final Pattern PORT = Pattern.compile("(?<=127\\.0\\.0\\.1:|clientPort=)\\d+");
 
   private final Path directory;
+  private final Map<String, String> ports = new HashMap<>();
   private final List<Terminal> terminals = new ArrayList<>();
 
   ExampleCopy(Path directory) throws IOException {
@@ -33,7 +40,7 @@ final class ExampleCopy implements AutoCloseable {
         .exists();
     Files.createSymbolicLink(directory.resolve("target"), SOURCE.resolve("target"));
     Path conf = Files.createDirectory(directory.resolve("conf"));
-    Map<String, String> ports = new HashMap<>();
+
     try (Stream<Path> files = Files.list(SOURCE.resolve("conf"))) {
       for (Path file : files.toList()) {
         String text =
@@ -60,6 +67,16 @@ final class ExampleCopy implements AutoCloseable {
         new ArrayList<>(
             List.of(JavaCommand.jdkTool("java"), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
     Stream.of(lines.get(0).replace("\"", "").split(" +")).skip(1).forEach(command::add);
+    return start(command);
+  }
+
+  /** The free port that replaces one of the example. */
+  String port(int original) {
+    return ports.get(String.valueOf(original));
+  }
+
+  /** Runs any command in the example's folder. */
+  Terminal start(List<String> command) throws IOException {
     Path log = directory.resolve(terminals.size() + ".log");
     Process process =
         new ProcessBuilder(command)
@@ -101,6 +118,13 @@ final class ExampleCopy implements AutoCloseable {
       int seen = output().length();
       await().untilAsserted(() -> assertThat(output().substring(seen)).contains("Booked entry"));
       return this;
+    }
+
+    /** Waits for this exit code, and returns the output. */
+    String awaitExit(int code) throws IOException {
+      await().until(() -> !process.isAlive());
+      assertThat(process.exitValue()).as(output()).isEqualTo(code);
+      return output();
     }
 
     /** Sends SIGTERM, which the JVM treats like Ctrl-C. */
