@@ -1,20 +1,28 @@
 package io.primacy.election.atomix;
 
-import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
+import static io.primacy.election.atomix.Segments.FIRST_ENTRY;
+import static io.primacy.election.atomix.Segments.HEAD;
+
 import io.atomix.protocols.raft.storage.log.entry.RaftLogEntry;
+import io.atomix.protocols.raft.storage.snapshot.SnapshotDescriptor;
+import io.atomix.storage.buffer.Buffer;
+import io.atomix.storage.buffer.HeapBuffer;
 import io.atomix.storage.journal.JournalSegmentDescriptor;
 import io.atomix.storage.journal.JournalSegmentFile;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.embedded.DataDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
-import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +32,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogCheck {
 
-  private static final int HEAD = Integer.BYTES + Integer.BYTES;
   private static final String SNAPSHOT = ".snapshot";
 
   private final Path log;
@@ -34,6 +41,7 @@ final class LogCheck {
   private final List<Path> obsolete = new ArrayList<>();
 
   private @Nullable TornEntry torn;
+  private long term; // Of the last entry that was read.
 
   private record Segment(Path file, long first) {}
 
@@ -50,6 +58,7 @@ final class LogCheck {
   static void requireWhole(Path log, String name) {
     if (Files.exists(log)) {
       try {
+        LogReplacement.recover(log, name);
         new LogCheck(log, name).check();
       } catch (IOException e) {
         throw new BackendException("The log in " + log + " cannot be read: " + e, e);
@@ -59,11 +68,11 @@ final class LogCheck {
 
   /** Whether a log that was checked has no file for entries, which every start creates. */
   static boolean isMissing(Path log, String name) throws IOException {
-    return new LogCheck(log, name).segmentFiles().isEmpty();
+    return segmentFiles(log, name).isEmpty();
   }
 
-  private List<Path> segmentFiles() throws IOException {
-    return files(path -> JournalSegmentFile.isSegmentFile(name, fileName(path)));
+  static List<Path> segmentFiles(Path log, String name) throws IOException {
+    return files(log, path -> JournalSegmentFile.isSegmentFile(name, fileName(path)));
   }
 
   private void check() throws IOException {
@@ -107,14 +116,20 @@ final class LogCheck {
     // any candidate.
     if (segments.size() > 1 && last.first() == next) {
       obsolete.add(last.file());
+    } else if (first > 1 && first == next) {
+      // An earlier release died while replacing its log. If the next leader's log began before
+      // this one, the library would store its entries under the wrong indexes.
+      try (FileChannel empty = FileChannel.open(last.file(), StandardOpenOption.WRITE)) {
+        Segments.setFirstIndex(empty, 1);
+      }
     }
   }
 
   private List<Segment> segments() throws IOException {
     List<Segment> found = new ArrayList<>();
-    for (Path file : segmentFiles()) {
+    for (Path file : segmentFiles(log, name)) {
       ByteBuffer bytes = ByteBuffer.wrap(DataDirectory.read(file));
-      if (isZero(bytes)) {
+      if (wasNeverSynced(bytes)) {
         obsolete.add(file); // The library cannot open it.
         continue;
       }
@@ -132,13 +147,12 @@ final class LogCheck {
     return found;
   }
 
-  private static boolean isZero(ByteBuffer bytes) {
-    for (int at = 0; at < bytes.limit(); at++) {
-      if (bytes.get(at) != 0) {
-        return false;
-      }
-    }
-    return true;
+  /* A new segment's descriptor is synced together with its first entry. */
+  private static boolean wasNeverSynced(ByteBuffer bytes) {
+    return Segments.used(bytes) == 0
+        || (bytes.limit() >= FIRST_ENTRY + HEAD
+            && Segments.used(bytes.slice(0, FIRST_ENTRY + HEAD)) == 0
+            && TornEntry.isAt(bytes, FIRST_ENTRY, 0));
   }
 
   /*
@@ -146,34 +160,29 @@ final class LogCheck {
    */
   private long entries(Segment segment, boolean isLast) throws IOException {
     ByteBuffer bytes = ByteBuffer.wrap(DataDirectory.read(segment.file()));
-    bytes.position(JournalSegmentDescriptor.BYTES);
     long count = 0;
-    while (bytes.remaining() >= HEAD) {
-      int at = bytes.position();
-      int length = bytes.getInt();
-      int checksum = bytes.getInt();
-      if (length == 0 && !TornEntry.isWholeButForLength(bytes, at)) {
-        return count;
-      }
-      if (length <= 0 || length > bytes.remaining() || !matches(bytes, length, checksum)) {
-        if (isLast && TornEntry.isAt(bytes, at)) {
-          torn = new TornEntry(segment.file(), segment.first() + count, at, at + HEAD + length);
-          return count;
-        }
-        throw damaged("entry " + (segment.first() + count) + " has a wrong length or checksum");
-      }
-      requireKnown(segment.first() + count, bytes.slice(bytes.position(), length));
-      bytes.position(bytes.position() + length);
-      count++;
+    int at = FIRST_ENTRY;
+    for (; Segments.hasEntryAt(bytes, at); at += HEAD + bytes.getInt(at)) {
+      RaftLogEntry entry = Segments.entryAt(bytes, at);
+      requireKnown(segment.first() + count++, entry);
+      term = entry.term();
     }
+    int used = Segments.used(bytes);
+    // In an earlier segment, the next one's first index shows whether entries are missing.
+    if (used <= at || bytes.limit() - at < HEAD || (!isLast && bytes.getLong(at) == 0)) {
+      return count;
+    }
+    if (!isLast || !TornEntry.isAt(bytes, at, term)) {
+      throw damaged("entry " + (segment.first() + count) + " has a wrong length or checksum");
+    }
+    torn = new TornEntry(segment.file(), segment.first() + count, at, used);
     return count;
   }
 
   /*
    * Applies to uncommitted entries too, because this voter may have acknowledged them.
    */
-  private void requireKnown(long index, ByteBuffer bytes) {
-    RaftLogEntry entry = RaftNamespaces.RAFT_STORAGE.deserialize(bytes);
+  private void requireKnown(long index, RaftLogEntry entry) {
     KnownCommands.problem(entry)
         .ifPresent(
             problem -> {
@@ -183,25 +192,30 @@ final class LogCheck {
             });
   }
 
-  private static boolean matches(ByteBuffer bytes, int length, int checksum) {
-    CRC32 crc = new CRC32();
-    crc.update(bytes.slice(bytes.position(), length));
-    return (int) crc.getValue() == checksum;
-  }
-
+  /* The index of the latest complete snapshot. The library deletes the incomplete ones. */
   private long snapshot() throws IOException {
-    return files(path -> fileName(path).startsWith(name + "-") && fileName(path).endsWith(SNAPSHOT))
-        .stream()
-        .map(LogCheck::fileName)
-        .mapToLong(
-            file ->
-                Long.parseLong(
-                    file.substring(name.length() + 1, file.length() - SNAPSHOT.length())))
-        .max()
-        .orElse(0);
+    long latest = 0;
+    for (Path file :
+        files(
+            log,
+            path -> fileName(path).startsWith(name + "-") && fileName(path).endsWith(SNAPSHOT))) {
+      Buffer head =
+          HeapBuffer.wrap(
+              Arrays.copyOf(DataDirectory.read(file), SnapshotDescriptor.BYTES + Integer.BYTES));
+      try (SnapshotDescriptor descriptor = new SnapshotDescriptor(head)) {
+        if (descriptor.isLocked()) {
+          String index = fileName(file).substring(name.length() + 1).replace(SNAPSHOT, "");
+          if (Long.parseLong(index) != descriptor.index() || head.readInt() <= 0) {
+            throw damaged(fileName(file) + " has a wrong index or length");
+          }
+          latest = Math.max(latest, descriptor.index());
+        }
+      }
+    }
+    return latest;
   }
 
-  private List<Path> files(java.util.function.Predicate<Path> which) throws IOException {
+  private static List<Path> files(Path log, Predicate<Path> which) throws IOException {
     try (Stream<Path> all = Files.list(log)) {
       return all.filter(Files::isRegularFile).filter(which).toList();
     }

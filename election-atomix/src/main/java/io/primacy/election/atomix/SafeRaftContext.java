@@ -13,7 +13,6 @@ import io.atomix.protocols.raft.storage.snapshot.Snapshot;
 import io.atomix.protocols.raft.storage.snapshot.SnapshotStore;
 import io.atomix.storage.StorageException;
 import io.atomix.storage.journal.Indexed;
-import io.atomix.storage.journal.JournalSegmentDescriptor;
 import io.atomix.storage.journal.SegmentedJournalWriter;
 import io.atomix.utils.concurrent.ThreadContextFactory;
 import io.primacy.election.spi.BackendException;
@@ -44,7 +43,6 @@ import org.jspecify.annotations.Nullable;
 final class SafeRaftContext extends RaftContext {
 
   private static final Logger LOG = System.getLogger(SafeRaftContext.class.getName());
-  private static final int ENTRY_HEAD = 2 * Integer.BYTES; // Length and checksum.
 
   /* The library's position in the log. The names are those of Atomix 3.1.12, the last release. */
   private static final VarHandle CURRENT;
@@ -198,11 +196,8 @@ final class SafeRaftContext extends RaftContext {
     }
   }
 
-  /* The library syncs the content of its files, but never their names. */
   private void syncDirectory() throws IOException {
-    try (FileChannel directory = FileChannel.open(getStorage().directory().toPath())) {
-      directory.force(true);
-    }
+    Segments.syncNames(getStorage().directory().toPath());
   }
 
   @Override
@@ -275,6 +270,9 @@ final class SafeRaftContext extends RaftContext {
 
     @Override
     protected synchronized void completeSnapshot(Snapshot snapshot) {
+      if (getSnapshot(snapshot.index()) != null) {
+        return; // Its own and the leader's share a file, which the library would delete.
+      }
       try {
         if (isOpen) {
           SnapshotCheck.read(snapshot);
@@ -302,6 +300,7 @@ final class SafeRaftContext extends RaftContext {
 
     private final SegmentedJournalWriter<RaftLogEntry> journal;
     private @Nullable CompletableFuture<Boolean> synced; // The sync that covers all entries.
+    private boolean replacing; // Whether the old log is set aside, and the new one still empty.
 
     Writer(SegmentedJournalWriter<RaftLogEntry> journal) {
       super(journal, getLog());
@@ -323,13 +322,17 @@ final class SafeRaftContext extends RaftContext {
             long start = before.position();
             Indexed<T> appended = super.append(entry);
             FileChannel file = channel();
-            long from = file == before ? start : JournalSegmentDescriptor.BYTES;
-            long missing = from + ENTRY_HEAD + appended.size() - file.position();
+            long from = file == before ? start : Segments.FIRST_ENTRY;
+            long missing = from + Segments.HEAD + appended.size() - file.position();
             if (missing != 0) {
               remove(appended.index(), missing);
             }
-            if (file != before) {
+            if (file != before || replacing) {
               syncNewSegment();
+            }
+            if (replacing) {
+              LogReplacement.complete(getStorage().directory().toPath());
+              replacing = false;
             }
             return appended;
           });
@@ -355,6 +358,12 @@ final class SafeRaftContext extends RaftContext {
       synced = null;
       use(
           () -> {
+            if (index <= Segments.firstIndex(channel())) {
+              truncate(index - 1);
+            } else if (!replacing) {
+              LogReplacement.begin(LogReaders.journal(getLog()), index);
+              replacing = true;
+            }
             super.reset(index);
             syncNewSegment();
             return true;
@@ -366,13 +375,27 @@ final class SafeRaftContext extends RaftContext {
       synced = null;
       use(
           () -> {
-            FileChannel before = channel();
-            super.truncate(index);
-            if (channel() != before) {
-              syncDirectory(); // A deleted segment must not return behind the next entries.
+            if (index >= getCommitIndex()) { // Otherwise the library refuses.
+              eraseAfter(index);
             }
+            super.truncate(index);
             return true;
           });
+    }
+
+    /*
+     * The library erases only the first 160 kB, and does not sync that. The old entries could return
+     * behind the new ones, or mix with them in a power cut.
+     */
+    private void eraseAfter(long index) throws IOException {
+      while (index < Segments.firstIndex(channel())
+          && LogReaders.journal(getLog()).segments().size() > 1) {
+        super.truncate(Segments.firstIndex(channel()) - 1); // Deletes the last segment.
+        syncDirectory();
+      }
+      if (index < getLastIndex()) {
+        Segments.erase(channel(), Segments.positionOf(channel(), index + 1), channel().position());
+      }
     }
 
     @Override

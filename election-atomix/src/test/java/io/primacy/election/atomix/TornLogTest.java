@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
 import io.atomix.protocols.raft.storage.RaftStorage;
 import io.atomix.protocols.raft.storage.log.RaftLog;
+import io.atomix.protocols.raft.storage.log.entry.InitializeEntry;
 import io.atomix.protocols.raft.storage.log.entry.KeepAliveEntry;
 import io.atomix.storage.journal.JournalSegmentDescriptor;
 import java.io.IOException;
@@ -27,6 +28,7 @@ final class TornLogTest {
   private static final int SECTOR = 512;
 
   @TempDir Path directory;
+  private RaftStorage storage;
   private Path file;
   private byte[] whole;
   private int last; // Where the last entry begins.
@@ -34,7 +36,7 @@ final class TornLogTest {
 
   @BeforeEach
   void write() throws IOException {
-    RaftStorage storage =
+    storage =
         RaftStorage.builder()
             .withPrefix(AtomixVoter.GROUP)
             .withDirectory(directory.toFile())
@@ -47,7 +49,7 @@ final class TornLogTest {
         long[] numbers = LongStream.rangeClosed(1, sessions).toArray();
         last = end;
         end +=
-            HEAD + log.writer().append(new KeepAliveEntry(1, 1, numbers, numbers, numbers)).size();
+            HEAD + log.writer().append(new KeepAliveEntry(2, 1, numbers, numbers, numbers)).size();
       }
     }
     file = directory.resolve("election-1.log");
@@ -81,6 +83,67 @@ final class TornLogTest {
   @Test
   void aLengthThatBecameZeroDoesNotEndTheLog() throws IOException {
     requireRefusal(ByteBuffer.wrap(whole).putInt(JournalSegmentDescriptor.BYTES, 0).array());
+  }
+
+  @Test
+  void aZeroedHeadDoesNotEndTheLog() throws IOException {
+    for (int entry : List.of(JournalSegmentDescriptor.BYTES, last)) {
+      requireRefusal(ByteBuffer.wrap(whole.clone()).putLong(entry, 0).array());
+    }
+  }
+
+  @Test
+  void theSectorsOfTheLastEntryMayReachTheDiskInAnyOrder() throws IOException {
+    for (int lost = 0; lost < end; lost += SECTOR) {
+      Files.write(file, without(lost));
+
+      LogCheck.requireWhole(directory, AtomixVoter.GROUP);
+
+      assertArrayEquals(upTo(last), Files.readAllBytes(file));
+    }
+  }
+
+  @Test
+  void aZeroedSectorBeforeAnotherEntryIsDamage() throws IOException {
+    appendInTerm(2);
+    for (int lost = 0; lost + SECTOR < end; lost += SECTOR) {
+      requireRefusal(without(lost));
+    }
+  }
+
+  /* Earlier releases erased only the first of the entries that a new leader replaced. */
+  @Test
+  void theRemainsOfAnEarlierTermAreNotDamage() throws IOException {
+    appendInTerm(1);
+    Files.write(file, ByteBuffer.wrap(whole).putLong(last, 0).array());
+
+    LogCheck.requireWhole(directory, AtomixVoter.GROUP);
+
+    assertArrayEquals(upTo(last), Files.readAllBytes(file));
+  }
+
+  @Test
+  void aNewSegmentWhoseFirstSectorIsLostIsDropped() throws IOException {
+    Path next = directory.resolve("election-2.log");
+    Files.write(next, ByteBuffer.wrap(whole.clone()).put(new byte[SECTOR]).array());
+
+    LogCheck.requireWhole(directory, AtomixVoter.GROUP);
+
+    assertThat(next).doesNotExist();
+    assertThat(file).hasBinaryContent(whole);
+  }
+
+  private void appendInTerm(long term) throws IOException {
+    try (RaftLog log = storage.openLog()) {
+      log.writer().append(new InitializeEntry(term, 1));
+    }
+    whole = Files.readAllBytes(file);
+  }
+
+  private byte[] without(int sector) {
+    byte[] torn = whole.clone();
+    Arrays.fill(torn, Math.max(last, sector), sector + SECTOR, (byte) 0);
+    return torn;
   }
 
   private byte[] upTo(int written) {

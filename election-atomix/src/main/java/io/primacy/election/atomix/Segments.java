@@ -1,0 +1,107 @@
+package io.primacy.election.atomix;
+
+import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
+import io.atomix.protocols.raft.storage.log.entry.RaftLogEntry;
+import io.atomix.storage.journal.JournalSegmentDescriptor;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.zip.CRC32;
+
+/**
+ * The library's format for the files of a log: a descriptor, the entries, and zeros. Each entry
+ * begins with a head, which holds its length and its checksum.
+ */
+final class Segments {
+
+  static final int FIRST_ENTRY = JournalSegmentDescriptor.BYTES;
+  static final int HEAD = 2 * Integer.BYTES;
+
+  private static final int FIRST_INDEX = Integer.BYTES + Long.BYTES; // After version and id.
+  private static final int PAGE = 4096;
+
+  private Segments() {}
+
+  static boolean hasEntryAt(ByteBuffer segment, int at) {
+    int room = Math.min(AtomixSettings.LARGEST_ENTRY, segment.limit() - at - HEAD);
+    if (room <= 0 || segment.getInt(at) <= 0 || segment.getInt(at) > room) {
+      return false;
+    }
+    CRC32 crc = new CRC32();
+    crc.update(content(segment, at));
+    return (int) crc.getValue() == segment.getInt(at + Integer.BYTES);
+  }
+
+  static RaftLogEntry entryAt(ByteBuffer segment, int at) {
+    return RaftNamespaces.RAFT_STORAGE.deserialize(content(segment, at));
+  }
+
+  private static ByteBuffer content(ByteBuffer segment, int at) {
+    return segment.slice(at + HEAD, segment.getInt(at));
+  }
+
+  /** The position from which there are only zeros. */
+  static int used(ByteBuffer segment) {
+    int end = segment.limit();
+    while (end > 0 && segment.get(end - 1) == 0) {
+      end--;
+    }
+    return end;
+  }
+
+  static long firstIndex(ByteBuffer segment) {
+    return segment.getLong(FIRST_INDEX);
+  }
+
+  static long firstIndex(FileChannel segment) throws IOException {
+    return firstIndex(read(segment, 0, FIRST_ENTRY));
+  }
+
+  static void setFirstIndex(FileChannel segment, long index) throws IOException {
+    writeAndSync(segment, FIRST_INDEX, ByteBuffer.allocate(Long.BYTES).putLong(0, index));
+  }
+
+  static long positionOf(FileChannel segment, long index) throws IOException {
+    long at = FIRST_ENTRY;
+    for (long next = firstIndex(segment); next < index; next++) {
+      at += HEAD + read(segment, at, HEAD).getInt(0);
+    }
+    return at;
+  }
+
+  /** Erases backwards, so that a power cut leaves a torn end rather than a hole. */
+  static void erase(FileChannel segment, long from, long to) throws IOException {
+    for (long end = to; end > from; ) {
+      long start = Math.max(from, (end - 1) / PAGE * PAGE);
+      writeAndSync(segment, start, ByteBuffer.allocate((int) (end - start)));
+      end = start;
+    }
+  }
+
+  /** The library syncs the content of its files, but never their names. */
+  static void syncNames(Path log) throws IOException {
+    try (FileChannel directory = FileChannel.open(log)) {
+      directory.force(true);
+    }
+  }
+
+  private static ByteBuffer read(FileChannel segment, long at, int length) throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(length);
+    while (bytes.hasRemaining()) {
+      if (segment.read(bytes, at + bytes.position()) < 0) {
+        throw new EOFException("a segment is cut off");
+      }
+    }
+    return bytes;
+  }
+
+  private static void writeAndSync(FileChannel segment, long at, ByteBuffer bytes)
+      throws IOException {
+    while (bytes.hasRemaining()) {
+      segment.write(bytes, at + bytes.position());
+    }
+    segment.force(false);
+  }
+}
