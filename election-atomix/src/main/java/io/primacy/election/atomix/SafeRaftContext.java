@@ -22,6 +22,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -191,6 +192,9 @@ final class SafeRaftContext extends RaftContext {
       file.force(false);
       return true;
     } catch (IOException e) {
+      if (e instanceof ClosedChannelException && !closing) {
+        return true; // The library has deleted this segment meanwhile, and synced it before that.
+      }
       getThreadContext().execute(() -> failed(e));
       throw new UncheckedIOException(e);
     }

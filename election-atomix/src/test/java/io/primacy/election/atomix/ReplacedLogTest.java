@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -133,6 +134,18 @@ final class ReplacedLogTest {
     snapshot().complete();
 
     assertThat(log.resolve("election-" + SNAPSHOT + ".snapshot")).exists();
+  }
+
+  @Test
+  void aSlowSyncOfADeletedSegmentIsNotADiskFailure() {
+    CompletableFuture<Boolean> synced;
+    try (SlowDisk disk = new SlowDisk()) {
+      disk.delay(voters.voter("n1"));
+      synced = ((SafeRaftContext) voters.raft("n1")).sync();
+      writer().reset(SNAPSHOT);
+    }
+
+    assertThat(synced.join()).isTrue();
   }
 
   private Snapshot snapshot() {
