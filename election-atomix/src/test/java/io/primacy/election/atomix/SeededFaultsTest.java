@@ -7,13 +7,13 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 
-@Tag("soak")
+@Tag("service")
 final class SeededFaultsTest extends SeededFaults {
 
   @Override
   protected ObservedVoter open(Probe probe, String members, Path directory) {
     return new TappedVoter(
         probe,
-        Map.of("members", members, "data-dir", directory.toString(), "segment-size", "131072"));
+        Map.of("members", members, "data-dir", directory.toString(), "segment-size", "262144"));
   }
 }

@@ -2,6 +2,7 @@ package io.primacy.election.atomix;
 
 import io.atomix.cluster.MemberId;
 import io.atomix.protocols.raft.impl.RaftContext;
+import io.atomix.protocols.raft.impl.RaftServiceManager;
 import io.atomix.protocols.raft.protocol.AppendRequest;
 import io.atomix.protocols.raft.protocol.AppendResponse;
 import io.atomix.protocols.raft.protocol.ConfigureRequest;
@@ -10,14 +11,24 @@ import io.atomix.protocols.raft.protocol.VoteRequest;
 import io.atomix.protocols.raft.protocol.VoteResponse;
 import io.atomix.protocols.raft.storage.log.RaftLogReader;
 import io.atomix.protocols.raft.storage.log.entry.TimestampedEntry;
+import io.atomix.utils.concurrent.ThreadContext;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.Environment;
 import io.primacy.voters.seeded.ObservedVoter;
 import io.primacy.voters.seeded.Probe;
 import io.primacy.voters.seeded.Topic;
+import io.primacy.voters.seeded.TornWrite;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.net.ConnectException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -26,6 +37,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.zip.CRC32;
 
 /** A real voter whose messages pass through a {@link Probe}. */
 final class TappedVoter implements ObservedVoter, Tap {
@@ -47,7 +59,30 @@ final class TappedVoter implements ObservedVoter, Tap {
                 TestVoters.LEASE,
                 Environment.system()),
             this);
+    hurrySnapshots(backend.voter().raft().getServiceManager());
     opened.complete(backend.voter().raft());
+  }
+
+  /* The library waits ten seconds before it completes a snapshot, and few runs last that long. */
+  private static void hurrySnapshots(RaftServiceManager services) {
+    ThreadContext real = services.executor();
+    InvocationHandler hurried =
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("schedule") && arguments[0] instanceof Duration delay) {
+            arguments[0] = delay.dividedBy(50);
+          }
+          return method.invoke(real, arguments);
+        };
+    try {
+      Field thread = RaftServiceManager.class.getDeclaredField("stateContext");
+      thread.setAccessible(true);
+      thread.set(
+          services,
+          Proxy.newProxyInstance(
+              ThreadContext.class.getClassLoader(), new Class<?>[] {ThreadContext.class}, hurried));
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("Atomix 3.1.12 is required", e);
+    }
   }
 
   @Override
@@ -70,6 +105,30 @@ final class TappedVoter implements ObservedVoter, Tap {
   @Override
   public void breakConnections() {
     whenBroken.forEach(Runnable::run);
+  }
+
+  @Override
+  public void append(Path log, TornWrite write) throws IOException {
+    Optional<Path> last =
+        LogCheck.segmentFiles(log, AtomixVoter.GROUP).stream()
+            .max(
+                Comparator.comparingLong(
+                    file -> Long.parseLong(file.getFileName().toString().replaceAll("\\D", ""))));
+    ByteBuffer segment =
+        ByteBuffer.wrap(last.isEmpty() ? new byte[0] : Files.readAllBytes(last.get()));
+    int end = Segments.FIRST_ENTRY;
+    while (Segments.hasEntryAt(segment, end)) {
+      end += Segments.HEAD + segment.getInt(end);
+    }
+    byte[] content = write.content();
+    CRC32 checksum = new CRC32();
+    checksum.update(content);
+    ByteBuffer entry = ByteBuffer.allocate(Segments.HEAD + content.length);
+    entry.putInt(content.length).putInt((int) checksum.getValue()).put(content);
+    int used = Segments.used(segment);
+    if (used > 0 && used <= end && end + entry.limit() <= segment.limit()) {
+      write.write(last.get(), end, entry.array());
+    }
   }
 
   /* A lost request or answer times out, as on a connection that is then replaced. */

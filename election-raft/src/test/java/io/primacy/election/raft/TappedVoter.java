@@ -7,6 +7,11 @@ import io.primacy.testing.OwnThread;
 import io.primacy.voters.seeded.ObservedVoter;
 import io.primacy.voters.seeded.Probe;
 import io.primacy.voters.seeded.Topic;
+import io.primacy.voters.seeded.TornWrite;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -18,6 +23,7 @@ import org.jgroups.Message;
 import org.jgroups.protocols.raft.AppendEntriesResponse;
 import org.jgroups.protocols.raft.AppendResult;
 import org.jgroups.protocols.raft.Log;
+import org.jgroups.protocols.raft.LogEntry;
 import org.jgroups.protocols.raft.RaftHeader;
 import org.jgroups.protocols.raft.election.VoteResponse;
 import org.jgroups.raft.util.Utils;
@@ -75,6 +81,26 @@ final class TappedVoter implements ObservedVoter {
     JChannel channel = ((Voter) backend.store()).group().channel();
     if (channel != null && channel.isConnected()) {
       ((ParallelTcp) channel.getProtocolStack().getTransport()).clearConnections();
+    }
+  }
+
+  @Override
+  public void append(Path log, TornWrite write) throws IOException {
+    Path file = log.resolve(LogFile.ENTRIES);
+    ByteBuffer entries =
+        ByteBuffer.wrap(Files.exists(file) ? Files.readAllBytes(file) : new byte[0]);
+    int end = 0;
+    long last = 0;
+    for (; LogFile.beginsAt(entries, end); end += LogFile.totalAt(entries, end)) {
+      last = LogFile.indexAt(entries, end);
+    }
+    if (last > 0) {
+      byte[] command =
+          Command.write(new Command.RequestId(1, 1), "torn", 0, write.content())
+              .encode(Formats.NEWEST);
+      ByteBuffer entry = ByteBuffer.allocate(LogFile.HEADER + command.length);
+      LogFile.put(entry, last + 1, new LogEntry(Metadata.read(log).term(), command));
+      write.write(file, end, entry.array());
     }
   }
 

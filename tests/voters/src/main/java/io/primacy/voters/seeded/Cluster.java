@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -99,6 +100,11 @@ final class Cluster implements AutoCloseable {
     return invariants.latestLeader().orElseThrow();
   }
 
+  /** The highest index that a voter has acknowledged since it was last emptied. Thread-safe. */
+  long stored(String id) {
+    return invariants.stored(id);
+  }
+
   /** Does nothing if the voter is running. */
   void start(String id) {
     if (running.containsKey(id)) {
@@ -155,7 +161,8 @@ final class Cluster implements AutoCloseable {
   void crash(List<String> voters, long seed) throws IOException {
     trace.add((disks.isEmpty() ? "crash of " : "power cut of ") + voters);
     voters.forEach(links::unplug);
-    runs(voters).forEach(run -> run.probe.end());
+    List<Run> ended = runs(voters);
+    ended.forEach(run -> run.probe.end());
     Map<Disk, byte[]> images = new HashMap<>();
     for (String id : voters) {
       Disk disk = disks.get(id);
@@ -166,6 +173,14 @@ final class Cluster implements AutoCloseable {
     voters.forEach(this::stop);
     for (Map.Entry<Disk, byte[]> image : images.entrySet()) {
       image.getKey().restore(image.getValue());
+    }
+    SplittableRandom random = new SplittableRandom(seed);
+    for (Run run : ended) {
+      if (random.nextBoolean()) {
+        trace.add("the last write of " + run.probe.voter() + " is torn");
+        run.voter.append(
+            directory(run.probe.voter()).resolve("log"), new TornWrite(random.split()));
+      }
     }
   }
 
@@ -224,6 +239,11 @@ final class Cluster implements AutoCloseable {
     runUntil(() -> false, millis);
   }
 
+  void runForWrites(int writes) {
+    long goal = counter.value() + writes;
+    runUntil(() -> counter.value() >= goal, 10_000);
+  }
+
   /** Requires each of these voters to be admitted, and to acknowledge a write that begins later. */
   void requireService(List<String> voters) {
     Map<Run, Long> waiting = new HashMap<>();
@@ -240,7 +260,11 @@ final class Cluster implements AutoCloseable {
         },
         120_000);
     if (!waiting.isEmpty()) {
-      trace.violated("not all of " + voters + " serve: " + counter);
+      List<String> failing =
+          waiting.keySet().stream()
+              .map(run -> run.probe.voter() + (run.voter.isAdmitted() ? "" : " (not admitted)"))
+              .toList();
+      trace.violated(failing + " do not serve: " + counter);
     }
     trace.requireNoViolation();
     noteAdmissions();

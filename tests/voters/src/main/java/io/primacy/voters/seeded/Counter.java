@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 final class Counter {
 
   /** Large enough to fill the log, so that voters need snapshots. */
-  private static final int BYTES = 3000;
+  private static final int BYTES = 6000;
 
   private static final String NAME = "counter";
 
@@ -52,6 +52,10 @@ final class Counter {
       outcomes.put(voter, e.toString());
       return false;
     }
+  }
+
+  long value() {
+    return acknowledged.last();
   }
 
   @Override

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 
 /**
  * The faults that a seed chooses for one cluster. Purely random faults rarely hit the moments that
@@ -21,6 +23,13 @@ final class Episode {
   private final SplittableRandom random;
   private final List<String> all;
 
+  private interface Scene {
+    void play() throws IOException;
+  }
+
+  /** The minority that has missed writes, and the majority: one voter, and the keepers. */
+  private record Roles(List<String> behind, String other, List<String> keepers) {}
+
   Episode(Cluster cluster, SplittableRandom random) {
     this.cluster = cluster;
     this.random = random;
@@ -28,13 +37,19 @@ final class Episode {
   }
 
   void play() throws IOException {
+    List<Scene> scenes =
+        new ArrayList<>(
+            List.of(
+                this::storm,
+                this::missedElection,
+                this::interruptedVote,
+                this::interruptedRecovery,
+                this::interruptedReadmission,
+                this::crashAfterCatchingUp));
+    Collections.shuffle(scenes, new Random(random.nextLong()));
     recover();
-    for (int scene = 0; scene < SCENES; scene++) {
-      switch (random.nextInt(5)) {
-        case 0 -> storm();
-        case 1 -> missedElection();
-        default -> interruptedRecovery();
-      }
+    for (Scene scene : scenes.subList(0, SCENES)) {
+      scene.play();
       recover();
     }
   }
@@ -80,12 +95,7 @@ final class Episode {
     cluster.runFor(random.nextInt(500));
   }
 
-  /*
-   * A minority misses writes. Of the majority, one voter may lose its data, and the others, the
-   * keepers, disappear while the cluster recovers. Those that remain may refuse to serve, but must
-   * not forget.
-   */
-  private void interruptedRecovery() throws IOException {
+  private Roles leaveMinorityBehind(int writes) {
     List<String> order = shuffled(all, random.nextBoolean());
     List<String> behind = order.subList(0, all.size() / 2);
     List<String> majority = order.subList(behind.size(), all.size());
@@ -96,10 +106,90 @@ final class Episode {
       behind.forEach(cluster::stop);
     }
     cluster.requireService(majority);
-    cluster.runFor(random.nextInt(1000));
+    cluster.runForWrites(writes);
+    return new Roles(behind, majority.get(0), majority.subList(1, majority.size()));
+  }
 
-    String other = majority.get(0);
-    List<String> keepers = majority.subList(1, majority.size());
+  /* The minority begins an election. While one vote is outstanding, a keeper votes and leaves. */
+  private void interruptedVote() throws IOException {
+    Roles roles = leaveMinorityBehind(0);
+    String keeper = oneOf(roles.keepers());
+    cluster.crash(all, random.nextLong());
+    AtomicBoolean voted = new AtomicBoolean();
+    cluster.setNetwork(
+        "the votes of " + roles.other() + " are lost",
+        (from, to, topic) -> {
+          if (topic == Topic.VOTE && from.equals(keeper)) {
+            voted.set(true);
+          }
+          return topic == Topic.VOTE && from.equals(roles.other()) ? Links.LOST : 0;
+        });
+    roles.behind().forEach(cluster::start);
+    cluster.runFor(800); // In JGroups, the oldest member holds the elections.
+    cluster.start(roles.other());
+    cluster.runFor(300);
+    cluster.start(keeper);
+    cluster.runUntil(voted::get, 3000);
+    cluster.stop(keeper);
+    cluster.runFor(1000);
+  }
+
+  /*
+   * An emptied voter overtakes the minority, but does not catch up; or it cannot reach the minority at all. Then the keepers disappear.
+   */
+  private void interruptedReadmission() throws IOException {
+    boolean overtakes = random.nextBoolean();
+    Roles roles = leaveMinorityBehind(overtakes ? 25 : 0);
+    List<String> behind = roles.behind();
+    String emptied = roles.other();
+    cluster.empty(emptied, random.nextBoolean());
+    cluster.crash(roles.keepers(), random.nextLong());
+    long goal = behind.stream().mapToLong(cluster::stored).max().orElseThrow();
+    BooleanSupplier isAhead = () -> cluster.stored(emptied) > goal;
+    cluster.setNetwork(
+        "%s get no entries, and %s %s"
+            .formatted(
+                behind,
+                emptied,
+                overtakes ? "only a few more than " + goal : "does not reach them"),
+        (from, to, topic) -> {
+          if (topic == Topic.ENTRIES || topic == Topic.SNAPSHOT) {
+            return behind.contains(to) || !overtakes || isAhead.getAsBoolean() ? Links.LOST : 0;
+          }
+          return !overtakes && from.equals(emptied) && behind.contains(to) ? Links.LOST : 0;
+        });
+    all.forEach(cluster::start);
+    cluster.runUntil(isAhead, 3000);
+    cluster.crash(all, random.nextLong());
+    cluster.heal();
+    cluster.start(emptied);
+    behind.forEach(cluster::start);
+    cluster.runFor(2000);
+  }
+
+  /* All voters die just after one has caught up, often by a snapshot. Only a majority returns. */
+  private void crashAfterCatchingUp() throws IOException {
+    Roles roles = leaveMinorityBehind(random.nextInt(10, 30));
+    long goal = cluster.stored(roles.other());
+    cluster.heal();
+    all.forEach(cluster::start);
+    cluster.runUntil(() -> cluster.stored(roles.behind().get(0)) >= goal, 5000);
+    cluster.runForWrites(random.nextInt(4));
+    cluster.crash(all, random.nextLong());
+    List<String> majority = new ArrayList<>(roles.behind());
+    majority.add(roles.other());
+    majority.forEach(cluster::start);
+    cluster.requireService(majority);
+  }
+
+  /*
+   * One voter of the majority may lose its data, and the keepers disappear while the cluster recovers. Those that remain may refuse to serve, but must
+   * not forget.
+   */
+  private void interruptedRecovery() throws IOException {
+    Roles roles = leaveMinorityBehind(random.nextInt(12));
+    String other = roles.other();
+    List<String> keepers = roles.keepers();
     if (random.nextBoolean()) {
       cluster.crash(keepers, random.nextLong());
     }
@@ -115,7 +205,7 @@ final class Episode {
     cluster.runFor(random.nextInt(500));
     if (random.nextInt(3) == 0) {
       cluster.crash(all, random.nextLong());
-      behind.forEach(cluster::start);
+      roles.behind().forEach(cluster::start);
       cluster.start(other);
     }
     cluster.heal();

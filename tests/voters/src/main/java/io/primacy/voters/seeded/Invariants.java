@@ -21,6 +21,7 @@ final class Invariants {
     private final Map<Long, String> votes = new HashMap<>(); // By term.
     private long highestTerm;
     private long termAtStart;
+    private long stored; // The highest index that its present directory has acknowledged.
   }
 
   Invariants(Trace trace) {
@@ -35,7 +36,12 @@ final class Invariants {
   /* The others can remind it only of terms that had a leader. */
   synchronized void emptied(String voter) {
     Promises its = of(voter);
+    its.stored = 0;
     its.highestTerm = its.acknowledged.isEmpty() ? 0 : its.acknowledged.lastKey();
+  }
+
+  synchronized long stored(String voter) {
+    return of(voter).stored;
   }
 
   synchronized Optional<String> latestLeader() {
@@ -76,6 +82,7 @@ final class Invariants {
 
   synchronized void acknowledges(String voter, long term, long index) {
     uses(voter, term);
+    of(voter).stored = Math.max(of(voter).stored, index);
     of(voter).acknowledged.merge(term, index, Math::max);
   }
 

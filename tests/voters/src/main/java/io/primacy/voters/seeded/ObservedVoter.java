@@ -1,6 +1,8 @@
 package io.primacy.voters.seeded;
 
 import io.primacy.election.spi.ElectionBackend;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 
 /** A running voter that reports to a {@link Probe}. */
@@ -15,4 +17,7 @@ public interface ObservedVoter {
   void stallDisk(CompletableFuture<?> until);
 
   void breakConnections();
+
+  /** Appends an entry to the log in this folder, after the voter has stopped. */
+  void append(Path log, TornWrite write) throws IOException;
 }
