@@ -689,7 +689,10 @@ public final class BlockingBackend implements ElectionBackend {
       }
       begin(asked.keySet());
       Optional<Set<String>> paths =
-          connection.list(Collections.max(asked.values())).map(Set::copyOf);
+          connection
+              .list(Collections.max(asked.values()))
+              // Set.copyOf takes quadratic time for numbered names, whose hash codes are adjacent.
+              .map(paths -> Collections.unmodifiableSet(new HashSet<>(paths)));
       asked.keySet().forEach(result -> result.complete(paths));
     }
 

@@ -124,6 +124,15 @@ public interface StoreRecovery {
     CompletionStage<Void> raise(long floor, List<Rewrite> records);
 
     /**
+     * The most records that one call of {@link #raise} can rewrite in time; at least 1. If there
+     * are more, the core calls it again for each further batch, in order, before the next
+     * inspection.
+     */
+    default int recordsPerRaise() {
+      return Integer.MAX_VALUE;
+    }
+
+    /**
      * Ends the recovery, on the condition that the progress has not changed: puts all later
      * versions above the floor, notes that the records belong to this server, and removes the
      * progress.

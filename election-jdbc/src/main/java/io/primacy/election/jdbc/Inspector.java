@@ -13,6 +13,7 @@ import io.primacy.election.spi.StoreRecovery.Servers;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -115,7 +116,8 @@ final class Inspector {
             cause,
             Optional.of(progress.value()).filter(value -> hasProgress),
             servers,
-            Map.copyOf(records),
+            // Map.copyOf takes quadratic time for numbered names, whose hash codes are adjacent.
+            Collections.unmodifiableMap(new HashMap<>(records)),
             known.memory().highest(),
             sql.clock(),
             sql.missingPermission(),
@@ -217,12 +219,17 @@ final class Inspector {
     }
 
     @Override
+    public int recordsPerRaise() {
+      return RECORDS_PER_STEP;
+    }
+
+    @Override
     public CompletionStage<Void> raise(long floor, List<Rewrite> all) {
       return run(
           () -> {
             List<Rewrite> batch = new ArrayList<>();
             int bytes = 0;
-            for (Rewrite record : all.subList(0, Math.min(all.size(), RECORDS_PER_STEP))) {
+            for (Rewrite record : all) {
               if (batch.size() == RECORDS_PER_READ || bytes > BYTES_PER_WRITE) {
                 sql.rewrite(batch, floor + 1);
                 batch = new ArrayList<>();

@@ -2,6 +2,7 @@ package io.primacy.election.zookeeper;
 
 import io.primacy.election.Names;
 import io.primacy.election.spi.BackendException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -11,11 +12,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ZKClientConfig;
+import org.apache.zookeeper.common.ZKConfig;
+import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the records of all namespaces: the znodes three levels below the root. */
 final class RecordListing {
 
+  /** Room for 200,000 of the longest names. The client's default of 1 MB may hold only 8,000. */
+  static final int LARGEST_ANSWER = 32 << 20;
+
+  private static final int MOST_BYTES_PER_NAME = 4 + 128;
   private static final int LEVELS = 3;
 
   private final ZooKeeper zooKeeper;
@@ -40,7 +48,7 @@ final class RecordListing {
               if (failure == null && found.isEmpty() && refusal != null) {
                 call.completeExceptionally(refusal);
               } else if (failure == null) {
-                call.complete(Optional.of(Set.copyOf(found)));
+                call.complete(Optional.of(Collections.unmodifiableSet(found)));
               } else {
                 call.completeExceptionally(Objects.requireNonNullElse(failure.getCause(), failure));
               }
@@ -73,6 +81,13 @@ final class RecordListing {
    * else is found, the listing fails with that error, so that the store does not look empty.
    */
   private CompletableFuture<List<String>> children(String path) {
+    CompletableFuture<Integer> count = new CompletableFuture<>();
+    zooKeeper.exists(
+        path,
+        false,
+        (int rc, String asked, Object context, Stat stat) ->
+            count.complete(stat == null ? 0 : stat.getNumChildren()),
+        null);
     CompletableFuture<List<String>> answer = new CompletableFuture<>();
     zooKeeper.getChildren(
         path,
@@ -86,11 +101,28 @@ final class RecordListing {
           } else if (code == Code.NOAUTH) {
             refusal = BackendException.refused(errors.explain("list", path, code));
             answer.complete(List.of());
+          } else if (code == Code.CONNECTIONLOSS
+              && count.getNow(0) > largestAnswer() / MOST_BYTES_PER_NAME) {
+            answer.completeExceptionally(tooMany(path, count.getNow(0)));
           } else {
             answer.completeExceptionally(errors.refused("list", path, code));
           }
         },
         null);
     return answer;
+  }
+
+  private int largestAnswer() {
+    return zooKeeper
+        .getClientConfig()
+        .getInt(ZKConfig.JUTE_MAXBUFFER, ZKClientConfig.CLIENT_MAX_PACKET_LENGTH_DEFAULT);
+  }
+
+  /* The client drops its connection when an answer is too large, which looks like a lost server. */
+  private BackendException tooMany(String path, int count) {
+    return BackendException.refused(
+        ("%s has %s children, whose names probably exceed the %s bytes that ZooKeeper's client"
+                + " accepts in one answer. Raise primacy.election.zookeeper.client.jute.maxbuffer.")
+            .formatted(path, count, largestAnswer()));
   }
 }

@@ -29,6 +29,7 @@ import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.common.ClientX509Util;
 import org.apache.zookeeper.common.PathUtils;
 import org.apache.zookeeper.common.X509Util;
+import org.apache.zookeeper.common.ZKConfig;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 
@@ -239,6 +240,10 @@ final class ZookeeperSettings {
         copy(settings, TLS_TRUSTSTORE, config, names.getSslTruststoreLocationProperty());
         copy(settings, TLS_TRUSTSTORE_PASSWORD, config, names.getSslTruststorePasswdProperty());
       }
+    }
+    // Commands list records, and ZooKeeper sends all children of a znode in one answer.
+    if (context.clientOnly() && config.getProperty(ZKConfig.JUTE_MAXBUFFER) == null) {
+      config.setProperty(ZKConfig.JUTE_MAXBUFFER, Integer.toString(RecordListing.LARGEST_ANSWER));
     }
     settings.below(CLIENT).forEach(config::setProperty);
     if (new SaslSetup(config).isForOthers()) {

@@ -20,7 +20,17 @@ import java.util.Optional;
  * Decides which elections have lost no record of a job in a recovery. A leader records each run
  * before it starts it, so it would remember a lost one. A pure function.
  */
-record IntactJobs(RecoverySafety safety, RecoveryProgress progress, SuspectRecords records) {
+record IntactJobs(RecoverySafety safety, SuspectRecords records, boolean isNothingMissing) {
+
+  static IntactJobs of(RecoverySafety safety, RecoveryProgress progress, SuspectRecords records) {
+    boolean isNothingMissing =
+        !safety.isLossKnown(progress)
+            && records
+                .sessionsUnless(
+                    session -> !session.open() || safety.missesNothing(session, progress))
+                .isEmpty();
+    return new IntactJobs(safety, records, isNothingMissing);
+  }
 
   /** The value of {@link JobUncertainty#intact} for one namespace. */
   Map<String, Long> in(String namespace) {
@@ -32,7 +42,7 @@ record IntactJobs(RecoverySafety safety, RecoveryProgress progress, SuspectRecor
     boolean isDamaged = stored != null && earlier.isEmpty();
     // During a move, the sessions and the jobs of an election can be in different stores.
     boolean isMoving = records.stateAt(path).phase() != StoreState.Phase.HOME;
-    if (isDamaged || isMoving || !isNothingMissing()) {
+    if (isDamaged || isMoving || !isNothingMissing) {
       return Map.of();
     }
     Map<String, Long> intact = new LinkedHashMap<>();
@@ -44,19 +54,12 @@ record IntactJobs(RecoverySafety safety, RecoveryProgress progress, SuspectRecor
     return intact;
   }
 
-  private boolean isNothingMissing() {
-    return !safety.isLossKnown(progress)
-        && records
-            .sessionsUnless(session -> !session.open() || safety.missesNothing(session, progress))
-            .isEmpty();
-  }
-
   /* Elections with jobs come first, because thousands of shards may not fit into the record. */
   private List<String> withLeaderAsWitness(String namespace) {
     String elections = namespace + "/" + RecordKinds.ELECTIONS + "/";
     String jobs = namespace + "/" + RecordKinds.JOBS + "/";
-    return records.elections().entrySet().stream()
-        .filter(each -> each.getKey().startsWith(elections))
+    return records.elections().tailMap(elections).entrySet().stream()
+        .takeWhile(each -> each.getKey().startsWith(elections))
         .filter(
             each ->
                 safety.hasLeaderAsWitness(

@@ -60,6 +60,9 @@ public final class Recovery implements StoreClient.Diagnosis {
   private Optional<String> description = Optional.empty();
   private String logged = "";
   private @Nullable Acceptance acceptance;
+  private SuspectRecords lastRecords = SuspectRecords.NONE;
+
+  private record Inspected(Inspection inspection, SuspectRecords records) {}
 
   /** An operator's command that waits for the end of the recovery. */
   private static final class Acceptance {
@@ -162,18 +165,27 @@ public final class Recovery implements StoreClient.Diagnosis {
     nextInspection.set(Timer.NEVER);
     answerLimit.set(Timer.NEVER);
     quiet.end();
+    lastRecords = SuspectRecords.NONE;
     store.release();
     answerAll();
   }
 
   private void inspect() {
     long began = context.now();
-    send(store::inspect, inspection -> inspected(inspection, began));
+    SuspectRecords earlier = lastRecords;
+    // Decoding a large store takes seconds, so it happens before the answer reaches the event loop.
+    send(
+        () ->
+            store
+                .inspect()
+                .thenApply(
+                    found -> new Inspected(found, earlier.updated(found.findings().records()))),
+        answer -> inspected(answer.inspection(), answer.records(), began));
   }
 
-  private void inspected(Inspection inspection, long began) {
+  private void inspected(Inspection inspection, SuspectRecords records, long began) {
     Acceptance asked = acceptanceOf(inspection);
-    SuspectRecords records = SuspectRecords.of(inspection.findings().records());
+    lastRecords = records;
     RecoveryRules rules =
         new RecoveryRules(
             context.timing(),
@@ -238,7 +250,7 @@ public final class Recovery implements StoreClient.Diagnosis {
     } else if (next instanceof Decision.CheckIn checkIn) {
       step(() -> inspection.checkIn(checkIn.session()));
     } else if (next instanceof Decision.Raise raise) {
-      step(() -> inspection.raise(raise.floor(), raise.records()));
+      raise(inspection, raise, 0);
     } else if (next instanceof Decision.Finish finish) {
       step(() -> inspection.finish(finish.floor()));
     } else {
@@ -253,6 +265,30 @@ public final class Recovery implements StoreClient.Diagnosis {
         refuse(text);
       }
       nextInspection.set(due);
+    }
+  }
+
+  /*
+   * An inspection after each batch would take quadratic time. None is needed, because each write is
+   * conditional on what this one saw.
+   */
+  private void raise(Inspection inspection, Decision.Raise raise, int from) {
+    int left = raise.records().size() - from;
+    int count = Math.min(left, Math.max(1, inspection.recordsPerRaise()));
+    Supplier<CompletionStage<Void>> batch =
+        () ->
+            inspection.raise(
+                raise.floor(), List.copyOf(raise.records().subList(from, from + count)));
+    boolean othersHaveFinished = acceptance == null && !store.isNeeded();
+    if (count == left || othersHaveFinished) {
+      step(batch);
+    } else {
+      send(
+          batch,
+          done -> {
+            failures = 0;
+            raise(inspection, raise, from + count);
+          });
     }
   }
 

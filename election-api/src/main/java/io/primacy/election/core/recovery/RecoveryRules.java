@@ -18,6 +18,7 @@ import io.primacy.election.spi.StoreRecovery.Rewrite;
 import io.primacy.election.spi.StoreRecovery.Servers;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -298,34 +299,55 @@ record RecoveryRules(
   private Decision raise(RecoveryProgress progress, Floor floor) {
     SortedSet<String> notes = new TreeSet<>();
     records.namespaces().forEach(namespace -> notes.add(namespace + "/" + RecoveryRecord.KEY));
-    List<Rewrite> rewrites = new ArrayList<>();
+    List<String> paths = new ArrayList<>();
+    notes.stream().filter(path -> version(path) <= floor.version()).forEach(paths::add);
+    records
+        .stored()
+        .forEach(
+            (path, record) -> {
+              if (!notes.contains(path) && !safety.isRaised(record.version(), floor.version())) {
+                paths.add(path);
+              }
+            });
+    if (paths.isEmpty()) {
+      return new Decision.Finish(floor.version());
+    }
     // This process may have arrived after the floor was chosen, too late to report its loss.
     IntactJobs jobs =
-        new IntactJobs(safety, remembersLoss() ? progress.withLoss() : progress, records);
-    for (String path : notes) {
-      if (version(path) <= floor.version()) {
-        LastRecovery note =
-            new LastRecovery(
-                floor.wallMillis(),
-                progress.cause(),
-                progress.evidence().orElseThrow(),
-                tokenFloor(path, floor));
-        Map<String, Long> intact = jobs.in(SuspectRecords.namespaceOf(path));
-        rewrites.add(rewrite(path, Optional.of(new JobUncertainty(note, intact).encode())));
-      }
-    }
-    for (String path : records.stored().keySet()) {
-      if (!notes.contains(path) && !safety.isRaised(version(path), floor.version())) {
-        rewrites.add(rewrite(path, raised(path, progress, floor)));
-      }
-    }
-    return rewrites.isEmpty()
-        ? new Decision.Finish(floor.version())
-        : new Decision.Raise(floor.version(), rewrites);
+        IntactJobs.of(safety, remembersLoss() ? progress.withLoss() : progress, records);
+    // Records are encoded batch by batch, because all at once could stall the event loop.
+    return new Decision.Raise(
+        floor.version(),
+        new AbstractList<>() {
+          @Override
+          public int size() {
+            return paths.size();
+          }
+
+          @Override
+          public Rewrite get(int index) {
+            String path = paths.get(index);
+            return rewrite(
+                path,
+                notes.contains(path)
+                    ? Optional.of(note(path, progress, floor, jobs))
+                    : raised(path, progress, floor));
+          }
+        });
+  }
+
+  private byte[] note(String path, RecoveryProgress progress, Floor floor, IntactJobs jobs) {
+    LastRecovery note =
+        new LastRecovery(
+            floor.wallMillis(),
+            progress.cause(),
+            progress.evidence().orElseThrow(),
+            tokenFloor(path, floor));
+    return new JobUncertainty(note, jobs.in(SuspectRecords.namespaceOf(path))).encode();
   }
 
   private Optional<byte[]> raised(String path, RecoveryProgress progress, Floor floor) {
-    SessionRecord session = records.sessions().get(path);
+    SessionRecord session = records.wholeSession(path).orElse(null);
     if (session != null) {
       // A session that has checked in stays open, so that a second failover must wait for it again.
       boolean staysOpen = session.open() && session.hasCheckedIn(progress.id());

@@ -1,5 +1,7 @@
 package io.primacy.election.core.recovery;
 
+import static java.util.Collections.emptySortedMap;
+
 import io.primacy.election.LastRecovery;
 import io.primacy.election.Timing;
 import io.primacy.election.core.move.MoveRules;
@@ -12,6 +14,7 @@ import io.primacy.election.core.record.StoreState;
 import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -26,6 +29,8 @@ import java.util.stream.Stream;
  * The records of a store that may have lost writes, by path, and what a recovery needs to know
  * about them. Records that cannot be read are only in {@link #stored}.
  *
+ * @param sessions of a closed one, only the note with its time is kept, because there can be very
+ *     many
  * @param states of the namespaces that have taken part in a move, by namespace
  */
 public record SuspectRecords(
@@ -35,13 +40,49 @@ public record SuspectRecords(
     SortedMap<String, LastRecovery> recoveries,
     SortedMap<String, StoreState> states) {
 
+  static final SuspectRecords NONE =
+      new SuspectRecords(
+          emptySortedMap(), emptySortedMap(), emptySortedMap(), emptySortedMap(), emptySortedMap());
+
   public static SuspectRecords of(Map<String, StoredRecord> records) {
+    return NONE.updated(records);
+  }
+
+  /** The same as {@link #of}, but decodes only the records that differ from these. */
+  SuspectRecords updated(Map<String, StoredRecord> records) {
+    if (stored.equals(records)) {
+      return this;
+    }
+    SortedMap<String, StoredRecord> sorted = new TreeMap<>(records);
     return new SuspectRecords(
-        new TreeMap<>(records),
-        decoded(records, RecordKinds.SESSIONS, SessionRecord.FORMAT),
-        decoded(records, RecordKinds.ELECTIONS, ElectionRecord.FORMAT),
-        decoded(records, RecoveryRecord.KEY.kind(), RecoveryRecord.FORMAT),
+        sorted,
+        decoded(
+            sorted, RecordKinds.SESSIONS, bytes -> abridged(SessionRecord.decode(bytes)), sessions),
+        decoded(sorted, RecordKinds.ELECTIONS, ElectionRecord.FORMAT.decoder(), elections),
+        decoded(sorted, RecoveryRecord.KEY.kind(), RecoveryRecord.FORMAT.decoder(), recoveries),
         states(records));
+  }
+
+  private static SessionRecord abridged(SessionRecord session) {
+    String at = session.notes().get(SessionRecord.AT);
+    return session.open()
+        ? session
+        : new SessionRecord(
+            session.incarnation(),
+            session.firstIncarnation(),
+            session.run(),
+            session.sequence(),
+            session.leaseMillis(),
+            false,
+            at == null ? Map.of() : Map.of(SessionRecord.AT, at),
+            List.of());
+  }
+
+  /** A session with all its notes, as it is needed to write it again. */
+  Optional<SessionRecord> wholeSession(String path) {
+    return Optional.ofNullable(stored.get(path))
+        .filter(record -> isOfKind(path, RecordKinds.SESSIONS))
+        .flatMap(record -> decode(record.value(), SessionRecord.FORMAT.decoder()));
   }
 
   private static SortedMap<String, StoreState> states(Map<String, StoredRecord> records) {
@@ -79,13 +120,20 @@ public record SuspectRecords(
     return states.values().stream().mapToLong(StoreState::base).max().orElse(0);
   }
 
-  private static <T> SortedMap<String, T> decoded(
-      Map<String, StoredRecord> records, String kind, RecordFormat<T> format) {
+  private <T> SortedMap<String, T> decoded(
+      Map<String, StoredRecord> records,
+      String kind,
+      RecordFormat.Decoder<T> decoder,
+      Map<String, T> known) {
     SortedMap<String, T> found = new TreeMap<>();
     records.forEach(
         (path, record) -> {
           if (isOfKind(path, kind)) {
-            decode(record.value(), format.decoder()).ifPresent(each -> found.put(path, each));
+            Optional<T> content =
+                record.equals(stored.get(path))
+                    ? Optional.ofNullable(known.get(path))
+                    : decode(record.value(), decoder);
+            content.ifPresent(each -> found.put(path, each));
           }
         });
     return found;

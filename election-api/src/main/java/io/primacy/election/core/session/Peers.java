@@ -137,6 +137,7 @@ public final class Peers {
     private final Set<Decider> elections = new LinkedHashSet<>();
     private Peer peer = Peer.UNSEEN;
     private boolean closing;
+    private Optional<SessionRecord> sentClose = Optional.empty(); // Until the store shows it.
     private boolean changed;
 
     Watch(String node) {
@@ -165,15 +166,21 @@ public final class Peers {
         return;
       }
       closing = true;
+      sentClose = Optional.of(expired.closed());
       record.write(expired.version(), expired.closed(), WritePurpose.CLOSE_SESSION);
-      long silent = TimeUnit.NANOSECONDS.toMillis(now - peer.versionSince());
-      LOG.log(
-          Level.INFO,
-          "Closing the expired session of node "
-              + record.key().name()
-              + ", which has not renewed it for "
-              + silent
-              + " ms");
+    }
+
+    private void logIfClosed(Optional<SessionRecord> content, long now) {
+      if (content.isPresent() && content.equals(sentClose)) {
+        sentClose = Optional.empty();
+        LOG.log(
+            Level.INFO,
+            "Closed the expired session of node "
+                + record.key().name()
+                + ", which had not renewed it for "
+                + TimeUnit.NANOSECONDS.toMillis(now - peer.versionSince())
+                + " ms");
+      }
     }
 
     @Override
@@ -183,6 +190,7 @@ public final class Peers {
       // change.
       boolean wasAlive =
           peer.session().filter(found -> peer.isAlive(found.incarnation(), now)).isPresent();
+      logIfClosed(content, now);
       peer = peer.after(version, content, now);
       seen.put(record.key().name(), peer);
       boolean plainRenewal = peer.renewals() > 1 && wasAlive;

@@ -70,6 +70,7 @@ record Diagnosis(OperatorSession operator) {
     snapshot.groups().forEach(group -> findings.add(ElectionDiagnosis.shards(group)));
     findings.addAll(ElectionDiagnosis.troubledShards(snapshot.troubledShards()));
     findings.addAll(RecordSizes.check(operator, snapshot.views()));
+    PiledUpNames.check(operator.nodeCounts()).ifPresent(findings::add);
     findings.addAll(
         new VoterDiagnosis(operator).findings(move.filter(MoveReport::needsOldStore).isPresent()));
     return findings;

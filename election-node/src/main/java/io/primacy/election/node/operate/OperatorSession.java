@@ -18,6 +18,7 @@ import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.run.StoreProbe;
 import io.primacy.election.service.internal.ClusterSnapshot;
 import io.primacy.election.service.internal.ElectionSnapshot;
+import io.primacy.election.service.internal.SnapshotReader;
 import io.primacy.election.spi.Registration;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -195,9 +196,21 @@ final class OperatorSession implements AutoCloseable {
     return listing;
   }
 
-  /** The longest lease of all open sessions; zero if there is none. */
+  /** The number of node names in each namespace; empty if the store does not list its records. */
+  Map<String, Integer> nodeCounts() {
+    return contents().map(StoreContents::nodeCounts).orElse(Map.of());
+  }
+
+  /**
+   * The longest lease of all open sessions; zero if there is none. If names have piled up, only the
+   * candidates count, because reading all sessions would delay each command.
+   */
   Duration longestLease() {
-    List<String> nodes = contents.map(found -> found.nodes(config().namespace())).orElse(List.of());
+    Collection<String> nodes =
+        contents.map(found -> found.nodes(config().namespace())).orElse(List.of());
+    if (nodes.size() >= PiledUpNames.MANY) {
+      nodes = SnapshotReader.nodesOf(views(names(), damaged -> {}));
+    }
     return snapshots().sessionsAtOnce(nodes).values().stream()
         .filter(NodeView::open)
         .map(NodeView::lease)

@@ -60,6 +60,13 @@ final class StoreContents {
     return List.copyOf(names(namespace, RecordKinds.SESSIONS));
   }
 
+  /** The number of {@link #nodes} in each namespace. */
+  Map<String, Integer> nodeCounts() {
+    Map<String, Integer> counts = new TreeMap<>();
+    records.keySet().forEach(name -> counts.put(name, names(name, RecordKinds.SESSIONS).size()));
+    return counts;
+  }
+
   boolean tookPartInMove(String namespace) {
     return !names(namespace, RecordKinds.MOVES).isEmpty();
   }

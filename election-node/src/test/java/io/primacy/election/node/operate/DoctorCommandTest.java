@@ -184,4 +184,13 @@ class DoctorCommandTest {
     assertThat(found.found()).doesNotContain("witness");
     return found.verdict();
   }
+
+  @Test
+  void namesThatPileUpInAnyNamespaceAreANote() {
+    assertThat(PiledUpNames.check(Map.of())).isEmpty();
+    assertThat(PiledUpNames.check(Map.of("shop", 400, "bank", 400))).isEmpty();
+    Finding finding = PiledUpNames.check(Map.of("shop", 2, "bank", 11_000)).orElseThrow();
+    assertThat(finding.verdict()).isEqualTo(Verdict.NOTE);
+    assertThat(finding.found()).contains("11002 names, 11000 of them in namespace bank");
+  }
 }

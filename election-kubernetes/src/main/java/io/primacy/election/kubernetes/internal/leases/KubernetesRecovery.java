@@ -166,6 +166,11 @@ public final class KubernetesRecovery implements StoreRecovery {
      * Writes the first record before all others, because it sets the time of the recovery.
      */
     @Override
+    public int recordsPerRaise() {
+      return RECORDS_PER_STEP;
+    }
+
+    @Override
     public CompletionStage<Void> raise(long floor, List<Rewrite> all) {
       long offset = leases.offsetFor(floor);
       return all.isEmpty()
@@ -176,7 +181,6 @@ public final class KubernetesRecovery implements StoreRecovery {
                       CompletableFuture.allOf(
                           all.stream()
                               .skip(1)
-                              .limit(RECORDS_PER_STEP)
                               .map(record -> rewrite(record, offset))
                               .toArray(CompletableFuture<?>[]::new)));
     }

@@ -409,6 +409,11 @@ final class ReplicatedDatabase {
 
       /* One record at a time, so that a crash or a failover can come between any two. */
       @Override
+      public int recordsPerRaise() {
+        return 1;
+      }
+
+      @Override
       public CompletionStage<Void> raise(long floor, List<Rewrite> records) {
         return step(() -> rewrite(records.get(0), floor + 1));
       }

@@ -1,0 +1,38 @@
+package io.primacy.election.node.operate;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+
+/** Notices when nodes keep taking new names. Each name leaves a session record behind for good. */
+final class PiledUpNames {
+
+  /** Several times more nodes than run in one namespace, and far below the limit of a recovery. */
+  static final int MANY = 2_000;
+
+  private static final int MANY_IN_STORE = 10_000;
+
+  private PiledUpNames() {}
+
+  /**
+   * Looks at the whole store, because a recovery delays all its namespaces.
+   *
+   * @param counts the number of node names in each namespace
+   */
+  static Optional<Finding> check(Map<String, Integer> counts) {
+    int total = counts.values().stream().mapToInt(Integer::intValue).sum();
+    if (total < MANY_IN_STORE && counts.values().stream().allMatch(count -> count < MANY)) {
+      return Optional.empty();
+    }
+    Map.Entry<String, Integer> largest =
+        Collections.max(counts.entrySet(), Map.Entry.comparingByValue());
+    return Optional.of(
+        Finding.note(
+            "node names",
+            ("the store keeps the sessions of %s names, %s of them in namespace %s. They slow down"
+                    + " commands and recoveries, which handle at most 200,000 records. If each start"
+                    + " brings a new name, as with pods, set primacy.election.application instead of"
+                    + " primacy.election.node. See docs/operate/runbooks.md#node-names-pile-up")
+                .formatted(total, largest.getValue(), largest.getKey())));
+  }
+}
