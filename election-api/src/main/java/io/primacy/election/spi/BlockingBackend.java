@@ -692,7 +692,7 @@ public final class BlockingBackend implements ElectionBackend {
           connection
               .list(Collections.max(asked.values()))
               // Set.copyOf takes quadratic time for numbered names, whose hash codes are adjacent.
-              .map(paths -> Collections.unmodifiableSet(new HashSet<>(paths)));
+              .map(listed -> Collections.unmodifiableSet(new HashSet<>(listed)));
       asked.keySet().forEach(result -> result.complete(paths));
     }
 

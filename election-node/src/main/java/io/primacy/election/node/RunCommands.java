@@ -12,7 +12,6 @@ import io.primacy.election.node.console.EventPrinter;
 import io.primacy.election.node.console.EventSink;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.LogConfigurator;
-import io.primacy.election.node.console.NodeThreads;
 import io.primacy.election.node.console.Output;
 import io.primacy.election.node.exec.OnceOptions;
 import io.primacy.election.node.exec.ProcessGroup;
@@ -39,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -209,20 +209,14 @@ final class RunCommands {
     private int lead(NodeConfig node, Optional<OnceOptions> once, EventSink events)
         throws InterruptedException {
       ProcessGroup group = ProcessGroup.of(requireNonNull(System.getProperty(GROUP)));
+      CompletableFuture<Void> finished = new CompletableFuture<>();
       ProgramRunner runner =
           once.isPresent()
-              ? ProgramRunner.once(election, node, group, events, once.get(), Exec::exit)
+              ? ProgramRunner.once(
+                  election, node, group, events, once.get(), () -> finished.complete(null))
               : new ProgramRunner(election, node, group, events);
       ElectionsConfig elections = node.elections().withDrainLimit(ProgramRunner.LONGEST_DRAIN);
-      throw NodeProcess.run(node.with(elections, node.exec()), events, runner);
-    }
-
-    /*
-     * The shutdown hook hands over and sets the exit code. It waits for the calling thread, so that
-     * thread must not call System.exit itself.
-     */
-    private static void exit() {
-      NodeThreads.exitAsync(ExitCode.OK);
+      throw NodeProcess.run(node.with(elections, node.exec()), events, runner, finished);
     }
 
     /**

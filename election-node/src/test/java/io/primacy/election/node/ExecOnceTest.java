@@ -11,12 +11,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code exec --once} as cron runs it: real processes, with nothing but a URL. */
 @Tag("service")
@@ -98,6 +101,30 @@ class ExecOnceTest {
     for (String election : List.of("ledger", "billing")) {
       assertThat(Commands.run("history", election, "--url", url).out())
           .contains("exec-" + election + "-1");
+    }
+  }
+
+  @ParameterizedTest
+  @Tag("soak")
+  @ValueSource(booleans = {false, true})
+  void aRunStaysForItsSessionUntilTheStoreReturnsOrASignalArrives(boolean signal) throws Exception {
+    try (PostgresServer own = PostgresServer.start()) {
+      url = own.url();
+      Process run =
+          exec("stay --no-wait --quiet", "touch ran; until [ -e end ]; do sleep 0.1; done; exit 7");
+      await().until(() -> Files.exists(directory.resolve("ran")));
+      own.crash();
+      Files.createFile(directory.resolve("end"));
+      assertThat(run.waitFor(35, TimeUnit.SECONDS)).as("beyond the supervisor's limits").isFalse();
+      if (signal) {
+        run.toHandle().destroy();
+        assertThat(run.waitFor(4, TimeUnit.SECONDS)).isTrue();
+      } else {
+        own.restart();
+      }
+      Answer answer = Commands.answerOf(run);
+      assertThat(answer.code()).as(answer.err()).isEqualTo(7);
+      assertThat(answer.err()).contains("stays for up to 180 s").doesNotContain("could not close");
     }
   }
 

@@ -28,7 +28,7 @@ import java.util.Optional;
  * <p>A close that takes effect late does not harm a later process of the node: it expects the
  * version at which the dead process was seen.
  */
-final class DeadSessionClosing implements RecordUpdate.Change<SessionRecord> {
+public final class DeadSessionClosing implements RecordUpdate.Change<SessionRecord> {
 
   private final String name;
   private final String run;
@@ -37,7 +37,7 @@ final class DeadSessionClosing implements RecordUpdate.Change<SessionRecord> {
   private long lastVersion; // The version at the last conflict; 0 before the first.
   private int changes;
 
-  DeadSessionClosing(String name, String run, Safety safety) {
+  public DeadSessionClosing(String name, String run, Safety safety) {
     this.name = name;
     this.run = run;
     this.safety = safety;

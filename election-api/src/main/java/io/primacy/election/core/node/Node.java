@@ -48,6 +48,7 @@ import io.primacy.election.core.shards.ShardRules;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.SpiLinkage;
 import io.primacy.election.core.store.StoreClient;
+import io.primacy.election.internal.RecoveryControl;
 import io.primacy.election.internal.UnappliedSettings;
 import io.primacy.election.internal.VoterMonitor;
 import io.primacy.election.spi.ElectionBackend;
@@ -73,7 +74,7 @@ import java.util.function.Function;
  * <p>The main parts are the {@link Session} and one {@link Participation} for each election. {@link
  * NodeShutdown} closes them in order, and {@link NodeFailure} ends them after an error.
  */
-public final class Node implements Elections, NodeScope {
+public final class Node implements Elections, NodeScope, RecoveryControl {
 
   private final ElectionsConfig config;
   private final String run;
@@ -89,6 +90,7 @@ public final class Node implements Elections, NodeScope {
   private final PausedElections pausedElections;
   private final OwnDirectives ownDirectives = new OwnDirectives();
   private final RefusedWrites refusedWrites = new RefusedWrites();
+  private final Optional<Recovery> recovery;
   private final Operator operator;
   private final ElectionList list;
   private final LocalElections elections;
@@ -133,7 +135,7 @@ public final class Node implements Elections, NodeScope {
     this.voterMonitor =
         new VoterMonitor(backend::voterGroups, loop, context.time(), timing.lease());
     boolean isNode = !config.backendContext(environment).clientOnly();
-    Optional<Recovery> recovery =
+    this.recovery =
         backend
             .recovery()
             .map(
@@ -377,6 +379,20 @@ public final class Node implements Elections, NodeScope {
   public void close() {
     Duration limit = shutdownLimit();
     NodeShutdown.await(closeAsync(), limit);
+  }
+
+  @Override
+  public CompletionStage<Boolean> closePatiently(Duration limit, Runnable whenDelayed) {
+    PatientClose close = new PatientClose(run, limit, whenDelayed, context);
+    if (recovery.isPresent()) {
+      loop.execute(() -> shutdown.bePatient(close));
+    }
+    return closeAsync().thenApply(closed -> !close.hasGivenUp());
+  }
+
+  @Override
+  public void skipInspections() {
+    loop.execute(() -> recovery.ifPresent(Recovery::close));
   }
 
   private Duration shutdownLimit() {

@@ -59,6 +59,7 @@ final class NodeShutdown {
   private final Set<NodeScope.Part> notYetLeft = new HashSet<>();
   private List<Participation> participations = List.of(); // When the last step began.
   private volatile Registration shutdownHook = () -> {};
+  private Optional<PatientClose> patience = Optional.empty();
   private boolean sessionClosing;
   private boolean awaitsStoreAnswer;
   private boolean finished;
@@ -137,6 +138,13 @@ final class NodeShutdown {
     left.thenRun(() -> result.complete(null));
   }
 
+  /** Has no effect once the session is closing. */
+  void bePatient(PatientClose close) {
+    if (!sessionClosing) {
+      patience = Optional.of(close);
+    }
+  }
+
   void begin() {
     if (lifecycle.isClosing()) {
       return;
@@ -175,7 +183,8 @@ final class NodeShutdown {
     }
     if (lifecycle.isClosing()) {
       sessionClosing = true;
-      stepTimeout.set(context.now() + context.timing().callTimeout().multipliedBy(2).toNanos());
+      long usualEnd = context.now() + context.timing().callTimeout().multipliedBy(2).toNanos();
+      stepTimeout.set(patience.map(close -> close.begin(usualEnd)).orElse(usualEnd));
       locks.close();
       session.close();
       awaitsStoreAnswer = true;
@@ -187,7 +196,9 @@ final class NodeShutdown {
   }
 
   void sessionClosed() {
-    if (awaitsStoreAnswer) {
+    if (patience.isPresent() && session.mayBeOpenInStore()) {
+      patience.get().closeRecord(session.node(), this::closeResources);
+    } else if (awaitsStoreAnswer) {
       // Answers for the session jump the queue. The tasks that this one overtook must run first.
       context.loop().execute(this::closeResources);
     } else {
@@ -198,6 +209,7 @@ final class NodeShutdown {
   /** Elections that were not left in time become free when the session closes or expires. */
   private void stepTimedOut() {
     if (sessionClosing) {
+      patience.ifPresent(PatientClose::giveUp);
       closeResources();
       return;
     }
@@ -220,6 +232,7 @@ final class NodeShutdown {
     stepTimeout.set(Timer.NEVER);
     participations.forEach(participation -> participation.close(lifecycle.closedException()));
     elections.all().forEach(LocalElection::closeJobs);
+    patience.ifPresent(PatientClose::end);
     resources.recovery().ifPresent(Recovery::close);
     resources.callbacks().execute(this::closeBackend);
     finished = true; // Set last, so that the method is repeated if an error interrupts it.

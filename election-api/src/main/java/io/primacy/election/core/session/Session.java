@@ -20,6 +20,7 @@ import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.RecordClient;
 import io.primacy.election.core.store.StoreClient;
 import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.RecoveryTexts;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.WritePurpose;
 import java.lang.System.Logger;
@@ -85,6 +86,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   private long readDue;
 
   private boolean ended;
+  private boolean hasSentOpen; // Until the store confirms the close.
   private EndReason whyLost = EndReason.LEASE_EXPIRED;
 
   // Written by the event loop, read by all threads.
@@ -176,6 +178,19 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
     return requireNonNull(current.lease(), "no session is open");
   }
 
+  /** Whether the store may still show a session of this process as open, even an expired one. */
+  public boolean mayBeOpenInStore() {
+    boolean wasNeverAdmitted =
+        current.lease() == null
+            && context
+                .store()
+                .failures()
+                .refusal()
+                .filter(why -> !RecoveryTexts.isRecovery(why))
+                .isPresent();
+    return hasSentOpen && !wasNeverAdmitted;
+  }
+
   /** The version of the session record that was seen last. */
   public long recordVersion() {
     return seen.version();
@@ -257,6 +272,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
     } else if (decision instanceof Decision.Create) {
       record.write(0, SessionRecord.fresh(context.leaseMillis()), WritePurpose.OPEN_SESSION);
     } else if (decision instanceof Decision.Open opening) {
+      hasSentOpen = true;
       current.opening(seen.session());
       seen.session().ifPresent(pace::remember);
       write(opening.session(), true, opening.leaseMillis());
@@ -410,6 +426,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
         opened(confirmed.session());
       }
     } else if (finding instanceof Finding.Closed) {
+      hasSentOpen = false;
       current.abandon();
     } else if (finding instanceof Finding.Replaced) {
       lose(EndReason.FENCED, SessionLog.whyReplaced(content));

@@ -178,4 +178,23 @@ public final class NodeEvents {
   public static NodeEvent httpStarted(String address) {
     return NodeEvent.of("http", "serves HTTP at http://" + address).with("address", address);
   }
+
+  /** A finished run cannot close its session yet. */
+  public static NodeEvent staying(long limitMillis) {
+    return NodeEvent.of(
+            "staying",
+            "stays for up to "
+                + limitMillis / 1000
+                + " s to close its session, because the store is unavailable or is being recovered."
+                + " After a database failover, an open session would keep all applications in this"
+                + " store from electing a leader. SIGTERM or Ctrl-C ends the wait")
+        .with("limitMillis", limitMillis);
+  }
+
+  /** A finished run has stayed in vain. */
+  public static NodeEvent sessionLeftOpen() {
+    return NodeEvent.of(
+        "session-left-open",
+        "could not close its session. If the database has failed over, its recovery may need an operator: see 'primacy status'");
+  }
 }

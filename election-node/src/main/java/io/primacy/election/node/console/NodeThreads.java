@@ -33,11 +33,6 @@ public final class NodeThreads {
     return hook;
   }
 
-  /** Exits the JVM from a new thread, for a caller that a shutdown hook waits for. */
-  public static void exitAsync(int code) {
-    configure(new Thread(() -> System.exit(code)), "exit", false).start();
-  }
-
   /** Creates a pool of daemon threads, which the caller must shut down. */
   public static ExecutorService pool(String name, int size) {
     return Executors.newFixedThreadPool(size, task -> daemon(name, task));

@@ -27,6 +27,8 @@ public record QuietEvents(EventSink target, OnceOptions options) implements Even
           "program-killed-by-supervisor",
           "program-still-exists",
           "program-output-lost",
+          "staying",
+          "session-left-open",
           "stalled",
           "still-exists",
           "supervisor-died",

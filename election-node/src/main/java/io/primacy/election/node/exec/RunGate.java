@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,23 +24,18 @@ import org.jspecify.annotations.Nullable;
 final class RunGate {
 
   private static final long POLL_MILLIS = 250;
-  private static final Duration CONNECTING = Duration.ofSeconds(10);
-
-  /** A database also refuses calls for a moment during a switchover. */
-  private static final Duration LASTING_REFUSAL = Duration.ofSeconds(3);
 
   private final Elections elections;
   private final String election;
   private final OnceOptions options;
   private final EventSink events;
   private final Runnable exit;
-  private final long begun = System.nanoTime();
 
   // All guarded by this.
   private @Nullable OtherHolders others;
   private @Nullable ElectionView latest;
   private Duration longestLease;
-  private long unrefusedAt = begun;
+  private WaitRules.Progress progress = WaitRules.Progress.startingAt(System.nanoTime());
   private boolean isAdmitted;
   private boolean hasHeld;
   private Optional<Integer> exitCode = Optional.empty();
@@ -99,25 +93,12 @@ final class RunGate {
         Thread.sleep(POLL_MILLIS);
         if (isWaiting()) {
           reading = reading.isDone() ? read() : reading;
-          SessionView session = elections.session();
-          checkRefusal(session.refusal().filter(any -> !isRecovering()));
-          checkTimeout(session);
+          checkLimits(elections.session());
         }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-  }
-
-  /* A store refuses calls during a recovery too, but that usually ends by itself. */
-  private boolean isRecovering() {
-    return elections
-        .operations()
-        .pendingRecovery()
-        .toCompletableFuture()
-        .handle((pending, failure) -> failure == null && pending.isPresent())
-        .completeOnTimeout(false, 1, TimeUnit.SECONDS)
-        .join();
   }
 
   private CompletableFuture<Void> read() {
@@ -166,67 +147,11 @@ final class RunGate {
                     ProgramEvents.skipped(election, node)));
   }
 
-  private synchronized void checkRefusal(Optional<String> refusal) {
-    if (refusal.isEmpty()) {
-      unrefusedAt = System.nanoTime();
-    } else if (System.nanoTime() - unrefusedAt >= LASTING_REFUSAL.toNanos()) {
-      giveUp(ExitCode.UNAVAILABLE, ProgramEvents.notRun(election, refusal.get()));
-    }
-  }
-
-  private synchronized void checkTimeout(SessionView session) {
-    // A dead holder can cost a lease for its name, and another one for the election.
-    Duration limit =
-        options
-            .timeout()
-            .orElse(CONNECTING.plus(longestLease.multipliedBy(latest == null ? 1 : 3)));
-    if (System.nanoTime() - begun < limit.toNanos()) {
-      return;
-    }
-    String after = "Gave up after " + limit.toSeconds() + " s. ";
-    if (latest == null || session.refusal().isPresent() || isStale(latest)) {
-      giveUp(
-          ExitCode.UNAVAILABLE,
-          ProgramEvents.notRun(
-              election,
-              after + "The store cannot be used: " + session.refusal().orElse(session.detail())));
-      return;
-    }
-    if (latest.directives().isDrained(elections.node())) {
-      giveUp(
-          ExitCode.TIMED_OUT,
-          ProgramEvents.notRun(
-              election,
-              "%sThis node's name is drained. End that with 'primacy undrain %s --reason maintenance-done -n %s'"
-                  .formatted(after, elections.node(), elections.config().namespace())));
-      return;
-    }
-    Optional<String> holder = latest.leader().map(Holder::node);
-    // With --no-wait, a living holder would have ended the wait, so this is no mere conflict.
-    int code =
-        options
-            .conflictCode()
-            .filter(any -> holder.isPresent() && !options.noWait())
-            .orElse(ExitCode.TIMED_OUT);
-    giveUp(
-        code,
-        ProgramEvents.notRun(
-            election,
-            "%sThe election is %s. See 'primacy explain %s -n %s'"
-                .formatted(
-                    after,
-                    holder
-                        .map(
-                            node ->
-                                (options.noWait() ? "not being taken over from " : "held by ")
-                                    + node)
-                        .orElse("free, but this node could not take it"),
-                    election,
-                    elections.config().namespace())));
-  }
-
-  private boolean isStale(ElectionView view) {
-    return System.nanoTime() - view.seenAt() > longestLease.toNanos();
+  private synchronized void checkLimits(SessionView session) {
+    progress = progress.after(session, System.nanoTime());
+    new WaitRules(election, options)
+        .check(progress, elections.node(), session, Optional.ofNullable(latest), longestLease)
+        .ifPresent(why -> giveUp(why.exitCode(), ProgramEvents.notRun(election, why.reason())));
   }
 
   private synchronized void giveUp(int code, NodeEvent event) {

@@ -14,6 +14,8 @@ import io.primacy.election.node.metrics.ManagedBeans;
 import io.primacy.election.node.metrics.NodeMetrics;
 import io.primacy.election.service.ElectionService;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /** Runs this process as one node, until it is told to stop or can never lead again. */
 public final class NodeProcess {
@@ -65,6 +67,17 @@ public final class NodeProcess {
    */
   public static ElectionException run(NodeConfig config, EventSink events, Work work)
       throws InterruptedException {
+    return run(config, events, work, new CompletableFuture<>());
+  }
+
+  /**
+   * The same for work that ends by itself.
+   *
+   * @param finished ends the process when it completes
+   */
+  public static ElectionException run(
+      NodeConfig config, EventSink events, Work work, CompletionStage<Void> finished)
+      throws InterruptedException {
     Elections elections = Elections.open(config.elections().closedByApplication());
     ElectionService service;
     Optional<SupervisorConnection> supervisor;
@@ -82,30 +95,25 @@ public final class NodeProcess {
       elections.close();
       throw e;
     }
-    // The work can end the process at once, but a service must not be closed while it starts.
-    Object starting = new Object();
-    Thread stop =
-        NodeThreads.onShutdown(
-            () -> {
-              synchronized (starting) {
-                stop(service, events, work, supervisor);
-              }
-            });
+    NodeEnding ending = new NodeEnding(service, events);
+    finished.thenRun(ending::finish);
+    Thread stop = NodeThreads.onShutdown(() -> stop(ending, events, work, supervisor));
     try {
       ConfigReload reload = new ConfigReload(config, service, events, work::adjust);
       HangupSignal.onSignal(reload);
       work.adjustedBy(reload::refresh);
       supervisor.ifPresent(work::supervisedBy);
-      synchronized (starting) {
-        work.opened(elections);
-        start(service, events);
-      }
+      ending.holdOffDuring(
+          () -> {
+            work.opened(elections);
+            start(service, events);
+          });
       return new StartupMonitor(service.status(), config, events).awaitFailure();
     } finally {
       // Remove the shutdown hook, because it exits with success, which is right only after a
       // signal.
       if (removed(stop)) {
-        close(service, events);
+        ending.stop();
         events.flush();
       }
     }
@@ -137,26 +145,17 @@ public final class NodeProcess {
     service.start();
   }
 
-  private static void close(ElectionService service, EventSink events) {
-    events.accept(NodeEvents.closing());
-    service.close();
-    events.accept(NodeEvents.closed());
-  }
-
   /*
    * Halts with an explicit code, because the JVM would report the signal, and a graceful shutdown
    * is not a failure.
    */
   private static void stop(
-      ElectionService service,
-      EventSink events,
-      Work work,
-      Optional<SupervisorConnection> supervisor) {
+      NodeEnding ending, EventSink events, Work work, Optional<SupervisorConnection> supervisor) {
     int code = ExitCode.OK;
     try {
-      close(service, events);
+      boolean hasStayed = ending.stop();
       code = work.closed();
-      supervisor.ifPresent(SupervisorConnection::askedToEnd);
+      supervisor.ifPresent(connection -> connection.askedToEnd(hasStayed));
     } finally {
       events.flush();
       Runtime.getRuntime().halt(code);

@@ -46,6 +46,9 @@ public final class SupervisorConnection {
   /** The message that somebody asked this process to end, so it must not be restarted. */
   public static final String ASKED_TO_END = "asked-to-end";
 
+  /** The message that this process has stayed for its session, so the supervisor need not. */
+  public static final String STAYED = "stayed";
+
   /**
    * The prefix of the message with the end of the lease: nanoseconds on the monotonic clock, which
    * both processes share (CLOCK_MONOTONIC on Linux), and milliseconds on the wall clock.
@@ -141,10 +144,12 @@ public final class SupervisorConnection {
    * Tells the supervisor not to restart this process, whatever its exit code. Call this just before
    * exiting.
    */
-  void askedToEnd() {
+  void askedToEnd(boolean hasStayed) {
     try {
       // A frozen supervisor does not read, and must not keep this process from exiting.
-      NodeThreads.start("lifeline-last", () -> sendLast(ASKED_TO_END))
+      NodeThreads.start(
+              "lifeline-last",
+              () -> sendLast(hasStayed ? STAYED + "\n" + ASKED_TO_END : ASKED_TO_END))
           .join(LAST_MESSAGE.toMillis());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

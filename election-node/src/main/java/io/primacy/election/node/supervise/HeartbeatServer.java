@@ -87,7 +87,8 @@ final class HeartbeatServer implements AutoCloseable {
 
   /**
    * The run id that the process sent. Call this only when the process is dead: it waits until all
-   * messages are read. Empty if the process opened no elections, and so no session.
+   * messages are read. Empty if the process opened no elections, and so no session, or if it has
+   * stayed to close the session itself.
    */
   Optional<String> awaitRunId() throws InterruptedException {
     // Unblock the listener in case the process never connected. A real connection is accepted
@@ -150,6 +151,8 @@ final class HeartbeatServer implements AutoCloseable {
       monitor.closed(System.nanoTime());
     } else if (line.equals(SupervisorConnection.ASKED_TO_END)) {
       askedToEnd = true;
+    } else if (line.equals(SupervisorConnection.STAYED)) {
+      run = Optional.empty();
     } else if (line.startsWith(SupervisorConnection.RUN)) {
       Optional<String> received = Optional.of(line.substring(SupervisorConnection.RUN.length()));
       run = run.or(() -> received.filter(number -> RUN_NUMBER.matcher(number).matches()));

@@ -3,6 +3,7 @@ package io.primacy.election.node.supervise;
 import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.ReapOutcome;
+import io.primacy.election.internal.RecoveryControl;
 import io.primacy.election.node.console.EventSink;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -48,6 +49,13 @@ final class SessionCloser implements AutoCloseable {
     this.elections = connect.apply(clientConfig);
     this.events = events;
     this.keepWarm = clientConfig.timing().lease();
+  }
+
+  /** A supervisor's heap is too small for all records of a large store. */
+  static Elections connect(ElectionsConfig clientConfig) {
+    Elections opened = Elections.open(clientConfig);
+    ((RecoveryControl) opened).skipInspections();
+    return opened;
   }
 
   /** Tests the connection once per lease, so that a broken one is replaced in time. */

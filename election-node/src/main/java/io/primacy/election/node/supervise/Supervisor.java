@@ -1,7 +1,6 @@
 package io.primacy.election.node.supervise;
 
 import io.primacy.election.ConfigurationException;
-import io.primacy.election.Elections;
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.config.WatchdogConfig;
 import io.primacy.election.node.console.EventSink;
@@ -73,7 +72,7 @@ public final class Supervisor {
     this.events = events;
     this.program = program;
     this.plan = new RestartPlan(config.restarts());
-    this.sessionCloser = new SessionCloser(node.asVisitor(), events, Elections::open);
+    this.sessionCloser = new SessionCloser(node.asVisitor(), events, SessionCloser::connect);
     this.guard = leaders.map(group -> ProgramGuard.start(node, group, events));
     // Arm the device last, because from then on the kernel resets the machine if this process
     // fails.

@@ -1,0 +1,51 @@
+package io.primacy.election.node.exec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.primacy.election.Renewals;
+import io.primacy.election.SessionView;
+import io.primacy.election.internal.RecoveryTexts;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class WaitRulesTest {
+
+  @ParameterizedTest
+  @CsvSource({
+    ", , 20, no answer",
+    "wrong password, 300, 3, wrong password",
+    RecoveryTexts.NO_LEADER + ", , 60, --timeout",
+    RecoveryTexts.INTERRUPTED + ", 300, 300, --timeout",
+    RecoveryTexts.NO_LEADER + ", 5, 5, --timeout"
+  })
+  void aRecoveryIsAwaitedWithinTheTimeout(String refusal, Long timeout, int end, String text) {
+    WaitRules rules =
+        new WaitRules(
+            "billing",
+            new OnceOptions(
+                true,
+                Optional.ofNullable(timeout).map(Duration::ofSeconds),
+                Duration.ZERO,
+                Optional.empty(),
+                0));
+    SessionView session =
+        new SessionView(
+            SessionView.State.OPENING,
+            0,
+            Duration.ZERO,
+            Renewals.NONE,
+            "no answer",
+            Optional.ofNullable(refusal));
+    WaitRules.Progress progress = WaitRules.Progress.startingAt(0);
+    Optional<WaitRules.GiveUp> result = Optional.empty();
+    for (int second = 1; second <= end; second++) {
+      assertThat(result).isEmpty();
+      progress = progress.after(session, Duration.ofSeconds(second).toNanos());
+      result = rules.check(progress, "n1", session, Optional.empty(), Duration.ofSeconds(10));
+    }
+    assertThat(result.orElseThrow().exitCode()).isEqualTo(69);
+    assertThat(result.orElseThrow().reason()).contains(text);
+  }
+}
