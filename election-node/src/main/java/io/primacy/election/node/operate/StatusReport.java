@@ -230,7 +230,7 @@ record StatusReport(ElectionsConfig config, ClusterSnapshot snapshot, Optional<M
           job.name(),
           job.lastRun().map(this::relative).orElse("never"),
           Json.word(job.result()),
-          job.nextRun().map(this::relative).orElse("unknown"),
+          job.nextRun().map(this::relative).orElse(job.isRemoved() ? "removed" : "unknown"),
           Long.toString(job.run().missed()));
     }
     text.append(System.lineSeparator()).append(table.render(ansi, 2));

@@ -126,8 +126,9 @@ public record ElectionSnapshot(
 
   public List<JobSnapshot> jobs() {
     Optional<FencingToken> leading = view().token().filter(any -> isLed());
+    boolean isRetired = idle().equals(Optional.of(Idle.RETIRED));
     return runs.entrySet().stream()
-        .map(job -> new JobSnapshot(job.getKey(), job.getValue(), leading, readAt))
+        .map(job -> new JobSnapshot(job.getKey(), job.getValue(), leading, isRetired, readAt))
         .toList();
   }
 }

@@ -10,8 +10,10 @@ import java.util.Optional;
  * A scheduled job, as its record shows it.
  *
  * @param leading the token of the live leader, if there is one
+ * @param isRetired whether its election is
  */
-public record JobSnapshot(String name, JobRun run, Optional<FencingToken> leading, Instant readAt) {
+public record JobSnapshot(
+    String name, JobRun run, Optional<FencingToken> leading, boolean isRetired, Instant readAt) {
 
   /** Allows for a failover, a busy scheduler and clocks that differ. */
   private static final Duration TOLERANCE = Duration.ofMinutes(1);
@@ -31,23 +33,33 @@ public record JobSnapshot(String name, JobRun run, Optional<FencingToken> leadin
 
   /** Empty if it is not recorded, or if a fixed delay begins only when the present run ends. */
   public Optional<Instant> nextRun() {
-    return run.nextAt() == 0 || (isOpen(result()) && run.schedule().startsWith("delay-"))
+    return isRetired
+            || run.nextAt() == 0
+            || (isOpen(result()) && run.schedule().startsWith("delay-"))
         ? Optional.empty()
         : Optional.of(StoredTime.instant(run.nextAt()));
   }
 
-  /** Also true for a job that the application no longer has. */
+  /** A leader that has the job records its next run together with each of these schedules. */
+  public boolean isRemoved() {
+    return isRetired
+        || (run.nextAt() == 0
+            && run.settledAt() > 0
+            && run.schedule().matches("(rate|delay|cron)-.*"));
+  }
+
   public boolean isOverdue() {
     return nextRun().filter(next -> next.plus(TOLERANCE).isBefore(readAt)).isPresent();
   }
 
   /** What an operator should look at, as the end of a sentence about the job. */
   public Optional<String> problem() {
+    if (isRemoved()) {
+      return Optional.empty();
+    }
     if (isOverdue()) {
       return Optional.of(
-          isOpen(result())
-              ? "is overdue, because it is still running"
-              : "is overdue, or was removed from the application");
+          isOpen(result()) ? "is overdue, because it is still running" : "is overdue");
     }
     return switch (result()) {
       case FAILED -> Optional.of("failed in its last run");

@@ -146,6 +146,7 @@ public final class StatusFields {
         .put("next_run", job.nextRun())
         .put("missed_runs", job.run().missed())
         .put("overdue", job.isOverdue())
+        .put("removed", job.isRemoved())
         .put("problem", job.problem());
   }
 

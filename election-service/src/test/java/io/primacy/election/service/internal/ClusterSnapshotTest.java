@@ -90,6 +90,8 @@ class ClusterSnapshotTest {
 
     get(Administration.of(operator).retire(read().views().get(0), ALICE));
     assertThat(job().run()).isEqualTo(run);
+    assertThat(job().problem()).isEmpty();
+    assertThat(job().isOverdue()).isFalse();
   }
 
   @Test

@@ -184,6 +184,21 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
         .orElse(delayed);
   }
 
+  /** The record of a job that the leader does not have. */
+  static JobRun withoutNextRun(JobRun run) {
+    return new JobRun(
+        run.node(),
+        run.token(),
+        run.startedAt(),
+        run.result(),
+        run.tookMillis(),
+        run.missed(),
+        run.settledAt(),
+        run.schedule(),
+        0,
+        run.interrupted());
+  }
+
   static boolean isRunning(JobRun run) {
     return run.result() == Result.RUNNING || run.result() == Result.REPEATING;
   }
@@ -410,7 +425,8 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
     private Decision every(Every every, JobRun run) {
       long next = every.next(run.settledAt());
       if (Math.max(next, notBefore) > now) {
-        return later(run, Math.max(next, notBefore));
+        boolean wasRemoved = run.nextAt() == 0 && !run.schedule().isEmpty();
+        return later(wasRemoved ? settle(run, 0, run.settledAt()) : run, Math.max(next, notBefore));
       }
       // A shortened period does not apply retroactively.
       long due = hasChanged(run) ? Math.max(next, Math.min(run.nextAt(), leadingSince)) : next;

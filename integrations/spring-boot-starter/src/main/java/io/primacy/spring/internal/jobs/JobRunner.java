@@ -60,6 +60,7 @@ public final class JobRunner implements Component, JobHost {
   private final class Term {
 
     final Leadership leadership;
+    final RemovedJobs removed;
     final long since = time.nanoTime();
     final ScheduledExecutorService checks = StarterThreads.scheduler("jobs-" + election);
 
@@ -75,6 +76,9 @@ public final class JobRunner implements Component, JobHost {
 
     Term(Leadership leadership) {
       this.leadership = leadership;
+      this.removed =
+          new RemovedJobs(
+              elections, leadership, JobRunner.this::names, JobRunner.this::followRecord);
     }
   }
 
@@ -113,8 +117,12 @@ public final class JobRunner implements Component, JobHost {
   /** Watches the jobs record again after the elections were reopened. */
   public synchronized void reopened() {
     if (history != null) {
-      history = elections.election(election).jobs(Set.copyOf(names()));
+      history = followRecord();
     }
+  }
+
+  private synchronized JobHistory followRecord() {
+    return elections.election(election).jobs(Set.copyOf(names()));
   }
 
   /** Runs a task as soon as this instance leads. */
@@ -202,6 +210,7 @@ public final class JobRunner implements Component, JobHost {
     }
     postponed.removeIf(OneTimeRun::isDone);
     postponed.forEach(task -> guarded(present, task::submit));
+    guarded(present, () -> present.removed.check(millisSince(present.since)));
     if (!jobs.isEmpty()) {
       guarded(present, () -> readStore(present));
       jobs.forEach(job -> guarded(present, job::check));

@@ -12,7 +12,9 @@ import io.primacy.election.JobRun;
 import io.primacy.election.JobRun.Result;
 import io.primacy.election.LastRecovery;
 import io.primacy.election.core.record.RecoveryRecord;
+import io.primacy.election.internal.Administration;
 import io.primacy.election.service.ElectionService;
+import io.primacy.election.service.internal.JobSnapshot;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
@@ -29,6 +31,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Delayed;
@@ -40,6 +43,8 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 
 /** A daily job, in the time of the test. The store answers in real time. */
@@ -120,6 +125,10 @@ final class JobRunnerTest {
     private final JobRunner runner;
 
     Leader(String node) throws InterruptedException {
+      this(node, List.of("daily"));
+    }
+
+    Leader(String node, List<String> jobs) throws InterruptedException {
       elections = store.elections(node);
       LeaderMethods methods = new LeaderMethods("ledger");
       runner = new JobRunner(methods, elections, agenda);
@@ -133,13 +142,23 @@ final class JobRunnerTest {
                   runner)
               .build();
       JobRules rules = new JobRules(Every.of(DAY, false, Duration.ZERO), false, false);
-      var unused =
-          runner.add(
-              "daily",
-              rules,
-              new SpringTask(agenda, JobRunnerTest.this::work, Clock.systemUTC(), null));
+      for (String job : jobs) {
+        var unused =
+            runner.add(
+                job,
+                rules,
+                new SpringTask(agenda, JobRunnerTest.this::work, Clock.systemUTC(), null));
+      }
       service.start();
-      await("the first read").until(() -> runner.situation("daily", 0).isPresent());
+      await("the first read")
+          .until(() -> jobs.stream().allMatch(job -> runner.situation(job, 0).isPresent()));
+    }
+
+    /** The job as operators see it. */
+    JobSnapshot shown(Instant at) throws Exception {
+      JobRun run =
+          Administration.of(elections).jobs("ledger").toCompletableFuture().get().get("daily");
+      return new JobSnapshot("daily", run, Optional.empty(), false, at);
     }
 
     /** Lets the time pass in steps of an hour. */
@@ -313,6 +332,39 @@ final class JobRunnerTest {
       leader.passUntil(START.plus(HOUR.multipliedBy(5)));
       assertEquals(Result.SUCCEEDED, leader.last().result());
       assertEquals(1, runs.size());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRemovedJobIsNoProblemAndKeepsItsRhythmAfterARollback(boolean isRenamed) throws Exception {
+    during =
+        () -> {
+          throw new IllegalStateException("thrown by a test");
+        };
+    Instant muchLater = START.plus(DAY.multipliedBy(9));
+    JobRun last;
+    try (Leader first = new Leader("n1")) {
+      first.passUntil(START);
+      last = first.last();
+      assertThat(first.shown(muchLater).problem()).contains("is overdue");
+    }
+    try (Leader release = new Leader("n2", isRenamed ? List.of("nightly") : List.of())) {
+      await("the job is removed")
+          .until(
+              () -> {
+                agenda.now = agenda.now.plusSeconds(10);
+                return release.shown(muchLater).isRemoved();
+              });
+      assertThat(release.shown(muchLater).problem()).isEmpty();
+      assertThat(release.shown(muchLater).lastRun()).contains(START);
+    }
+    agenda.now = START.plus(HOUR.multipliedBy(12));
+    try (Leader rollback = new Leader("n3")) {
+      rollback.passUntil(agenda.now.plus(HOUR));
+      assertEquals(last, rollback.last());
+      rollback.passUntil(START.plus(DAY));
+      assertEquals(List.of(START, START.plus(DAY)), runs);
     }
   }
 }

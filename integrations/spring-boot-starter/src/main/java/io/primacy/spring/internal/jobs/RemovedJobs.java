@@ -1,0 +1,101 @@
+package io.primacy.spring.internal.jobs;
+
+import io.primacy.election.Elections;
+import io.primacy.election.JobHistory;
+import io.primacy.election.JobRun;
+import io.primacy.election.Leadership;
+import io.primacy.election.internal.Administration;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.NestedExceptionUtils;
+
+/**
+ * Clears the next run of the recorded jobs that the leader does not have, once per leadership, so
+ * that they do not become overdue. The rest of their record stays, for a rollback.
+ */
+final class RemovedJobs {
+
+  private static final Logger LOG = System.getLogger("io.primacy.spring.JobRunner");
+
+  /** An instance can lead before Spring has scheduled its jobs. Also the pause between attempts. */
+  private static final long DELAY = Duration.ofSeconds(20).toMillis();
+
+  private final Elections elections;
+  private final Leadership leadership;
+  private final Supplier<List<String>> ownJobs;
+  private final Supplier<JobHistory> history;
+
+  // Both confined to the thread that runs the checks.
+  private @Nullable CompletableFuture<Void> attempt;
+  private long dueAfter = DELAY;
+
+  RemovedJobs(
+      Elections elections,
+      Leadership leadership,
+      Supplier<List<String>> ownJobs,
+      Supplier<JobHistory> history) {
+    this.elections = elections;
+    this.leadership = leadership;
+    this.ownJobs = ownJobs;
+    this.history = history;
+  }
+
+  /** Begins an attempt if one is due. Does not wait. */
+  void check(long leadingForMillis) {
+    if (leadingForMillis < dueAfter || (attempt != null && !attempt.isCompletedExceptionally())) {
+      return;
+    }
+    boolean isFirst = attempt == null;
+    dueAfter = leadingForMillis + DELAY;
+    // A single read, because an application without jobs does not follow their record.
+    attempt =
+        Administration.of(elections)
+            .jobs(leadership.election())
+            .thenCompose(this::unscheduleOthers)
+            .whenComplete(
+                (done, failure) -> {
+                  if (failure != null && isFirst && leadership.isHeld()) {
+                    LOG.log(
+                        Level.INFO,
+                        "Cannot check yet whether jobs of {0} were removed. Primacy keeps trying. {1}",
+                        leadership.election(),
+                        NestedExceptionUtils.getMostSpecificCause(failure).getMessage());
+                  }
+                })
+            .toCompletableFuture();
+  }
+
+  private CompletableFuture<Void> unscheduleOthers(Map<String, JobRun> stored) {
+    List<String> own = ownJobs.get();
+    return CompletableFuture.allOf(
+        stored.entrySet().stream()
+            .filter(job -> job.getValue().nextAt() > 0 && !own.contains(job.getKey()))
+            .map(job -> unschedule(job.getKey(), job.getValue()))
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  private CompletableFuture<Void> unschedule(String job, JobRun last) {
+    JobRun unscheduled = JobRules.withoutNextRun(last);
+    return history
+        .get()
+        .replace(leadership, job, Optional.of(last), unscheduled)
+        .thenAccept(
+            stored -> {
+              if (stored.equals(unscheduled)) {
+                LOG.log(
+                    Level.INFO,
+                    "Job {0} of {1}: This instance does not have it, so no further run is expected. Its last run stays in the store.",
+                    job,
+                    leadership.election());
+              }
+            })
+        .toCompletableFuture();
+  }
+}
