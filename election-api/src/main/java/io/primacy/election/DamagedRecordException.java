@@ -23,7 +23,12 @@ public final class DamagedRecordException extends ElectionException {
    * @param why what is wrong with it, for example "it is not UTF-8 text"
    */
   public DamagedRecordException(RecordKey key, StoredRecord stored, String why) {
-    super("The record " + key + " cannot be used: " + why + ". " + remedy(key));
+    this(key, stored, why, remedy(key));
+  }
+
+  /** The same with another sentence in place of the {@linkplain #remedy usual remedy}. */
+  public DamagedRecordException(RecordKey key, StoredRecord stored, String why, String remedy) {
+    super("The record " + key + " cannot be used: " + why + ". " + remedy);
     this.key = requireNonNull(key, "key");
     this.stored = requireNonNull(stored, "stored");
   }

@@ -1,5 +1,6 @@
 package io.primacy.election.jdbc;
 
+import io.primacy.election.internal.Advice;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.BlockingBackend;
@@ -41,7 +42,8 @@ public final class Connector<C extends SqlConnection> implements Callable<Record
             context.lease(),
             !context.clientOnly(),
             primary.seen(),
-            context.settings().get(StoreRecovery.Policy.SETTING));
+            context.settings().get(StoreRecovery.Policy.SETTING),
+            Advice.in(context.namespace()));
     this.backoff = new Backoff(dialect::isWrongLogin);
   }
 

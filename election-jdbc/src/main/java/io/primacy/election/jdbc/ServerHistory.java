@@ -1,5 +1,6 @@
 package io.primacy.election.jdbc;
 
+import io.primacy.election.internal.Advice;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.StoreRecovery.Policy;
 import io.primacy.election.spi.jdbc.ServerMemory;
@@ -32,6 +33,7 @@ final class ServerHistory {
   private final String title;
   private final ListedServers listed;
   private final Policy policy;
+  private final Advice advice;
   private final boolean isNode;
   private boolean mayWrite;
   private @Nullable HistorySql settled; // The connection that needs no further look for a raise.
@@ -76,7 +78,13 @@ final class ServerHistory {
    * @param mayWrite false for a process that stays read-only until {@link #beginWriting} is called
    */
   ServerHistory(
-      String title, Duration lease, boolean mayWrite, ListedServers listed, Policy policy) {
+      String title,
+      Duration lease,
+      boolean mayWrite,
+      ListedServers listed,
+      Policy policy,
+      Advice advice) {
+    this.advice = advice;
     this.policy = policy;
     this.isNode = mayWrite;
     this.title = title;
@@ -131,7 +139,7 @@ final class ServerHistory {
       if (sign.isPresent()) {
         throw refusal(sign.get());
       }
-      if (mayWrite && succession.tryRaise(title)) {
+      if (mayWrite && succession.tryRaise(title, advice)) {
         if (attempt == MOST_RAISE_ATTEMPTS) {
           throw new BackendException(
               title + " kept changing while Primacy was raising its versions.");

@@ -1,5 +1,6 @@
 package io.primacy.election.jdbc;
 
+import io.primacy.election.internal.Advice;
 import io.primacy.election.jdbc.RecoverySql.Row;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
@@ -116,7 +117,7 @@ final class Succession {
    * @return whether it tried. The server must then be checked again, because another process may
    *     have raised the versions or begun a recovery first
    */
-  boolean tryRaise(String title) throws SQLException {
+  boolean tryRaise(String title, Advice advice) throws SQLException {
     if (successor.isEmpty()) {
       return false;
     }
@@ -140,7 +141,7 @@ final class Succession {
     if (versions.isEmpty()) {
       LOG.log(
           Level.WARNING,
-          assumption(title)
+          advice.complete(assumption(title))
               + " Fencing tokens could not be raised, so they can then repeat, too. "
               + permission.orElse("The tables contain more than " + MAX_RECORDS + " records."));
       return false;
@@ -160,7 +161,10 @@ final class Succession {
     if (server.raising().orElseThrow().raise(note.version(), raise.note(), raise.floor())) {
       LOG.log(
           Level.WARNING,
-          assumption(title) + " Either way, new fencing tokens are above " + raise.floor() + ".");
+          advice.complete(assumption(title))
+              + " Either way, new fencing tokens are above "
+              + raise.floor()
+              + ".");
     }
     return true;
   }

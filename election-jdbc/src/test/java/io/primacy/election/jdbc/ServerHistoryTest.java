@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.primacy.election.internal.Advice;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.StoreRecovery.Policy;
 import java.time.Duration;
@@ -26,7 +27,13 @@ final class ServerHistoryTest {
 
   private final List<String> executed = new ArrayList<>();
   private final ServerHistory node =
-      new ServerHistory("SQL", Duration.ofSeconds(4), true, new ListedServers(), Policy.WHEN_SAFE);
+      new ServerHistory(
+          "SQL",
+          Duration.ofSeconds(4),
+          true,
+          new ListedServers(),
+          Policy.WHEN_SAFE,
+          Advice.UNCHANGED);
 
   @ParameterizedTest
   @CsvSource({"'', false", "this, false", "its primary, false", "another, true"})
@@ -57,7 +64,12 @@ final class ServerHistoryTest {
   void aCommandChangesNothingUntilItWrites() throws Exception {
     ServerHistory command =
         new ServerHistory(
-            "SQL", Duration.ofSeconds(4), false, new ListedServers(), Policy.WHEN_SAFE);
+            "SQL",
+            Duration.ofSeconds(4),
+            false,
+            new ListedServers(),
+            Policy.WHEN_SAFE,
+            Advice.UNCHANGED);
     assertFalse(command.check(new Answers(Optional.empty(), executed), SELF));
     assertTrue(command.check(server("", false, 9), SELF));
     assertEquals(List.of(), executed);

@@ -222,7 +222,8 @@ public final class Main {
     @Override
     public int handleExecutionException(
         Exception exception, CommandLine command, ParseResult parsed) {
-      return print(Failure.of(exception, parsed.originalArgs()), json, command);
+      Failure failure = Failure.of(exception, parsed.originalArgs());
+      return print(CommandOptions.completeAdvice(failure, command), json, command);
     }
 
     @Override

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.ElectionsConfig;
+import io.primacy.election.internal.Advice;
 import io.primacy.election.node.config.CandidacyConfig;
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.config.NodeConfig.WitnessConfig;
@@ -91,7 +92,7 @@ final class RunCommands {
     public Integer call() throws InterruptedException {
       NodeConfig node = NodeConfig.read(requireNonNull(config));
       EventPrinter events =
-          printer(node.elections().node(), output, requireNonNull(spec).commandLine().getOut());
+          printer(node.elections(), output, requireNonNull(spec).commandLine().getOut());
       if (supervised) {
         return Supervisor.run(node, events, unsupervised(), Optional.empty());
       }
@@ -175,7 +176,7 @@ final class RunCommands {
       requireProgram(node.exec().command());
       PrintWriter errors =
           requireNonNull(spec).commandLine().getErr(); // Standard output belongs to the program.
-      EventSink events = printer(node.elections().node(), output, errors);
+      EventSink events = printer(node.elections(), output, errors);
       if (onceArguments.isQuiet()) {
         events = new QuietEvents(events, once.orElseThrow());
       }
@@ -301,14 +302,15 @@ final class RunCommands {
     public Integer call() throws InterruptedException {
       WitnessConfig witness = WitnessConfig.read(requireNonNull(config));
       EventPrinter events =
-          printer(witness.elections().node(), output, requireNonNull(spec).commandLine().getOut());
+          printer(witness.elections(), output, requireNonNull(spec).commandLine().getOut());
       WitnessProcess.run(witness.elections(), events, new WitnessEndpoints(witness)::open);
       return ExitCode.OK;
     }
   }
 
-  private static EventPrinter printer(String node, Output output, PrintWriter out) {
+  private static EventPrinter printer(ElectionsConfig config, Output output, PrintWriter out) {
     Clock clock = Clock.system(ZoneId.systemDefault());
-    return new EventPrinter(node, output.json(), out, clock);
+    return new EventPrinter(
+        config.node(), output.json(), out, clock, Advice.in(config.namespace()));
   }
 }

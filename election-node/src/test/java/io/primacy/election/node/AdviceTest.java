@@ -2,6 +2,7 @@ package io.primacy.election.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.primacy.election.internal.Advice;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,11 +41,42 @@ class AdviceTest {
         .hasSizeGreaterThan(10)
         .allSatisfy(
             command -> {
-              String[] words = command.replaceAll("%(\\d\\$)?[sd]", "1").strip().split(" +");
+              String completed = Advice.in("shop").complete("'primacy " + command + "'");
+              String[] words =
+                  completed
+                      .replaceAll("'primacy |'", "")
+                      .replaceAll("%(\\d\\$)?[sd]", "1")
+                      .strip()
+                      .split(" +");
               Assertions.assertThatCode(() -> Main.commandLine(words).parseArgs(words))
                   .as(command)
                   .doesNotThrowAnyException();
             });
+  }
+
+  @Test
+  void theNamespaceIsAddedOnceAndOnlyWhereItBelongs() {
+    String others = "n1's log, 'primacy run', 'primacy status --help', 'primacy doctor -n bank', ";
+    assertThat(Advice.in("shop").complete(others + "'primacy resume a-n --node $1'"))
+        .isEqualTo(others + "'primacy resume a-n --node $1 -n shop'");
+  }
+
+  /** Commands and events are completed when they are printed, but a logger knows no namespace. */
+  @Test
+  void classesThatLogAdviceAddTheNamespace() throws IOException {
+    for (Path source : mainSources()) {
+      String code = Files.readString(source);
+      if (code.contains("LOG.log(")
+          && !source.startsWith("../election-node")
+          && ADVICE
+              .matcher(messages(code))
+              .results()
+              .anyMatch(found -> !found.group(1).equals("status"))) {
+        assertThat(Pattern.compile("(?i)advice\\b[^;]*complete").matcher(code).find())
+            .as(source + " passes its advice through Advice.complete")
+            .isTrue();
+      }
+    }
   }
 
   private static List<Path> mainSources() throws IOException {

@@ -8,10 +8,11 @@ import io.primacy.election.ElectionView;
 import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
+import io.primacy.election.internal.Advice;
 import io.primacy.election.internal.FailureText;
 import io.primacy.election.internal.ManagedElection;
-import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.lang.System.Logger;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -42,7 +43,7 @@ final class Lifecycle implements Contender, ElectionObserver {
     this.elections = requireNonNull(elections, "elections");
     this.election = requireNonNull(election, "election");
     this.work = work;
-    this.board = new StateBoard(election, clock);
+    this.board = new StateBoard(election, clock, Advice.in(elections.config().namespace()));
   }
 
   /**

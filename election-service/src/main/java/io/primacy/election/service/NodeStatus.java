@@ -7,6 +7,7 @@ import io.primacy.election.Elections;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.NodeView;
 import io.primacy.election.SessionView;
+import io.primacy.election.internal.Advice;
 import io.primacy.election.service.health.HealthCheck;
 import java.time.Clock;
 import java.time.Instant;
@@ -110,6 +111,7 @@ public final class NodeStatus {
     return names.stream()
         .flatMap(name -> elections.election(name).view().stream())
         .flatMap(view -> Restriction.of(view, elections.node(), elections.wallMillis()).stream())
+        .map(Advice.in(elections.config().namespace())::complete)
         .findFirst();
   }
 

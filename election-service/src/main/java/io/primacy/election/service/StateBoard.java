@@ -1,6 +1,7 @@
 package io.primacy.election.service;
 
 import io.primacy.election.Leadership;
+import io.primacy.election.internal.Advice;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -20,6 +21,7 @@ final class StateBoard {
 
   private final String election;
   private final InstantSource clock;
+  private final Advice advice;
   private final List<LifecycleListener> listeners = new CopyOnWriteArrayList<>();
 
   private final Object lock = new Object();
@@ -29,7 +31,8 @@ final class StateBoard {
   private boolean notifying; // Guarded by lock.
   private volatile Shown shown; // Written with the lock, read by anyone.
 
-  StateBoard(String election, InstantSource clock) {
+  StateBoard(String election, InstantSource clock, Advice advice) {
+    this.advice = advice;
     this.election = election;
     this.clock = clock;
     this.shown = new Shown(of(LifecycleStateMachine.FIRST, "not a candidate"), null);
@@ -76,10 +79,10 @@ final class StateBoard {
       machine = next;
       LifecycleState before = shown.state();
       if (changed) {
-        show(of(next, input.reason()));
+        show(of(next, advice.complete(input.reason())));
         pending.add(new Change(before, shown.state()));
       } else if (resting && next.phase() != LifecycleState.Phase.FAILED) {
-        show(withDetail(before, input.reason()));
+        show(withDetail(before, advice.complete(input.reason())));
       }
       if (notifying) {
         return;

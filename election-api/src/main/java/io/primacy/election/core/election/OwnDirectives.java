@@ -3,6 +3,7 @@ package io.primacy.election.core.election;
 import io.primacy.election.Actor;
 import io.primacy.election.Directives;
 import io.primacy.election.Directives.Directive;
+import io.primacy.election.internal.Advice;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
@@ -24,6 +25,12 @@ public final class OwnDirectives {
   /* One command can set the same directive in thousands of elections, and one message is enough. */
   private final Set<Directive> reported = new LinkedHashSet<>();
 
+  private final Advice advice;
+
+  public OwnDirectives(Advice advice) {
+    this.advice = advice;
+  }
+
   /** Logs each drain and each pause of this node once. */
   void logBlocking(String election, String node, Directives directives, long wallMillis) {
     for (Directive directive : directives.all()) {
@@ -32,7 +39,7 @@ public final class OwnDirectives {
               && directive.node().equals(Optional.of(node))
               && directive.until().orElse(Long.MAX_VALUE) > wallMillis;
       if (applies && reported.add(directive)) {
-        LOG.log(Level.WARNING, message(election, node, directive));
+        LOG.log(Level.WARNING, advice.complete(message(election, node, directive)));
       }
     }
     while (reported.size() > MAX_REMEMBERED) {

@@ -29,8 +29,7 @@ public final class PausedElections {
     long wallMillis = context.time().wallMillis();
     reported.removeIf(earlier -> earlier.until().orElseThrow() < wallMillis);
     if (reported.add(pause)) {
-      LOG.log(
-          Level.WARNING,
+      String text =
           ("Nobody leads %s, and no node takes over before %s, because %s has paused %s (%s). End the"
                   + " pause with 'primacy resume %s%s --reason maintenance-done'.")
               .formatted(
@@ -43,7 +42,8 @@ public final class PausedElections {
                       .orElse("the election"),
                   pause.by().reason(),
                   election,
-                  pause.node().map(node -> " --node " + node).orElse("")));
+                  pause.node().map(node -> " --node " + node).orElse(""));
+      LOG.log(Level.WARNING, context.advice().complete(text));
     }
   }
 }

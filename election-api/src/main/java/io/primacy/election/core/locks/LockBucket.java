@@ -194,7 +194,7 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
   private void endRequestsOfDamagedRecord() {
     for (Entry entry : List.copyOf(entries.values())) {
       if (entry.answers() < answers) {
-        entry.request().onBucketDamaged(LockMessages.damaged(key()));
+        entry.request().onBucketDamaged(LockMessages.damaged(key(), scope));
       } else {
         record.read();
       }

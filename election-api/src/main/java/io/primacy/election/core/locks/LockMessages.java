@@ -18,10 +18,11 @@ final class LockMessages {
             .formatted(bucket, LockRules.CLAIM_BYTES / 1024));
   }
 
-  static ElectionException damaged(RecordKey bucket) {
+  static ElectionException damaged(RecordKey bucket, LockScope scope) {
     return new ElectionException(
         "The record %s is damaged, so its keys cannot be locked. %s"
-            .formatted(bucket, DamagedRecordException.remedy(bucket)));
+            .formatted(
+                bucket, scope.context().advice().complete(DamagedRecordException.remedy(bucket))));
   }
 
   static ElectionException notConfirmed(String what, LockScope scope) {

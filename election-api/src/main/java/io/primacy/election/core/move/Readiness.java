@@ -6,6 +6,7 @@ import io.primacy.election.core.move.MoveRules.Stage;
 import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.record.StoreState;
 import io.primacy.election.core.store.StoreFailures;
+import io.primacy.election.internal.Advice;
 import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
@@ -30,6 +31,7 @@ final class Readiness {
 
   private final StorePair stores;
   private final MoveContext context;
+  private final Advice advice;
   private final AtomicBoolean isStarted = new AtomicBoolean();
   private volatile boolean isStopped;
   private volatile boolean hasUnguardedPeer;
@@ -38,6 +40,7 @@ final class Readiness {
   Readiness(StorePair stores) {
     this.stores = stores;
     this.context = stores.context();
+    this.advice = Advice.in(context.backend().namespace());
   }
 
   /** The id of the new store, if the last check has passed. */
@@ -110,10 +113,11 @@ final class Readiness {
       return;
     }
     if (failure == null) {
-      LOG.log(Level.INFO, MoveMessages.ready(stores.oldStore(), stores.nextStore()));
+      LOG.log(
+          Level.INFO, advice.complete(MoveMessages.ready(stores.oldStore(), stores.nextStore())));
     } else {
       String why = StoreFailures.why(Call.cause(failure));
-      LOG.log(Level.WARNING, MoveMessages.notReady(stores.nextStore(), why));
+      LOG.log(Level.WARNING, advice.complete(MoveMessages.notReady(stores.nextStore(), why)));
     }
   }
 }

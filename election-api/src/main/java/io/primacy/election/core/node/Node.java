@@ -48,6 +48,7 @@ import io.primacy.election.core.shards.ShardRules;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.SpiLinkage;
 import io.primacy.election.core.store.StoreClient;
+import io.primacy.election.internal.Advice;
 import io.primacy.election.internal.RecoveryControl;
 import io.primacy.election.internal.UnappliedSettings;
 import io.primacy.election.internal.VoterMonitor;
@@ -88,7 +89,7 @@ public final class Node implements Elections, NodeScope, RecoveryControl {
   private final Peers peers;
   private final OtherApplications otherApplications;
   private final PausedElections pausedElections;
-  private final OwnDirectives ownDirectives = new OwnDirectives();
+  private final OwnDirectives ownDirectives;
   private final RefusedWrites refusedWrites = new RefusedWrites();
   private final Optional<Recovery> recovery;
   private final Operator operator;
@@ -120,8 +121,11 @@ public final class Node implements Elections, NodeScope, RecoveryControl {
     CallbackExecutor callbacks =
         new CallbackExecutor(environment.newCallbacks(threads), threads, loop, timing.renewEvery());
     Duration longestCall = config.backendContext(environment).callTimeout();
+    boolean isNode = !config.backendContext(environment).clientOnly();
+    // A command knows better than a node whether the store is shared.
+    Advice advice = isNode ? Advice.in(config.namespace()) : Advice.UNCHANGED;
     StoreClient store =
-        new StoreClient(backend, loop, loop.urgent(), environment.time(), longestCall);
+        new StoreClient(backend, loop, loop.urgent(), environment.time(), longestCall, advice);
     this.context = new CoreContext(store, loop, environment.time(), timing, safety, callbacks);
     this.calls = new NodeCalls(lifecycle, context);
     this.elections = new LocalElections(this, lifecycle, context);
@@ -131,10 +135,10 @@ public final class Node implements Elections, NodeScope, RecoveryControl {
     this.peers = new Peers(context, session::inherit);
     this.otherApplications = new OtherApplications(this::application, peers, context);
     this.pausedElections = new PausedElections(context);
+    this.ownDirectives = new OwnDirectives(advice);
     this.storeWarnings = new StoreWarnings(this::node, lifecycle, context);
     this.voterMonitor =
         new VoterMonitor(backend::voterGroups, loop, context.time(), timing.lease());
-    boolean isNode = !config.backendContext(environment).clientOnly();
     this.recovery =
         backend
             .recovery()

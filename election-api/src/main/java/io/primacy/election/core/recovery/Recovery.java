@@ -220,10 +220,9 @@ public final class Recovery implements StoreClient.Diagnosis {
       recovered(inspection.findings().title());
       return;
     }
-    description =
-        Optional.of(
-            RecoveryMessages.describe(
-                storeName, rules, cause.orElseThrow(), next, quiet.renewing()));
+    String text =
+        RecoveryMessages.describe(storeName, rules, cause.orElseThrow(), next, quiet.renewing());
+    description = Optional.of(context.advice().complete(text));
     answerAll();
     if (isNode || asked != null) {
       execute(next, inspection);
@@ -343,7 +342,7 @@ public final class Recovery implements StoreClient.Diagnosis {
   private void failed(String why) {
     call++;
     answerLimit.set(Timer.NEVER);
-    String text = RecoveryTexts.INTERRUPTED + ": " + why;
+    String text = RecoveryTexts.INTERRUPTED + ": " + context.advice().complete(why);
     description = Optional.of(text);
     answerAll();
     if (++failures > Operations.CALL_TIMEOUTS_PER_CHANGE) {

@@ -173,13 +173,14 @@ public final class Peers {
     private void logIfClosed(Optional<SessionRecord> content, long now) {
       if (content.isPresent() && content.equals(sentClose)) {
         sentClose = Optional.empty();
-        LOG.log(
-            Level.INFO,
+        String text =
             "Closed the expired session of node "
                 + record.key().name()
                 + ", which had not renewed it for "
                 + TimeUnit.NANOSECONDS.toMillis(now - peer.versionSince())
-                + " ms");
+                + " ms";
+        // In a task of its own, so that a logger that throws cannot hide the record.
+        context.loop().execute(() -> LOG.log(Level.INFO, text));
       }
     }
 

@@ -3,6 +3,7 @@ package io.primacy.election.core.store;
 import io.primacy.election.Timing;
 import io.primacy.election.core.loop.Timer;
 import io.primacy.election.core.safety.Safety;
+import io.primacy.election.internal.Advice;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.TimeSource;
 import java.util.concurrent.Executor;
@@ -25,6 +26,11 @@ public record CoreContext(
   /** The same context with another view of the event loop, such as the urgent one. */
   public CoreContext withLoop(EventLoop other) {
     return new CoreContext(store, other, time, timing, safety, callbacks);
+  }
+
+  /** For every message that suggests a command. */
+  public Advice advice() {
+    return store.advice();
   }
 
   /** The monotonic clock. */

@@ -158,7 +158,11 @@ public final class RecordUpdate<T> {
     try {
       return format.decoder().decode(found.value());
     } catch (UnreadableRecordException e) {
-      throw new DamagedRecordException(key, found, String.valueOf(e.getMessage()));
+      throw new DamagedRecordException(
+          key,
+          found,
+          String.valueOf(e.getMessage()),
+          context.advice().complete(DamagedRecordException.remedy(key)));
     }
   }
 
@@ -179,7 +183,7 @@ public final class RecordUpdate<T> {
               } else if (outcome instanceof WriteOutcome.Conflict conflict) {
                 apply(conflict.current(), true);
               } else if (outcome instanceof WriteOutcome.Unknown unknown) {
-                String why = StoreFailures.why(unknown.cause());
+                String why = context.advice().complete(StoreFailures.why(unknown.cause()));
                 lastFailure = Optional.of(why);
                 boolean refused = StoreFailures.isRefusal(unknown.cause());
                 if (refused && !mayHaveEffect) {

@@ -1,6 +1,7 @@
 package io.primacy.election.core.store;
 
 import io.primacy.election.ElectionException;
+import io.primacy.election.internal.Advice;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.Hint;
@@ -33,6 +34,7 @@ public final class StoreClient {
 
   private final ElectionBackend backend;
   private final TimeSource time;
+  private final Advice advice;
   private final StoreCalls calls;
   private final LinkageLimit readLinkage = new LinkageLimit();
   private final LinkageLimit writeLinkage = new LinkageLimit();
@@ -59,10 +61,24 @@ public final class StoreClient {
       EventLoop urgentLoop,
       TimeSource time,
       Duration callTimeout) {
+    this(backend, loop, urgentLoop, time, callTimeout, Advice.UNCHANGED);
+  }
+
+  /**
+   * @param advice completes the failures and warnings of the store
+   */
+  public StoreClient(
+      ElectionBackend backend,
+      EventLoop loop,
+      EventLoop urgentLoop,
+      TimeSource time,
+      Duration callTimeout,
+      Advice advice) {
+    this.advice = advice;
     this.backend = backend;
     this.time = time;
     this.calls = new StoreCalls(loop, urgentLoop, time, callTimeout);
-    this.failures = new StoreFailures(time);
+    this.failures = new StoreFailures(time, advice);
     this.lastChangeSeen = time.nanoTime();
   }
 
@@ -105,6 +121,10 @@ public final class StoreClient {
   /** When a write or a read last showed a new version of a record. */
   public long lastChangeSeen() {
     return lastChangeSeen;
+  }
+
+  Advice advice() {
+    return advice;
   }
 
   public StoreFailures failures() {
@@ -185,7 +205,11 @@ public final class StoreClient {
   /** Asks the store for warnings about its configuration. One of the two consumers is called. */
   public void warnings(
       String node, Consumer<List<String>> then, Consumer<ElectionException> failed) {
-    ask("for warnings", store -> store.warnings(node), then, failed);
+    ask(
+        "for warnings",
+        store -> store.warnings(node),
+        found -> then.accept(found.stream().map(advice::complete).toList()),
+        failed);
   }
 
   /**
@@ -220,7 +244,11 @@ public final class StoreClient {
           Throwable cause = cause(error);
           failed.accept(
               new ElectionException(
-                  "The request to the store " + what + " failed: " + cause.getMessage(), cause));
+                  "The request to the store "
+                      + what
+                      + " failed: "
+                      + advice.complete(String.valueOf(cause.getMessage())),
+                  cause));
         });
   }
 

@@ -1,5 +1,6 @@
 package io.primacy.election.core.store;
 
+import io.primacy.election.internal.Advice;
 import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
@@ -33,6 +34,7 @@ public final class StoreFailures {
   private static final Pattern REQUEST = Pattern.compile("^Request '[^']*' failed: ");
 
   private final TimeSource time;
+  private final Advice advice;
   // When each record and cause was logged.
   private final Map<String, Long> logged = new HashMap<>();
   private volatile @Nullable Failure latest; // Cleared when that record is read.
@@ -43,7 +45,8 @@ public final class StoreFailures {
 
   private boolean isMuted;
 
-  StoreFailures(TimeSource time) {
+  StoreFailures(TimeSource time, Advice advice) {
+    this.advice = advice;
     this.time = time;
   }
 
@@ -66,7 +69,7 @@ public final class StoreFailures {
   }
 
   void unreadable(RecordKey key, String why) {
-    note(new Failure(key, "read", why, false, time.nanoTime()));
+    note(new Failure(key, "read", advice.complete(why), false, time.nanoTime()));
   }
 
   private void note(Failure failure) {
@@ -78,7 +81,8 @@ public final class StoreFailures {
 
   void unreadable(RecordKey key, Throwable cause) {
     boolean refused = isRefusal(cause);
-    Failure failure = new Failure(key, "read", why(cause), refused, time.nanoTime());
+    Failure failure =
+        new Failure(key, "read", advice.complete(why(cause)), refused, time.nanoTime());
     note(failure);
     refusedRead = refused ? failure : refusedRead;
   }
@@ -104,7 +108,9 @@ public final class StoreFailures {
       return;
     }
     boolean refused = isRefusal(unknown.cause());
-    Failure failure = new Failure(key, "written", why(unknown.cause()), refused, time.nanoTime());
+    Failure failure =
+        new Failure(
+            key, "written", advice.complete(why(unknown.cause())), refused, time.nanoTime());
     refusedWrite = refused ? failure : refusedWrite;
     failedRenewal = isRenewal ? failure : failedRenewal;
     if (refused || isRenewal) {

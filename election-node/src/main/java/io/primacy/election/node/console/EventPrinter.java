@@ -1,6 +1,7 @@
 package io.primacy.election.node.console;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.primacy.election.internal.Advice;
 import java.io.PrintWriter;
 import java.time.Clock;
 import java.time.Duration;
@@ -20,9 +21,15 @@ public final class EventPrinter implements EventSink {
   private final boolean json;
   private final PrintWriter out;
   private final Clock clock;
+  private final Advice advice;
   private final OutputQueue<String> lines;
 
   public EventPrinter(String node, boolean json, PrintWriter out, Clock clock) {
+    this(node, json, out, clock, Advice.UNCHANGED);
+  }
+
+  public EventPrinter(String node, boolean json, PrintWriter out, Clock clock, Advice advice) {
+    this.advice = advice;
     this.node = () -> node;
     this.json = json;
     this.out = out;
@@ -52,7 +59,7 @@ public final class EventPrinter implements EventSink {
 
   private String line(NodeEvent event) {
     Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
-    return json ? object(now, event) : text(now, event);
+    return advice.complete(json ? object(now, event) : text(now, event));
   }
 
   private String text(Instant now, NodeEvent event) {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.primacy.election.Actor;
+import io.primacy.election.internal.Advice;
 import io.primacy.election.node.config.CommandConfig;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
@@ -20,9 +21,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -54,6 +57,7 @@ public final class CommandOptions {
   private @Nullable CommandSpec spec;
 
   private @Nullable PrintWriter out;
+  private volatile Advice advice = Advice.UNCHANGED;
 
   CommandOptions() {
     this.store = new StoreOptions();
@@ -86,10 +90,43 @@ public final class CommandOptions {
     }
     List<String> names =
         spec.positionalParameters().stream().flatMap(each -> each.stringValues().stream()).toList();
-    return all.contents()
-        .flatMap(found -> CronNamespace.choose(found, names))
+    Optional<String> chosen = all.contents().flatMap(found -> CronNamespace.choose(found, names));
+    chosen.ifPresent(name -> adviseIn(name, all));
+    return chosen
         .map(name -> new Namespaces(config.inNamespace(name), all.limit(), all.contents()))
         .orElse(all);
+  }
+
+  /** What follows is about a namespace that the command has chosen, and another one might not. */
+  void adviseIn(String namespace, Namespaces all) {
+    if (all.contents().filter(StoreContents::isShared).isPresent()) {
+      advice = Advice.in(namespace);
+    }
+  }
+
+  /** All output passes here, so that the commands which it suggests work as they are. */
+  private String completeAdvice(String text) {
+    return advice.complete(store.completeAdvice(text));
+  }
+
+  /** The same for the error of any command. */
+  public static Output.Failure completeAdvice(Output.Failure failure, CommandLine command) {
+    for (Object mixin : command.getMixins().values()) {
+      if (mixin instanceof CommandOptions options) {
+        return new Output.Failure(
+            failure.exitCode(),
+            failure.sentences().stream().map(text -> options.completeAdvice(text)).toList());
+      }
+    }
+    return failure;
+  }
+
+  /** Opens the only namespace with locks. */
+  OperatorSession openWithLocks() {
+    Namespaces all = namespaces();
+    OperatorSession operator = all.openWithLocks();
+    adviseIn(operator.config().namespace(), all);
+    return operator;
   }
 
   /** Opens the elections of one namespace, without a candidacy and without a session. */
@@ -150,7 +187,7 @@ public final class CommandOptions {
    */
   void print(Supplier<String> text, Supplier<ObjectNode> object) {
     PrintWriter out = out();
-    out.println(output.json() ? Json.line(object.get()) : store.completeAdvice(text.get()));
+    out.println(completeAdvice(output.json() ? Json.line(object.get()) : text.get()));
     out.flush();
   }
 
@@ -165,14 +202,14 @@ public final class CommandOptions {
   /** Prints to standard error, so that people also see it if a script reads the result. */
   void warn(String sentence) {
     PrintWriter err = requireNonNull(spec).commandLine().getErr();
-    err.println(Table.wrapped("Warning: " + store.completeAdvice(sentence), 2));
+    err.println(Table.wrapped("Warning: " + completeAdvice(sentence), 2));
     err.flush();
   }
 
   /** Prints progress. With {@code --json} there is none. */
   void printProgress(String text) {
     if (!output.json()) {
-      out().println(text);
+      out().println(completeAdvice(text));
       out().flush();
     }
   }
@@ -220,7 +257,7 @@ public final class CommandOptions {
       if (options.json()) {
         throw new CommandException(ExitCode.USAGE, whatWillHappen + " To confirm, add --yes.");
       }
-      options.out().print(whatWillHappen + " Continue? [y/N] ");
+      options.out().print(options.completeAdvice(whatWillHappen) + " Continue? [y/N] ");
       options.out().flush();
       try {
         String answer = new ShortLines(System.in).next();

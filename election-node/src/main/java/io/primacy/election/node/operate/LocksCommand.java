@@ -35,7 +35,7 @@ public final class LocksCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    try (OperatorSession operator = options.namespaces().openWithLocks()) {
+    try (OperatorSession operator = options.openWithLocks()) {
       if (set == null) {
         listSets(operator);
       } else {

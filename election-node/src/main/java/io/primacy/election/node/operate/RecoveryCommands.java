@@ -158,8 +158,7 @@ public final class RecoveryCommands {
         throw options.usage("Write either one ELECTION, --session NODE or --locks RECORD.");
       }
       Actor actor = confirmation.actor(options);
-      try (OperatorSession operator =
-          locks == null ? options.open() : options.namespaces().openWithLocks()) {
+      try (OperatorSession operator = locks == null ? options.open() : options.openWithLocks()) {
         if (lease == null && operator.target().guessesTimes()) {
           throw options.usage(
               "Without the configuration of a node, the lease is unknown, and a leader could outlast"

@@ -71,6 +71,7 @@ public final class StatusCommand implements Callable<Integer> {
     int shown = 0;
     List<String> names = List.copyOf(wanted.keySet());
     for (int i = 0; i < reports.size(); i++) {
+      options.adviseIn(names.get(i), namespaces);
       StatusReport report;
       try {
         report = await(reports.get(i));

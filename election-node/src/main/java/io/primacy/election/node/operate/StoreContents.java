@@ -67,6 +67,12 @@ final class StoreContents {
     return counts;
   }
 
+  /** Whether a command could mean more than one namespace. */
+  boolean isShared() {
+    int used = namespacesWithNodes().size();
+    return (used > 0 ? used : records.size()) > 1;
+  }
+
   boolean tookPartInMove(String namespace) {
     return !names(namespace, RecordKinds.MOVES).isEmpty();
   }

@@ -1,6 +1,8 @@
 package io.primacy.election.node.operate;
 
+import io.primacy.election.Names;
 import io.primacy.election.Providers;
+import io.primacy.election.internal.Advice;
 import io.primacy.election.internal.ImpliedTls;
 import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.election.node.config.CommandConfig;
@@ -15,7 +17,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
-import java.util.regex.Matcher;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -127,11 +128,9 @@ public final class StoreOptions {
 
   /** Repeats --namespace in the commands that a text suggests, so that they mean the same one. */
   String completeAdvice(String text) {
-    return namespace == null
+    return namespace == null || !Names.isValid(namespace)
         ? text
-        : text.replaceAll(
-            "('primacy (?!run|exec)[a-z][^'\\n]*)'",
-            "$1 -n " + Matcher.quoteReplacement(namespace) + "'");
+        : Advice.in(namespace).complete(text);
   }
 
   private static CommandException noStore() {

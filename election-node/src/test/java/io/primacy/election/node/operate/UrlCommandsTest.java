@@ -102,6 +102,33 @@ class UrlCommandsTest {
   }
 
   @Test
+  void adviceNamesTheNamespaceInASharedStore() throws Exception {
+    openVoter();
+    campaign("bank", "n1", "ledger").election("ledger").awaitLeadership(LIMIT);
+    campaign("shop", "n1", "ledger").election("ledger").awaitLeadership(LIMIT);
+    ElectionsConfig config = config("writer").namespace("shop").build();
+    ElectionBackend store = config.provider().open(config.backendContext(Environment.system()));
+    opened.add(store);
+    for (RecordKey key :
+        List.of(new RecordKey("elections", "books"), new RecordKey("locks", "coins.3"))) {
+      await(key + " is damaged")
+          .ignoreExceptions()
+          .until(
+              () -> {
+                store.write(key, 0, new byte[] {'?'}).toCompletableFuture().get();
+                return store.read(key).toCompletableFuture().get().isPresent();
+              });
+    }
+
+    String repair = "'primacy repair books --reason damaged-record -n shop'";
+    expect(1, repair, "status");
+    expect(1, repair, "status", "--json");
+    expect(1, repair, "explain", "books", "-n", "shop");
+    expect(1, repair, "history", "books", "-n", "shop", "--json");
+    expect(1, "coins.3 --reason damaged-record -n shop'", "locks", "coins");
+  }
+
+  @Test
   void locksAreShownInANamespaceWithoutElections() throws Exception {
     openVoter();
     expect(1, "contains no locks", "locks");

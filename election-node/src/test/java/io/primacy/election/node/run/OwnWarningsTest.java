@@ -57,7 +57,7 @@ class OwnWarningsTest {
     NodeStatus node = start("n1", NodeCommand.RUN);
 
     String why =
-        "drained by alice (new disk); end the drain with 'primacy undrain n1 --reason maintenance-done'";
+        "drained by alice (new disk); end the drain with 'primacy undrain n1 --reason maintenance-done -n default'";
     assertEquals(Optional.of("Node n1 may not lead ledger: " + why), node.warning());
     assertEquals(why, node.election("ledger").state().detail());
     assertEquals(Optional.empty(), start("n2", NodeCommand.RUN).warning());

@@ -14,6 +14,7 @@ import io.primacy.election.JobRun;
 import io.primacy.election.NodeView;
 import io.primacy.election.ShardGroupView;
 import io.primacy.election.VoterGroup;
+import io.primacy.election.internal.Advice;
 import io.primacy.election.internal.ElectionDetails.CoolDown;
 import io.primacy.election.internal.VoterTexts;
 import io.primacy.election.internal.WorkFailure;
@@ -39,7 +40,8 @@ public final class StatusFields {
             .put("provider", config.provider().name())
             .put("read_at", snapshot.readAt())
             .put("elections", snapshot.elections().stream().map(StatusFields::election))
-            .put("unreadable", snapshot.damaged().stream().map(StatusFields::unreadable))
+            .put(
+                "unreadable", snapshot.damaged().stream().map(record -> unreadable(record, config)))
             .put("shard_groups", snapshot.groups().stream().map(StatusFields::shards))
             .put("interruptions", interruptions(snapshot.interruptions(), config));
     if (!snapshot.troubledShards().isEmpty()) {
@@ -184,11 +186,12 @@ public final class StatusFields {
         .put("summary", VoterTexts.summary(group));
   }
 
-  private static Fields unreadable(DamagedRecordException record) {
+  private static Fields unreadable(DamagedRecordException record, ElectionsConfig config) {
     return new Fields()
         .put("record", record.key().toString())
         .put("version", record.stored().version())
-        .put("problem", record.getMessage());
+        .put(
+            "problem", Advice.in(config.namespace()).complete(String.valueOf(record.getMessage())));
   }
 
   /** The interruptions of renewals, and the lease that suits them. */

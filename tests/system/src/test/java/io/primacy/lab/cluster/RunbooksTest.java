@@ -107,6 +107,14 @@ class RunbooksTest {
     awaitCandidates(2);
     requireGap("a new machine", 4_000);
 
+    sql(
+        "INSERT INTO primacy.record (path, version, value) VALUES ('reports/jobs/a', 1, ''), ('reports2/jobs/a', 1, '')");
+    execute(commands("Remove one application").get(0));
+    assertEquals(
+        "reports2/jobs/a",
+        sql("SELECT string_agg(path, ' ') FROM primacy.record WHERE path LIKE 'reports%'"));
+    awaitCandidates(2);
+
     List<String> removal = commands("Remove Primacy");
     executeForBothNodes(removal.get(0));
     execute(removal.get(1));

@@ -305,7 +305,7 @@ class OperatorTest {
           .matches(
               "Nobody leads ledger, and no node takes over before \\S+Z, because alice has paused"
                   + " changes from and to node n1 \\(a reason\\)\\. End the pause with 'primacy resume"
-                  + " ledger --node n1 --reason maintenance-done'\\.");
+                  + " ledger --node n1 --reason maintenance-done -n default'\\.");
 
       cluster.runFor(10 * Simulation.LEASE);
       assertEquals(1, lines.messagesAllAt(Level.WARNING).size());

@@ -283,7 +283,7 @@ class RepairTest {
     assertEquals(new StoredRecord(version, "something else".getBytes(UTF_8)), why.stored());
     assertEquals(
         "The record elections/ledger cannot be used: it begins with 'something else' instead of"
-            + " 'primacy/1'. Replace it with 'primacy repair ledger --reason damaged-record'.",
+            + " 'primacy/1'. Replace it with 'primacy repair ledger --reason damaged-record -n default'.",
         why.getMessage());
   }
 
