@@ -23,7 +23,7 @@ final class RecordListing {
   /** Room for 200,000 of the longest names. The client's default of 1 MB may hold only 8,000. */
   static final int LARGEST_ANSWER = 32 << 20;
 
-  private static final int MOST_BYTES_PER_NAME = 4 + 128;
+  private static final int MOST_BYTES_PER_NAME = 4 + 120;
   private static final int LEVELS = 3;
 
   private final ZooKeeper zooKeeper;

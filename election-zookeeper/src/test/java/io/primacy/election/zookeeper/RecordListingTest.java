@@ -23,7 +23,7 @@ final class RecordListingTest {
         ZookeeperBackend node = Nodes.open(ensemble.connect());
         ZookeeperBackend command = openCommand(ensemble.connect())) {
       Nodes.committed(Nodes.write(node, "ledger", 0, "first"));
-      String prefix = "/primacy/test/elections/" + "x".repeat(120);
+      String prefix = "/primacy/test/elections/" + "x".repeat(116);
       for (int from = 0; from < 9_000; from += 500) {
         operator
             .zooKeeper()

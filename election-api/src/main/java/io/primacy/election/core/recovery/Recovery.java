@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -60,9 +61,16 @@ public final class Recovery implements StoreClient.Diagnosis {
   private Optional<String> description = Optional.empty();
   private String logged = "";
   private @Nullable Acceptance acceptance;
-  private SuspectRecords lastRecords = SuspectRecords.NONE;
 
-  private record Inspected(Inspection inspection, SuspectRecords records) {}
+  /* Also set by an inspection that has timed out, so that the next one has less to do. */
+  private AtomicReference<SuspectRecords> decoded = new AtomicReference<>(SuspectRecords.NONE);
+
+  private record Inspected(Inspection inspection, SuspectRecords records) {
+    static Inspected of(Inspection found, AtomicReference<SuspectRecords> cache) {
+      return new Inspected(
+          found, cache.updateAndGet(earlier -> earlier.updated(found.findings().records())));
+    }
+  }
 
   /** An operator's command that waits for the end of the recovery. */
   private static final class Acceptance {
@@ -165,27 +173,22 @@ public final class Recovery implements StoreClient.Diagnosis {
     nextInspection.set(Timer.NEVER);
     answerLimit.set(Timer.NEVER);
     quiet.end();
-    lastRecords = SuspectRecords.NONE;
+    decoded = new AtomicReference<>(SuspectRecords.NONE);
     store.release();
     answerAll();
   }
 
   private void inspect() {
     long began = context.now();
-    SuspectRecords earlier = lastRecords;
+    AtomicReference<SuspectRecords> cache = decoded;
     // Decoding a large store takes seconds, so it happens before the answer reaches the event loop.
     send(
-        () ->
-            store
-                .inspect()
-                .thenApply(
-                    found -> new Inspected(found, earlier.updated(found.findings().records()))),
+        () -> store.inspect().thenApply(found -> Inspected.of(found, cache)),
         answer -> inspected(answer.inspection(), answer.records(), began));
   }
 
   private void inspected(Inspection inspection, SuspectRecords records, long began) {
     Acceptance asked = acceptanceOf(inspection);
-    lastRecords = records;
     RecoveryRules rules =
         new RecoveryRules(
             context.timing(),

@@ -549,7 +549,7 @@ class StatusReportTest {
     assertThat(Json.line(report.json()))
         .contains(
             "\"unreadable\":[{\"record\":\"elections/books\",\"version\":7,\"problem\":\""
-                + sentence
+                + sentence.replace("damaged-record'", "damaged-record -n demo'")
                 + "\"}]");
   }
 
