@@ -61,7 +61,11 @@ final class RemovedJobs {
             .thenCompose(this::unscheduleOthers)
             .whenComplete(
                 (done, failure) -> {
-                  if (failure != null && isFirst && leadership.isHeld()) {
+                  // Jobs report the same failure themselves.
+                  if (failure != null
+                      && isFirst
+                      && ownJobs.get().isEmpty()
+                      && leadership.isHeld()) {
                     LOG.log(
                         Level.INFO,
                         "Cannot check yet whether jobs of {0} were removed. Primacy keeps trying. {1}",
