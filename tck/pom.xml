@@ -32,10 +32,11 @@
       <artifactId>testcontainers</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- The build or the IDE that runs the kit brings its own. -->
     <dependency>
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
-      <scope>test</scope>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.platform</groupId>

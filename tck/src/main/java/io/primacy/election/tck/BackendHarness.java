@@ -53,7 +53,7 @@ public interface BackendHarness {
     return Duration.ofSeconds(10);
   }
 
-  /** How long to watch for an event that must not happen. */
+  /** How long to watch for an event that must not happen. The kit uses at least 100 ms. */
   default Duration quietly() {
     return Duration.ofMillis(300);
   }
@@ -121,7 +121,7 @@ public interface BackendHarness {
     throw new UnsupportedOperationException(Fault.FILL_DISKS.name());
   }
 
-  /** Stops one server until the outage ends. */
+  /** Stops one server until the outage ends: the leader of the store, if it has one. */
   default Outage stopOneServer() throws Exception {
     throw new UnsupportedOperationException(Fault.STOP_ONE_SERVER.name());
   }
@@ -189,7 +189,7 @@ public interface BackendHarness {
 
   /**
    * The number of repetitions in leak tests, which detect a leak of one thread or file per ten
-   * repetitions. {@code -Dtck.cycles} changes the default of 100.
+   * repetitions. {@code -Dtck.cycles} changes the default of 100. The kit runs at least 20.
    */
   default int cycles() {
     return Integer.getInteger("tck.cycles", 100);

@@ -66,7 +66,12 @@ public abstract class ContainersHarness implements BackendHarness {
     this.servers = IntStream.rangeClosed(1, servers).mapToObj(n -> new Server(n, port)).toList();
     this.group =
         new ServerGroup<>(
-            this, ContainersHarness.class, this.servers, server -> server.managed, this::isReady);
+            this,
+            ContainersHarness.class,
+            this.servers,
+            server -> server.managed,
+            this::isReady,
+            this::leader);
   }
 
   /**
@@ -103,9 +108,17 @@ public abstract class ContainersHarness implements BackendHarness {
     return server.managed.acceptsConnections();
   }
 
-  /** The server to stop when a rule needs one to fail. If possible, this is the store's leader. */
+  /**
+   * The server that leads the others right now, which the faults of one server then strike. If you
+   * do not override this, or return {@code super.leader()}, the kit strikes each server in turn,
+   * which takes longer.
+   */
   protected Server leader() throws Exception {
-    return servers.get(0);
+    return group.guessLeader();
+  }
+
+  static ServerGroup<?> groupOf(ContainersHarness harness) {
+    return harness.group;
   }
 
   protected final List<Server> servers() {
@@ -232,7 +245,7 @@ public abstract class ContainersHarness implements BackendHarness {
    */
   @Override
   public List<ServerFaults> faultsOfEachServer() {
-    return group.faultsOfEachServer(this::leader);
+    return group.faultsOfEachServer();
   }
 
   @Override

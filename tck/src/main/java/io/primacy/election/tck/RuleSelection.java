@@ -27,6 +27,17 @@ final class RuleSelection {
             .collect(joining("|")));
   }
 
+  /**
+   * Narrows a selection to the rules that were picked in an IDE. If it has none of them, the picks
+   * win, because an IDE passes on the {@code tck.rules} of the POM.
+   */
+  static Pattern narrow(Pattern selected, List<String> picked) {
+    List<String> both = picked.stream().filter(selected.asMatchPredicate()).toList();
+    return picked.isEmpty()
+        ? selected
+        : Pattern.compile(String.join("|", both.isEmpty() ? picked : both));
+  }
+
   private static String expression(String text, List<String> ids) {
     String expression = Pattern.quote(text).replace("*", "\\E.*\\Q");
     if (ids.stream().noneMatch(id -> id.matches(expression))) {

@@ -7,8 +7,6 @@ import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.tck.internal.servers.ServerGroup;
 import io.primacy.election.tck.internal.servers.ServerProcess;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +41,12 @@ public abstract class ServersHarness implements BackendHarness {
     this.servers = IntStream.rangeClosed(1, servers).mapToObj(Server::new).toList();
     this.group =
         new ServerGroup<>(
-            this, ServersHarness.class, this.servers, server -> server.process, this::isReady);
+            this,
+            ServersHarness.class,
+            this.servers,
+            server -> server.process,
+            this::isReady,
+            this::leader);
     this.shutdownHook = new Thread(group::killAll, "kill-servers");
   }
 
@@ -66,16 +69,20 @@ public abstract class ServersHarness implements BackendHarness {
 
   /** Whether a server can serve clients. By default, whether it accepts connections. */
   protected boolean isReady(Server server) throws Exception {
-    try (Socket connection = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
-      return connection.isConnected();
-    } catch (IOException e) {
-      return false;
-    }
+    return server.process.acceptsConnections();
   }
 
-  /** The server to stop when a rule needs one to fail. If possible, this is the store's leader. */
+  /**
+   * The server that leads the others right now, which the faults of one server then strike. If you
+   * do not override this, or return {@code super.leader()}, the kit strikes each server in turn,
+   * which takes longer.
+   */
   protected Server leader() throws Exception {
-    return servers.get(0);
+    return group.guessLeader();
+  }
+
+  static ServerGroup<?> groupOf(ServersHarness harness) {
+    return harness.group;
   }
 
   protected final List<Server> servers() {
@@ -181,11 +188,12 @@ public abstract class ServersHarness implements BackendHarness {
 
   /**
    * Suspends servers with signals. If you override {@link #freezeOneServer}, signals may not reach
-   * your servers, so the list is empty unless you override this method, too.
+   * your servers, so the list is empty unless you override this method, too. The kit then tries
+   * whether they do.
    */
   @Override
   public List<ServerFaults> faultsOfEachServer() {
-    return group.faultsOfEachServer(this::leader);
+    return group.faultsOfEachServer();
   }
 
   @Override

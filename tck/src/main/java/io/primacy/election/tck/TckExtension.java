@@ -1,6 +1,7 @@
 package io.primacy.election.tck;
 
 import io.primacy.election.tck.internal.cluster.TckCluster;
+import io.primacy.election.tck.internal.report.ConsoleReport;
 import io.primacy.election.tck.internal.report.ReportFiles;
 import io.primacy.election.tck.internal.report.Specification;
 import io.primacy.election.tck.internal.report.TckReport;
@@ -9,6 +10,7 @@ import io.primacy.election.tck.internal.rules.Rule;
 import io.primacy.election.tck.internal.timing.Attempt;
 import io.primacy.election.tck.internal.timing.Leniency;
 import io.primacy.election.tck.internal.timing.LoadMeter;
+import io.primacy.election.tck.sim.VirtualTime;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -83,8 +85,7 @@ final class TckExtension
   private static final String UNDECIDED = "the attempt was inconclusive";
 
   private static final String INCONCLUSIVE =
-      "%s is inconclusive, so this run certifies nothing: %s. Run the kit again on a machine that"
-          + " is less busy (%s).";
+      "%s is inconclusive, so this run certifies nothing: %s. Load: %s.";
 
   private static final String TOO_SLOW =
       "The machine is too slow for this rule, so it proves nothing about the store: %s."
@@ -102,21 +103,36 @@ final class TckExtension
     if (!isKit(context)) {
       return;
     }
-    Pattern selected = RuleSelection.of(context.getConfigurationParameter("tck.rules").orElse("*"));
+    Pattern selected =
+        RuleSelection.narrow(
+            RuleSelection.of(context.getConfigurationParameter("tck.rules").orElse("*")),
+            TckRun.picked(context.getRequiredTestClass()));
     ElectionTck kit = (ElectionTck) context.getRequiredTestInstance();
     BackendHarness harness = kit.harness();
     ReportFiles.delete(harness.provider().name(), reports(context));
     LoadMeter meter = kit.startMeter(harness.environment());
+    printProgress(harness, "Compatibility kit: starting " + harness.provider().name());
     try {
       harness.start();
-    } catch (Exception e) {
+      TckRun run = new TckRun(harness, meter, selected);
+      run.begin();
+      context.getStore(STORE).put(TckRun.class, run);
+    } catch (Exception | Error e) {
       meter.close();
-      harness.close();
+      try {
+        harness.close();
+      } catch (Exception alsoFailed) {
+        e.addSuppressed(alsoFailed);
+      }
       throw e;
     }
-    TckRun run = new TckRun(harness, meter, selected);
-    context.getStore(STORE).put(TckRun.class, run);
-    run.begin();
+  }
+
+  /* Not logged, because a build keeps the many warnings of disturbed clients off its console. */
+  private static void printProgress(BackendHarness harness, String line) {
+    if (!(harness.environment() instanceof VirtualTime)) { // Nobody waits for such a run.
+      System.out.println(line);
+    }
   }
 
   @Override
@@ -126,18 +142,19 @@ final class TckExtension
     }
     TckRun run = run(context);
     try {
-      TckReport report = writeReport(context);
-      // Logs the summary, because JUnit's output shows only that no rule has failed.
-      if (report.count(Verdict.INCONCLUSIVE) > 0) {
-        LOG.log(Level.WARNING, "{0}: {1}", report.provider(), report.summary());
-      } else if (report.isLenient()) {
-        LOG.log(Level.INFO, "{0}: {1}", report.provider(), report.summary());
-      }
       run.end();
     } finally {
-      run.harness().close();
+      try {
+        System.out.println(ConsoleReport.verdict(writeReport(context), reports(context)));
+      } finally {
+        run.harness().close();
+      }
     }
-    run.requireVerdicts();
+    // Some IDEs pick a rule with a filter of the build tool, which looks like an accident
+    // otherwise.
+    if (context.getConfigurationParameter("tck.rules").isPresent() || !run.hasOneVerdict()) {
+      run.requireVerdicts();
+    }
   }
 
   @Override
@@ -250,6 +267,12 @@ final class TckExtension
       run(context).ended(rule, Verdict.FAILED, millis, detail, leniency);
       throw failure;
     }
+    if (cluster.unsupportedFault().isPresent()) {
+      String detail = "the harness cannot inject " + cluster.unsupportedFault().get();
+      run(context).ended(rule, Verdict.NOT_CLAIMED, millis, detail, leniency);
+      throw new TestAbortedException(detail);
+    }
+    run(context).requireRealFaults(rule, context.getStore(STORE).get(SLOT, Integer.class), cluster);
     if (!cluster.inconclusiveReasons().isEmpty()) {
       String detail =
           INCONCLUSIVE.formatted(
@@ -302,6 +325,21 @@ final class TckExtension
   @Override
   public void testFailed(ExtensionContext context, Throwable cause) {
     run(context).failedOutside(rule(context), cause);
+    printEnd(context);
+  }
+
+  @Override
+  public void testSuccessful(ExtensionContext context) {
+    printEnd(context);
+  }
+
+  @Override
+  public void testAborted(ExtensionContext context, Throwable cause) {
+    printEnd(context);
+  }
+
+  private static void printEnd(ExtensionContext context) {
+    printProgress(run(context).harness(), run(context).progress(rule(context)));
   }
 
   /* A failure to write the explanation must not hide the failure of the rule. */

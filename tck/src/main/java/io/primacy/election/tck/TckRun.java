@@ -1,34 +1,46 @@
 package io.primacy.election.tck;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 
 import io.primacy.election.spi.Capability;
+import io.primacy.election.tck.internal.cluster.FaultProofs;
 import io.primacy.election.tck.internal.cluster.LongFaultInjector;
+import io.primacy.election.tck.internal.cluster.StoreProbe;
+import io.primacy.election.tck.internal.cluster.StoreServers;
 import io.primacy.election.tck.internal.cluster.TckCluster;
+import io.primacy.election.tck.internal.junit.Picks;
+import io.primacy.election.tck.internal.report.ConsoleReport;
 import io.primacy.election.tck.internal.report.Specification;
 import io.primacy.election.tck.internal.report.TckReport;
 import io.primacy.election.tck.internal.report.TckReport.Result;
 import io.primacy.election.tck.internal.report.TckReport.Verdict;
+import io.primacy.election.tck.internal.report.TestedSetup;
 import io.primacy.election.tck.internal.rules.Rule;
+import io.primacy.election.tck.internal.servers.ServerGroup;
 import io.primacy.election.tck.internal.timing.Leniency;
 import io.primacy.election.tck.internal.timing.LoadMeter;
+import io.primacy.election.tck.sim.VirtualTime;
 import java.lang.reflect.Method;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** One run of the kit: decides which rules run and when, and collects their results. */
 final class TckRun {
@@ -50,7 +62,14 @@ final class TckRun {
   private final TreeSet<Integer> freeSlots = new TreeSet<>(); // Guarded by this, like the next two.
   private int waitingForSlot;
   private boolean oneRunsAlone;
-  private final LongFaultInjector longFaults;
+  private final FaultProofs proofs = new FaultProofs();
+  private final OptionalInt serverCount;
+  private volatile StoreServers servers;
+  private volatile @Nullable LongFaultInjector longFaults;
+  private volatile Optional<List<String>> warnings = Optional.empty();
+  private final Set<String> unclaimed = new HashSet<>(); // Guarded by this, like the next two.
+  private long rulesToRun;
+  private int rulesEnded;
   private final Map<String, Result> results = new LinkedHashMap<>(); // Guarded by this.
 
   TckRun(BackendHarness harness, LoadMeter meter, Pattern selected) {
@@ -61,8 +80,35 @@ final class TckRun {
     this.slots = Math.max(1, harness.rulesAtOnce());
     IntStream.range(0, slots).forEach(freeSlots::add);
     rules().forEach(rule -> results.put(rule.id(), rule));
-    this.longFaults =
-        new LongFaultInjector(new TckCluster(harness, meter, newNamespace("start"), 0, null));
+    this.servers = new StoreServers(harness, groupOf(harness), false);
+    this.serverCount = servers.count();
+  }
+
+  private static Optional<ServerGroup<?>> groupOf(BackendHarness harness) {
+    if (harness instanceof ServersHarness processes) {
+      return Optional.of(ServersHarness.groupOf(processes));
+    }
+    return harness instanceof ContainersHarness containers
+        ? Optional.of(ContainersHarness.groupOf(containers))
+        : Optional.empty();
+  }
+
+  /** The ids of the rules that JUnit was asked to run by name. */
+  static List<String> picked(Class<?> kit) {
+    return ElectionTck.CHAPTERS.stream()
+        .flatMap(
+            chapter ->
+                methods(chapter)
+                    .filter(
+                        method -> Picks.contain(kit, chapter.getSimpleName(), method.getName())))
+        .map(method -> method.getAnnotation(Rule.class).value())
+        .toList();
+  }
+
+  private static Stream<Rule> annotations() {
+    return ElectionTck.CHAPTERS.stream()
+        .flatMap(TckRun::methods)
+        .map(method -> method.getAnnotation(Rule.class));
   }
 
   /** All rules of the kit in the order of the specification, with the verdict {@code NOT_RUN}. */
@@ -113,22 +159,67 @@ final class TckRun {
     return harness;
   }
 
-  /** Injects the long faults, if a selected rule checks them. */
+  /** Checks that the store works, and injects the long faults if a selected rule checks them. */
   void begin() {
-    boolean areChecked =
-        ElectionTck.CHAPTERS.stream()
-            .flatMap(TckRun::methods)
-            .map(method -> method.getAnnotation(Rule.class))
-            .anyMatch(rule -> rule.late() && isSelected(rule.value()));
-    if (areChecked) {
-      longFaults.begin();
+    try (StoreProbe probe = new StoreProbe(outsideRules("probe", servers))) {
+      probe.requireAnswer(annotations().allMatch(rule -> isSelected(rule.value())));
+    } catch (RuntimeException e) {
+      throw new IllegalStateException(
+          "The store cannot be used, so no rule was run. %s%nCheck settings(node) of the harness, and the servers' output in target/tck."
+              .formatted(e.getMessage()),
+          e);
+    }
+    tryOwnFaults();
+    plan();
+    LongFaultInjector faults = new LongFaultInjector(outsideRules("start", servers));
+    longFaults = faults;
+    if (annotations().anyMatch(rule -> rule.late() && isSelected(rule.value()))) {
+      faults.begin();
     }
   }
 
-  /** Ends the long faults. */
+  /* Otherwise a harness would escape READ-6 by overriding freezeOneServer(). */
+  private void tryOwnFaults() {
+    int count = servers.group().map(ServerGroup::size).orElse(0);
+    boolean mayFreeze =
+        count == 2 || (count > 2 && harness.faults().contains(Fault.FREEZE_ONE_SERVER));
+    if (mayFreeze && servers.each().isEmpty()) {
+      StoreServers own = servers.withOwnFaults();
+      if (FaultProofs.doubt(Fault.FREEZE_ONE_SERVER, outsideRules("proof", own)).isEmpty()) {
+        servers = own;
+      }
+    }
+  }
+
+  private synchronized void plan() {
+    for (Rule rule : annotations().toList()) {
+      if (!missing(rule).isEmpty() && untested(rule).isEmpty()) {
+        unclaimed.add(rule.value());
+      } else if (isSelected(rule.value())) {
+        rulesToRun++;
+      }
+    }
+  }
+
+  private TckCluster outsideRules(String purpose, StoreServers on) {
+    return new TckCluster(on, meter, newNamespace(purpose), 0, null);
+  }
+
+  /** Asks for the store's warnings, and ends the long faults. */
   void end() {
-    meter.close();
-    longFaults.end();
+    try (StoreProbe probe = new StoreProbe(outsideRules("warnings", servers))) {
+      warnings = Optional.of(probe.warnings());
+    } finally {
+      meter.close();
+      requireNonNull(longFaults).end();
+    }
+  }
+
+  /** Makes an attempt that has passed inconclusive, unless its faults really reach the store. */
+  void requireRealFaults(Rule rule, int slot, TckCluster attempt) {
+    for (Fault fault : rule.needs()) {
+      proofs.require(fault, attempt, () -> newCluster(rule, slot));
+    }
   }
 
   /**
@@ -138,7 +229,7 @@ final class TckRun {
    */
   int enter(Rule rule) throws InterruptedException {
     if (rule.late()) {
-      longFaults.await();
+      requireNonNull(longFaults).await();
     }
     boolean alone = rule.alone() || Stream.of(rule.needs()).anyMatch(Fault::disturbsAllNodes);
     return alone ? enterAlone() : enterWithOthers();
@@ -185,25 +276,31 @@ final class TckRun {
     if (!isSelected(rule.value())) {
       return Optional.of("not selected");
     }
+    List<String> missing = missing(rule);
+    if (missing.isEmpty() || !untested(rule).isEmpty()) {
+      return Optional.empty();
+    }
+    String reason = String.join("; ", missing);
+    ended(rule, Verdict.NOT_CLAIMED, 0, reason, Leniency.NONE);
+    return Optional.of(reason);
+  }
+
+  private List<String> missing(Rule rule) {
     List<String> missing = new ArrayList<>();
     Set<Fault> faults = harness.faults();
     Set<Capability> capabilities = harness.provider().capabilities();
     Stream.of(rule.needs())
         .filter(fault -> !faults.contains(fault))
+        // Two servers do not claim to survive a frozen one, but either of them can still lag.
+        .filter(fault -> !(rule.needsEachServer() && servers.isPair()))
         .forEach(fault -> missing.add("the harness cannot inject " + fault));
-    if (missing.isEmpty() && rule.needsEachServer() && harness.faultsOfEachServer().isEmpty()) {
+    if (missing.isEmpty() && rule.needsEachServer() && servers.each().size() < 2) {
       missing.add("the harness cannot inject FAULTS_OF_EACH_SERVER");
     }
     Stream.of(rule.claims())
         .filter(capability -> !capabilities.contains(capability))
         .forEach(capability -> missing.add("the provider does not declare " + capability));
-    if (missing.isEmpty() || !untested(rule).isEmpty()) {
-      return Optional.empty();
-    }
-    String reason = String.join("; ", missing);
-    results.computeIfPresent(
-        rule.value(), (id, result) -> result.ended(Verdict.NOT_CLAIMED, 0, reason));
-    return Optional.of(reason);
+    return missing;
   }
 
   /** Fails a rule if the provider declares a capability and the harness cannot test it. */
@@ -232,7 +329,7 @@ final class TckRun {
 
   TckCluster newCluster(Rule rule, int slot) {
     String namespace = newNamespace(rule.value().toLowerCase(Locale.ROOT));
-    return new TckCluster(harness, meter, namespace, slot, longFaults);
+    return new TckCluster(servers, meter, namespace, slot, longFaults);
   }
 
   /* The name contains the time, because several runs may share one store. */
@@ -243,6 +340,9 @@ final class TckRun {
 
   synchronized void ended(
       Rule rule, Verdict verdict, long millis, String detail, Leniency leniency) {
+    if (verdict == Verdict.NOT_CLAIMED) {
+      unclaimed.add(rule.value());
+    }
     results.computeIfPresent(
         rule.value(), (id, result) -> result.ended(verdict, millis, detail).with(leniency));
   }
@@ -268,7 +368,40 @@ final class TckRun {
         harness.provider().capabilities().stream().sorted().map(Enum::name).toList(),
         about,
         List.copyOf(results.values()),
-        Specification.mutants().size());
+        Specification.mutants().size(),
+        new TestedSetup(
+            serverCount,
+            harness.lease(),
+            harness.eventually(),
+            Set.copyOf(unclaimed),
+            takenOnTrust()),
+        warnings);
+  }
+
+  private List<String> takenOnTrust() {
+    List<String> trusted = new ArrayList<>();
+    if (harness.faults().contains(Fault.STOP_ONE_SERVER)
+        && servers.group().map(ServerGroup::stopsInItsOwnWay).orElse(true)) {
+      trusted.add("The one server that the harness stops is the store's leader.");
+    }
+    if (harness.hasHybridClock()) {
+      trusted.add("Versions keep rising when a server's clock goes back.");
+    }
+    if (harness.environment() instanceof VirtualTime) {
+      trusted.add("The store behaves in real time as it does in simulated time.");
+    }
+    return trusted;
+  }
+
+  /** Counts a rule that has ended, and describes it. */
+  synchronized String progress(Rule rule) {
+    return ConsoleReport.progress(
+        requireNonNull(results.get(rule.value())), ++rulesEnded, rulesToRun);
+  }
+
+  synchronized boolean hasOneVerdict() {
+    return results.values().stream().filter(result -> result.verdict() != Verdict.NOT_RUN).count()
+        == 1;
   }
 
   /** Fails the run if a selected rule has no verdict. */
@@ -282,8 +415,8 @@ final class TckRun {
       throw new AssertionError(
           "No verdict for "
               + missing
-              + ". Run the complete kit. A nested class of your test must not have the name of a"
-              + " chapter of the kit.");
+              + ". Run the complete kit, or choose rules with -Dtck.rules. A nested class of your"
+              + " test must not have the name of a chapter of the kit.");
     }
   }
 }

@@ -108,6 +108,11 @@ class SimulatedHarness implements BackendHarness {
           public long connectionAttempts(String node) {
             return triesToConnect() ? attempts.incrementAndGet() : attempts.get();
           }
+
+          @Override
+          public boolean isLeader() {
+            return true;
+          }
         };
     return List.of(server, server, server);
   }

@@ -44,15 +44,15 @@ class ContainersHarnessTest {
     }
 
     boolean answers() {
-      return !status(leader()).isEmpty();
+      return !status(servers().get(0)).isEmpty();
     }
 
     GenericContainer<?> running() {
-      return leader().container();
+      return servers().get(0).container();
     }
 
     String run(String... command) throws Exception {
-      return leader().run(command);
+      return servers().get(0).run(command);
     }
   }
 

@@ -71,11 +71,13 @@ class ZookeeperContainers extends ContainersHarness {
   }
 
   @Override
-  protected Server leader() {
-    return servers().stream()
-        .filter(server -> status(server).contains("Mode: leader"))
-        .findFirst()
-        .orElse(servers().get(0));
+  protected Server leader() throws Exception {
+    for (Server server : servers()) {
+      if (status(server).contains("Mode: leader")) {
+        return server;
+      }
+    }
+    return super.leader();
   }
 
   /** The server's answer to {@code srvr}, or nothing if it gives none. */

@@ -30,6 +30,16 @@ final class EtcdContainers extends ContainersHarness {
   }
 
   @Override
+  protected Server leader() throws Exception {
+    for (Server server : servers()) {
+      if (new EtcdOperator(server.address()).isLeader()) {
+        return server;
+      }
+    }
+    return super.leader();
+  }
+
+  @Override
   public Map<String, String> settings(String node) {
     return Map.of("endpoints", connect(node));
   }

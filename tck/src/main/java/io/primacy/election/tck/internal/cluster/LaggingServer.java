@@ -2,14 +2,19 @@ package io.primacy.election.tck.internal.cluster;
 
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.tck.Outage;
 import io.primacy.election.tck.ServerFaults;
+import io.primacy.election.tck.internal.timing.Limit;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Makes one server miss changes, and then makes it the only server that some nodes can reach. The
@@ -17,7 +22,8 @@ import java.util.Random;
  */
 public final class LaggingServer {
 
-  private static final RecordKey FILLER = new RecordKey("tck", "filler");
+  /* Shorter than a store's failure detection, and longer than an undisturbed write. */
+  private static final Duration PROMPTLY = Duration.ofMillis(250);
 
   /*
    * The operating system keeps what is sent to a suspended process, and delivers it even if the
@@ -32,30 +38,60 @@ public final class LaggingServer {
   private final List<Outage> whileItMissesChanges = new ArrayList<>();
   private final List<Outage> whileItIsAlone = new ArrayList<>();
   private final Map<String, Long> earlierAttempts = new HashMap<>(); // By node letter.
-  private final Outage suspension;
+  private final Random random = new Random(1); // So that the store cannot compress the values.
+  private final String name;
+  private final int turn;
+  private Outage suspension = () -> {};
 
   /**
-   * Suspends a server, and keeps some nodes away from it. It picks the leader if possible, because
-   * a former leader is the server most likely to believe that it is up to date.
+   * Chooses a server, without disturbing it yet.
+   *
+   * @param turn differs between the instances of one rule
    */
-  public LaggingServer(TckCluster cluster, List<String> letters) throws Exception {
+  public LaggingServer(TckCluster cluster, List<String> letters, int index, int turn) {
     this.cluster = cluster;
     this.letters = letters;
-    this.others = new ArrayList<>(cluster.harness().faultsOfEachServer());
-    this.lagging = others.remove(indexOfLeader(others));
-    this.suspension = cluster.begin("freeze one server", lagging.freeze());
+    this.others = new ArrayList<>(cluster.servers().each());
+    this.lagging = others.remove(index);
+    this.name = "server " + (index + 1);
+    this.turn = turn;
+  }
+
+  /** A record that only this turn uses. */
+  public RecordKey key(String purpose) {
+    return new RecordKey("tck", "lag-" + purpose + "-" + turn);
+  }
+
+  public void suspend() throws Exception {
+    suspension = cluster.begin("freeze " + name, lagging.freeze());
+  }
+
+  public void keepNodesAway() throws Exception {
     for (String letter : letters) {
-      whileItMissesChanges.add(refuse(lagging, letter, "the frozen server"));
+      whileItMissesChanges.add(refuse(lagging, letter, name));
     }
   }
 
-  private static int indexOfLeader(List<ServerFaults> servers) throws Exception {
-    for (int i = 0; i < servers.size(); i++) {
-      if (servers.get(i).isLeader()) {
-        return i;
-      }
+  /**
+   * Keeps the nodes away and suspends the server. Returns whether that holds up writes, as the loss
+   * of a leader does. The writer reconnects first, so that its own delay does not count.
+   */
+  public boolean isMissedWhenSuspended(Client writer) throws Exception {
+    keepNodesAway();
+    boolean hasReconnected = commitsWithin(cluster.lease(), writer);
+    suspend();
+    if (!hasReconnected) {
+      return true;
     }
-    return 0;
+    CompletableFuture<WriteOutcome> write =
+        writer.sendWrite(key("prompt"), 0, "without " + name).toCompletableFuture();
+    cluster.holdsWithin(PROMPTLY, write::isDone);
+    return !(write.getNow(null) instanceof WriteOutcome.Committed);
+  }
+
+  /** Whether the store accepts a write. It need not, so a late one proves nothing either way. */
+  public boolean commitsWithin(Duration limit, Client writer) {
+    return writer.commitWithin(new Limit(limit, limit), key("probe"), 0, "available").isPresent();
   }
 
   private Outage refuse(ServerFaults server, String letter, String which) throws Exception {
@@ -66,20 +102,41 @@ public final class LaggingServer {
    * Writes enough to fill the socket buffers to the suspended server, so that no later write fits.
    */
   public void fillBuffers(Client writer) {
-    Random random = new Random(1); // So that the store cannot compress the values.
-    byte[] noise = new byte[StoredRecord.MAX_BYTES / 4 * 3]; // The largest value, in Base64.
     long version = 0;
     for (int write = 0; write < FILLER_WRITES; write++) {
-      random.nextBytes(noise);
-      version =
-          writer.commitWhenPossible(FILLER, version, Base64.getEncoder().encodeToString(noise));
+      version = writer.commitWhenPossible(key("filler"), version, noise());
     }
   }
 
-  /** Suspends the other servers, and lets the nodes connect only to the one that lags. */
-  public void redirectNodes() throws Exception {
+  /** The same for a store that may stop confirming writes. Returns the last confirmed version. */
+  public long fillBuffersWhilePossible(Client writer, RecordKey key, long present) {
+    Limit limit = new Limit(cluster.lease(), cluster.lease());
+    long version = present;
+    for (int write = 0; write < FILLER_WRITES; write++) {
+      OptionalLong next = writer.commitWithin(limit, key, version, noise());
+      if (next.isEmpty()) {
+        break;
+      }
+      version = next.getAsLong();
+    }
+    return version;
+  }
+
+  private String noise() {
+    byte[] noise = new byte[StoredRecord.MAX_BYTES / 4 * 3]; // The largest value, in Base64.
+    random.nextBytes(noise);
+    return Base64.getEncoder().encodeToString(noise);
+  }
+
+  public void suspendOthers() throws Exception {
     for (ServerFaults other : others) {
       whileItIsAlone.add(cluster.begin("freeze another server", other.freeze()));
+    }
+  }
+
+  /** Lets the nodes connect only to the server that lags. */
+  public void redirectNodes() throws Exception {
+    for (ServerFaults other : others) {
       for (String letter : letters) {
         whileItIsAlone.add(refuse(other, letter, "another server"));
       }
@@ -103,8 +160,10 @@ public final class LaggingServer {
     return lagging.connectionAttempts(cluster.nameOf(letter));
   }
 
-  /** Resumes the other servers, so that the lagging one can catch up. */
+  /** Ends all faults, so that the lagging server can catch up. */
   public void end() throws Exception {
+    resume();
+    endAll(whileItMissesChanges);
     endAll(whileItIsAlone);
   }
 

@@ -87,7 +87,7 @@ public final class LongFaultInjector implements LongFaults {
   private long connectionAttempts() {
     BackendHarness harness = cluster.harness();
     return harness.faults().contains(Fault.RESET_CONNECTIONS)
-        ? harness.faultsOfEachServer().stream()
+        ? cluster.servers().each().stream()
             .mapToLong(server -> server.connectionAttempts(CUT_OFF_NODE))
             .sum()
         : 0;

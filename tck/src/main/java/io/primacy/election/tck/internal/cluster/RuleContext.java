@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.tck.BackendHarness;
+import io.primacy.election.tck.Fault;
 import io.primacy.election.tck.internal.timing.LateError;
 import io.primacy.election.tck.internal.timing.Leniency;
 import io.primacy.election.tck.internal.timing.Limit;
@@ -12,8 +13,10 @@ import io.primacy.election.tck.internal.timing.LoadMeter;
 import io.primacy.election.tck.internal.timing.MachineLoad;
 import io.primacy.election.tck.sim.VirtualTime;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -34,6 +37,10 @@ public abstract class RuleContext {
   private static final long POLL_MILLIS = 1;
   private static final Duration RECENT = Duration.ofSeconds(2);
 
+  /* With less, a harness would pass rules that have had no chance to find anything. */
+  private static final Duration MIN_QUIETLY = Duration.ofMillis(100);
+  private static final int MIN_CYCLES = 20;
+
   /* In leases: the longest suspension or pause after which a rule expects an event. */
   private static final int MAX_LEASES_AWAITED = 3;
 
@@ -47,6 +54,7 @@ public abstract class RuleContext {
   private final Map<RecordKey, Integer> writes = new ConcurrentHashMap<>();
   private final AtomicReference<Leniency> leniency = new AtomicReference<>(Leniency.NONE);
   private final List<String> inconclusiveReasons = new CopyOnWriteArrayList<>();
+  private volatile @Nullable Fault unsupported;
 
   RuleContext(BackendHarness harness, LoadMeter meter) {
     this.harness = harness;
@@ -104,7 +112,12 @@ public abstract class RuleContext {
 
   /** How long to watch for an event that must not happen; longer on a busy machine. */
   public Duration quietly() {
-    return stretch(harness.quietly(), Leniency::ofLimit);
+    return stretch(Collections.max(List.of(MIN_QUIETLY, harness.quietly())), Leniency::ofLimit);
+  }
+
+  /** The number of repetitions in a leak test. */
+  public int cycles() {
+    return Math.max(MIN_CYCLES, harness.cycles());
   }
 
   /** A time of the harness, or one derived from them, as a limit that a busy machine stretches. */
@@ -156,6 +169,22 @@ public abstract class RuleContext {
     inconclusiveReasons.add(reason);
   }
 
+  /** Marks this attempt as inconclusive, because its fault may not have reached the store. */
+  void markNotInjected(Fault fault, String evidence) {
+    markInconclusive(
+        "The harness did not show that it injects %s: %s. Check that its faults reach the servers, and that nodes connect only through its proxies"
+            .formatted(fault, evidence));
+  }
+
+  /** Ends this attempt as not claimed: a fault that need not work on every store had no effect. */
+  public void markUnsupported(Fault fault) {
+    unsupported = fault;
+  }
+
+  public Optional<Fault> unsupportedFault() {
+    return Optional.ofNullable(unsupported);
+  }
+
   /** The reasons why this attempt is inconclusive even if it passes. */
   public List<String> inconclusiveReasons() {
     return List.copyOf(inconclusiveReasons);
@@ -165,7 +194,7 @@ public abstract class RuleContext {
   private void accept(Limit limit, Duration taken, Supplier<String> what) {
     if (limit.excuses(taken)) {
       markInconclusive(
-          "Expected within %d ms, but took %d ms, which only the limit for a busy machine (%d ms) allows: %s"
+          "Expected within %d ms, but took %d ms, which only the limit for a busy machine (%d ms) allows: %s. Run the kit again on a machine that is less busy"
               .formatted(
                   limit.usual().toMillis(),
                   taken.toMillis(),

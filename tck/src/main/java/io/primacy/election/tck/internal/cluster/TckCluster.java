@@ -15,7 +15,6 @@ import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.Settings;
-import io.primacy.election.tck.BackendHarness;
 import io.primacy.election.tck.Fault;
 import io.primacy.election.tck.Outage;
 import io.primacy.election.tck.internal.timing.Attempt;
@@ -54,6 +53,7 @@ public final class TckCluster extends RuleContext {
   /** Lets the node a name itself a-1. Only the HEAL and MEND rules allow for that. */
   private static final boolean AUTOMATIC_NAMES = Boolean.getBoolean("tck.automaticNames");
 
+  private final StoreServers servers;
   private final String namespace;
   private final int slot;
   private final @Nullable LongFaults longFaults;
@@ -69,16 +69,21 @@ public final class TckCluster extends RuleContext {
    * @param longFaults the faults since the start of the run; null for the cluster of these faults
    */
   public TckCluster(
-      BackendHarness harness,
+      StoreServers servers,
       LoadMeter meter,
       String namespace,
       int slot,
       @Nullable LongFaults longFaults) {
-    super(harness, meter);
+    super(servers.harness(), meter);
+    this.servers = servers;
     this.namespace = namespace;
     this.slot = slot;
     this.longFaults = longFaults;
     undo.push(loop()::close);
+  }
+
+  public StoreServers servers() {
+    return servers;
   }
 
   public String namespace() {
@@ -344,18 +349,6 @@ public final class TckCluster extends RuleContext {
 
   public Outage fillDisks() throws Exception {
     return begin("fill the disks of all servers", harness().fillDisks());
-  }
-
-  public Outage stopOneServer() throws Exception {
-    return begin("stop one server", harness().stopOneServer());
-  }
-
-  public Outage freezeOneServer() throws Exception {
-    return begin("freeze one server", harness().freezeOneServer());
-  }
-
-  public Outage powerOffOneServer() throws Exception {
-    return begin("power off one server", harness().powerOffOneServer());
   }
 
   public Outage refuseWrites() throws Exception {

@@ -9,14 +9,18 @@ import io.primacy.election.tck.history.JsonLine;
 import io.primacy.election.tck.internal.report.TckReport.Result;
 import io.primacy.election.tck.internal.report.TckReport.Verdict;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -25,9 +29,13 @@ public final class ReportFiles {
 
   private static final String STYLE =
       """
-      body { font: 15px/1.45 system-ui, sans-serif; margin: 2em auto; max-width: 62em; padding: 0 1em;
+      body { font: 15px/1.45 system-ui, sans-serif; margin: 1em auto; max-width: 62em; padding: 0 1em;
         color: #1c2430; background: #fff; }
-      h1 { margin-bottom: 0; } h2 { margin-top: 2em; }
+      h1 { margin: 0; font-size: 1.6em; } h2 { margin-top: 2em; }
+      header h2 { margin: .8em 0 .1em; font-size: 1.05em; }
+      header p, header ul { margin: .2em 0; }
+      header .facts { display: flex; flex-wrap: wrap; gap: 0 1.6em; margin-top: .6em; padding: .5em .8em;
+        list-style: none; background: #f5f7fa; overflow-wrap: anywhere; }
       table { border-collapse: collapse; width: 100%; }
       th, td { text-align: left; vertical-align: top; padding: .35em .6em;
         border-bottom: 1px solid #dde3ea; }
@@ -35,7 +43,7 @@ public final class ReportFiles {
       .why { color: #5a6675; font-style: italic; }
       .verdict { white-space: nowrap; font-weight: 600; }
       .passed { color: #146c2e; } .failed { color: #b3261e; }
-      .not_claimed, .not_run, .partial, .inconclusive { color: #8a5a00; }
+      .limited, .not_claimed, .not_run, .partial, .inconclusive { color: #8a5a00; }
       .status { font-size: 1.25em; font-weight: 700; }
       pre { white-space: pre-wrap; background: #f5f7fa; padding: .6em; overflow-x: auto; }
       """;
@@ -58,13 +66,42 @@ public final class ReportFiles {
   }
 
   /* What was tested, and when. */
-  private static Map<String, String> facts(TckReport report) {
-    Map<String, String> facts = new LinkedHashMap<>();
-    facts.put("store", report.provider() + " " + report.version());
-    facts.putAll(new TreeMap<>(report.about()));
-    facts.put("compatibility kit", Specification.kitVersion());
-    facts.put("date", report.date().toString());
+  private static List<Map.Entry<String, String>> facts(TckReport report) {
+    OptionalInt servers = report.setup().servers();
+    List<Map.Entry<String, String>> facts = new ArrayList<>(); // The harness cannot replace ours.
+    facts.add(Map.entry("Primacy and its compatibility kit", Specification.kitVersion()));
+    facts.add(Map.entry("store", report.provider() + " " + report.version()));
+    facts.add(
+        Map.entry(
+            "servers", servers.isPresent() ? Integer.toString(servers.getAsInt()) : "none named"));
+    facts.add(Map.entry("lease", seconds(report.setup().lease())));
+    facts.add(Map.entry("time allowed to recover", seconds(report.setup().eventually())));
+    facts.addAll(new TreeMap<>(report.about()).entrySet());
+    facts.add(Map.entry("date", report.date().toString()));
     return facts;
+  }
+
+  private static String seconds(Duration time) {
+    return BigDecimal.valueOf(time.toMillis(), 3).stripTrailingZeros().toPlainString() + " s";
+  }
+
+  /* What a buyer must know besides the verdict, by heading. */
+  private static Map<String, List<String>> limits(TckReport report) {
+    Map<String, List<String>> limits = new LinkedHashMap<>();
+    limits.put(
+        "Not claimed: do not rely on these guarantees", orNone(report.guaranteesNotClaimed()));
+    limits.put(
+        "The store's own warnings",
+        orNone(report.warnings().orElse(List.of("Unknown: the kit asks at the end of a run."))));
+    limits.put("What the kit never tests", TestedSetup.NEVER_TESTED);
+    if (!report.setup().onTrust().isEmpty()) {
+      limits.put("Taken on trust from the vendor's harness", report.setup().onTrust());
+    }
+    return limits;
+  }
+
+  private static List<String> orNone(List<String> items) {
+    return items.isEmpty() ? List.of("None.") : items;
   }
 
   private static String words(String property) {
@@ -81,6 +118,13 @@ public final class ReportFiles {
     fields.put("complete", report.isComplete());
     fields.put("capabilities", report.capabilities());
     fields.put("about", new TreeMap<>(report.about()));
+    report.setup().servers().ifPresent(count -> fields.put("servers", count));
+    fields.put("leaseMillis", report.setup().lease().toMillis());
+    fields.put("replication", report.setup().replication());
+    fields.put("guaranteesNotClaimed", report.guaranteesNotClaimed());
+    report.warnings().ifPresent(warnings -> fields.put("warnings", warnings));
+    fields.put("neverTested", TestedSetup.NEVER_TESTED);
+    fields.put("takenOnTrust", report.setup().onTrust());
     fields.put("properties", report.properties());
     fields.put("passed", report.count(Verdict.PASSED));
     fields.put("failed", report.count(Verdict.FAILED));
@@ -138,7 +182,20 @@ public final class ReportFiles {
     StringBuilder text = new StringBuilder();
     text.append("# ").append(report.provider()).append("\n\n");
     text.append(report.summary()).append("\n\n");
-    facts(report).forEach((name, value) -> text.append("* %s: %s\n".formatted(name, value)));
+    text.append(report.meaning()).append("\n\n");
+    facts(report)
+        .forEach(fact -> text.append("* %s: %s\n".formatted(fact.getKey(), fact.getValue())));
+    limits(report)
+        .forEach(
+            (heading, items) -> {
+              text.append("\n## ").append(heading).append("\n\n");
+              // A store's text must not add lines or tags, which could hide the rest of the page.
+              items.forEach(
+                  item ->
+                      text.append(
+                          "* %s\n".formatted(item.replaceAll("\\R", " ").replace("<", "&lt;"))));
+            });
+    text.append("\n## Details\n");
     text.append("\n| Capability or fault | Result |\n|---|---|\n");
     report
         .properties()
@@ -173,17 +230,17 @@ public final class ReportFiles {
         <title>%1$s: %2$s</title>
         <style>
         %5$s</style></head><body>
-        <h1>%1$s</h1>
+        <header><h1>%1$s</h1>
         <p class="status %3$s">%4$s</p>
-        <table>
         """
             .formatted(
                 escape(report.provider()),
                 report.status(),
-                styleClass(report.status()),
+                headlineClass(report),
                 escape(report.summary()),
                 STYLE));
-    facts(report).forEach((name, value) -> html.append(row(name, value)));
+    html.append(firstScreen(report))
+        .append("</header>\n<h2>Capabilities and faults</h2>\n<table>\n");
     report.properties().forEach((name, state) -> html.append(row(words(name), state)));
     html.append("</table>\n");
     report.results().stream()
@@ -208,6 +265,34 @@ public final class ReportFiles {
     mutants.forEach(
         mutant -> html.append(row(mutant.name(), String.join(", ", mutant.detectedBy()))));
     return html.append("</table>\n</body></html>\n").toString();
+  }
+
+  /* Green would tell a buyer to stop reading. */
+  private static String headlineClass(TckReport report) {
+    boolean isLimited =
+        !report.setup().replication().equals("tested")
+            || !report.capabilities().contains("SURVIVES_FULL_RESTART")
+            || !report.warnings().orElse(List.of()).isEmpty();
+    return styleClass(report.status())
+        + (isLimited && report.status() == TckReport.Status.PASSED ? " limited" : "");
+  }
+
+  private static String firstScreen(TckReport report) {
+    StringBuilder html = new StringBuilder();
+    html.append("<p>%s</p>\n<ul class=\"facts\">\n".formatted(escape(report.meaning())));
+    for (Map.Entry<String, String> fact : facts(report)) {
+      html.append(
+          "<li>%s: <b>%s</b></li>\n".formatted(escape(fact.getKey()), escape(fact.getValue())));
+    }
+    html.append("</ul>\n");
+    limits(report)
+        .forEach(
+            (heading, items) -> {
+              html.append("<h2>%s</h2>\n<ul>\n".formatted(heading));
+              items.forEach(item -> html.append("<li>%s</li>\n".formatted(escape(item))));
+              html.append("</ul>\n");
+            });
+    return html.toString();
   }
 
   private static String row(String name, String value) {

@@ -5,9 +5,11 @@ import static java.util.stream.Collectors.toSet;
 import io.primacy.election.spi.Capability;
 import io.primacy.election.tck.internal.timing.Leniency;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -21,6 +23,8 @@ import java.util.stream.Stream;
  * @param about versions and other facts that the harness reports
  * @param results all rules in the order of the specification
  * @param mutants the number of defects that this version of the kit is known to detect
+ * @param setup what the run can say about the store
+ * @param warnings the store's own warnings; empty until the kit has asked for them
  */
 public record TckReport(
     String provider,
@@ -29,8 +33,11 @@ public record TckReport(
     List<String> capabilities,
     Map<String, String> about,
     List<Result> results,
-    int mutants) {
+    int mutants,
+    TestedSetup setup,
+    Optional<List<String>> warnings) {
 
+  private static final int NAMED_RULES = 5;
   private static final Set<String> CAPABILITIES =
       Stream.of(Capability.values()).map(Enum::name).collect(toSet());
 
@@ -161,7 +168,7 @@ public record TckReport(
   }
 
   /** Whether a rule was stretched or repeated. */
-  public boolean isLenient() {
+  private boolean isLenient() {
     return stretched() + repeated() > 0;
   }
 
@@ -171,7 +178,7 @@ public record TckReport(
         " Rules with a stretched lease or time limit: %d. Repeated rules: %d."
             .formatted(stretched(), repeated());
     long inconclusive = count(Verdict.INCONCLUSIVE);
-    return "%s%s: %d passed, %d failed, %s%d not claimed, %d not run.%s"
+    return "%s%s: %d passed, %d failed, %s%d not claimed, %d not run.%s%s"
         .formatted(
             status(),
             isComplete() && status() != Status.INCONCLUSIVE ? "" : " (certifies nothing)",
@@ -180,6 +187,47 @@ public record TckReport(
             inconclusive > 0 ? inconclusive + " inconclusive, " : "",
             count(Verdict.NOT_CLAIMED),
             count(Verdict.NOT_RUN),
+            setup.replication().equals("tested")
+                ? ""
+                : " Replication is " + setup.replication() + ".",
             isLenient() ? leniency : "");
+  }
+
+  /** What the status means for somebody who considers using the store. */
+  String meaning() {
+    if (count(Verdict.FAILED) > 0) {
+      return "NOT CERTIFIED: the store failed " + some(Verdict.FAILED) + ".";
+    }
+    if (count(Verdict.INCONCLUSIVE) > 0) {
+      return "NOT CERTIFIED: the kit could not decide " + some(Verdict.INCONCLUSIVE) + ".";
+    }
+    if (!isComplete()) {
+      return "NOT CERTIFIED: a certificate needs a run of all rules.";
+    }
+    List<String> limits = new ArrayList<>();
+    if (!guaranteesNotClaimed().isEmpty()) {
+      limits.add("some guarantees were not claimed");
+    }
+    if (!warnings.orElse(List.of()).isEmpty()) {
+      limits.add("the store warns about the tested configuration");
+    }
+    return limits.isEmpty()
+        ? "Certified: the store follows every rule of the specification."
+        : "Certified with limits: " + String.join(", and ", limits) + ".";
+  }
+
+  List<String> guaranteesNotClaimed() {
+    return setup.guaranteesNotClaimed(capabilities);
+  }
+
+  private String some(Verdict verdict) {
+    List<String> ids =
+        results.stream()
+            .filter(result -> result.verdict() == verdict)
+            .map(Result::id)
+            .limit(NAMED_RULES)
+            .toList();
+    long more = count(verdict) - ids.size();
+    return String.join(", ", ids) + (more > 0 ? " and " + more + " more" : "");
   }
 }

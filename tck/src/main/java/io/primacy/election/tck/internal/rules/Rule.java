@@ -20,6 +20,9 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 public @interface Rule {
 
+  /** The timeout in minutes of a rule that may take a turn for each of up to nine servers. */
+  int MINUTES_FOR_TURNS = 30;
+
   /** The id of the rule, for example {@code WRITE-1}. */
   String value();
 

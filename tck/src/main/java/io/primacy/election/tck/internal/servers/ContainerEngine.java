@@ -26,10 +26,10 @@ public record ContainerEngine(InetAddress address, boolean isLocal) {
     try {
       host = DockerClientFactory.instance().dockerHostIpAddress();
     } catch (IllegalStateException e) {
-      // Drops the cause, which only points to a log that may be switched off.
       throw new IllegalStateException(
           "No container engine is reachable: start Docker or Podman and allow this user to use it,"
-              + " or set DOCKER_HOST to its address.");
+              + " or set DOCKER_HOST to its address.",
+          e);
     } catch (RuntimeException e) {
       throw new IllegalStateException(
           "Testcontainers runs inside a container, and cannot find out where the engine publishes"
@@ -40,8 +40,10 @@ public record ContainerEngine(InetAddress address, boolean isLocal) {
       DockerClientFactory.instance().client();
     } catch (RuntimeException e) {
       throw new IllegalStateException(
-          "Testcontainers found the container engine but cannot use it: if this machine cannot"
-              + " pull the helper image testcontainers/ryuk, set TESTCONTAINERS_RYUK_DISABLED=true.",
+          "Testcontainers found the container engine but cannot use it: "
+              + e.getMessage()
+              + "\nIf this machine cannot pull the helper image testcontainers/ryuk, set"
+              + " TESTCONTAINERS_RYUK_DISABLED=true.",
           e);
     }
     InetAddress address = InetAddress.getByName(host);

@@ -19,6 +19,9 @@ public interface ManagedServer {
   /** Whether it has started and not yet exited. A paused server counts as running. */
   boolean isRunning();
 
+  /** Whether anything listens on its port for clients. */
+  boolean acceptsConnections();
+
   /** Ends it as a crash would, and waits for that. Does nothing if it is not running. */
   void kill();
 

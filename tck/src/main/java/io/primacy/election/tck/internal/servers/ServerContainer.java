@@ -64,7 +64,10 @@ public final class ServerContainer implements ManagedServer {
     try {
       described.start();
     } catch (RuntimeException e) {
-      throw new IllegalStateException(log.explain("did not start (" + reason(e) + ")"), e);
+      throw new IllegalStateException(
+          // The output comes first, because Testcontainers mostly reports only that it gave up
+          // waiting.
+          log.explain("did not start") + "\nTestcontainers reports: " + reason(e), e);
     }
     isCreated = true;
   }
@@ -113,6 +116,7 @@ public final class ServerContainer implements ManagedServer {
    * Whether the server listens. Connecting proves nothing, because the engine accepts every
    * connection to a published port. It closes the connection at once if the server refuses it.
    */
+  @Override
   public boolean acceptsConnections() {
     try (Socket probe = new Socket()) {
       probe.connect(address(), PROBE_MILLIS);

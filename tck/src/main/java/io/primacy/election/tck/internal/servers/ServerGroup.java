@@ -11,10 +11,12 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
@@ -42,6 +44,9 @@ public final class ServerGroup<S> {
   private final List<S> servers;
   private final Function<S, ManagedServer> managed;
   private final Readiness<S> readiness;
+  private final Callable<S> leader;
+  private final AtomicLong guesses = new AtomicLong();
+  private volatile int aim;
   private final Map<String, NodeNetwork> networks = new ConcurrentHashMap<>();
   private final Set<S> frozen = ConcurrentHashMap.newKeySet();
 
@@ -53,12 +58,58 @@ public final class ServerGroup<S> {
       Class<?> baseClass,
       List<S> servers,
       Function<S, ManagedServer> managed,
-      Readiness<S> readiness) {
+      Readiness<S> readiness,
+      Callable<S> leader) {
     this.harness = harness;
     this.baseClass = baseClass;
     this.servers = servers;
     this.managed = managed;
     this.readiness = readiness;
+    this.leader = leader;
+  }
+
+  public int size() {
+    return servers.size();
+  }
+
+  /** Stands in for a leader that the vendor does not name: the server whose turn it is. */
+  public S guessLeader() {
+    guesses.incrementAndGet();
+    return servers.get(aim);
+  }
+
+  /** Empty if the vendor's harness does not look for the leader, or falls back on our guess. */
+  public Optional<S> namedLeader() throws Exception {
+    long before = guesses.get();
+    S found = leader.call();
+    return guesses.get() == before ? Optional.ofNullable(found) : Optional.empty();
+  }
+
+  /** Injects a fault through the harness, so that the vendor's overrides apply. */
+  public Outage aimAt(int index, Callable<Outage> fault) throws Exception {
+    aim = index;
+    try {
+      return fault.call();
+    } finally {
+      aim = 0;
+    }
+  }
+
+  /** Whether a server is down. A process says little about that, because it may be a wrapper. */
+  public boolean missesAServer() {
+    if (!all().stream().allMatch(ManagedServer::acceptsConnections)) {
+      return true;
+    }
+    try {
+      for (S server : servers) {
+        if (!readiness.isReady(server)) {
+          return true;
+        }
+      }
+      return false;
+    } catch (Exception unreachable) {
+      return true;
+    }
   }
 
   /** The faults of this class, and those that the vendor has implemented. The set is mutable. */
@@ -177,13 +228,23 @@ public final class ServerGroup<S> {
   }
 
   /** Empty if the vendor freezes servers in another way, because ours may then have no effect. */
-  public List<ServerFaults> faultsOfEachServer(Callable<S> leader) {
-    return isOverridden("freezeOneServer")
-        ? List.of()
-        : servers.stream().map(server -> faultsOf(server, leader)).toList();
+  public List<ServerFaults> faultsOfEachServer() {
+    return freezesInItsOwnWay() ? List.of() : ownFaults();
   }
 
-  private ServerFaults faultsOf(S server, Callable<S> leader) {
+  public boolean stopsInItsOwnWay() {
+    return isOverridden("stopOneServer");
+  }
+
+  public boolean freezesInItsOwnWay() {
+    return isOverridden("freezeOneServer");
+  }
+
+  public List<ServerFaults> ownFaults() {
+    return servers.stream().map(this::faultsOf).toList();
+  }
+
+  private ServerFaults faultsOf(S server) {
     return new ServerFaults() {
       @Override
       public Outage freeze() throws IOException {
@@ -202,7 +263,7 @@ public final class ServerGroup<S> {
 
       @Override
       public boolean isLeader() throws Exception {
-        return server.equals(leader.call());
+        return namedLeader().equals(Optional.of(server));
       }
     };
   }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,8 @@ public final class ServerProcess implements ManagedServer {
 
   /** The purpose of the port that clients connect to. */
   public static final String CLIENTS = "clients";
+
+  private static final int PROBE_MILLIS = 500;
 
   private final Callable<List<String>> serverCommand;
   private final Path directory;
@@ -84,6 +87,16 @@ public final class ServerProcess implements ManagedServer {
   public boolean isRunning() {
     Process found = process;
     return found != null && found.isAlive();
+  }
+
+  @Override
+  public boolean acceptsConnections() {
+    try (Socket probe = new Socket()) {
+      probe.connect(address(), PROBE_MILLIS);
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   @Override

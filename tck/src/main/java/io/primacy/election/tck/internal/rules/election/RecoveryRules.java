@@ -10,6 +10,7 @@ import io.primacy.election.spi.Capability;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.tck.Fault;
 import io.primacy.election.tck.Outage;
+import io.primacy.election.tck.internal.cluster.ServerLoss;
 import io.primacy.election.tck.internal.cluster.TckCluster;
 import io.primacy.election.tck.internal.cluster.TestNode;
 import io.primacy.election.tck.internal.rules.Rule;
@@ -17,7 +18,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * HEAL-* and MEND-*: after each fault is repaired, every candidate can become leader. This finds
@@ -97,14 +100,24 @@ public class RecoveryRules {
   }
 
   @Rule(value = "HEAL-6", needs = Fault.STOP_ONE_SERVER)
+  @Timeout(value = Rule.MINUTES_FOR_TURNS, unit = TimeUnit.MINUTES)
   final void aLeaderExistsAfterTheLossOfOneServer(TckCluster cluster) throws Exception {
+    requireLeaderDuring(cluster, Fault.STOP_ONE_SERVER);
+  }
+
+  private static void requireLeaderDuring(TckCluster cluster, Fault fault) throws Exception {
     List<TestNode> nodes = cluster.threeCandidates();
     cluster.awaitLeader();
 
-    Outage outage = cluster.stopOneServer();
-    cluster.pass(cluster.lease());
-    cluster.awaitLeader();
-    outage.end();
+    ServerLoss.inTurns(
+        cluster,
+        fault,
+        loss -> {
+          Outage outage = loss.begin();
+          cluster.pass(cluster.lease());
+          cluster.awaitLeader();
+          outage.end();
+        });
 
     cluster.requireEveryCandidateCanLead(nodes);
   }
@@ -159,15 +172,9 @@ public class RecoveryRules {
   }
 
   @Rule(value = "MEND-6", needs = Fault.FREEZE_ONE_SERVER)
+  @Timeout(value = Rule.MINUTES_FOR_TURNS, unit = TimeUnit.MINUTES)
   final void everyCandidateCanLeadAfterOneServerWasSuspended(TckCluster cluster) throws Exception {
-    List<TestNode> nodes = cluster.threeCandidates();
-    cluster.awaitLeader();
-    Outage outage = cluster.freezeOneServer();
-    cluster.pass(cluster.lease());
-    cluster.awaitLeader();
-    outage.end();
-
-    cluster.requireEveryCandidateCanLead(nodes);
+    requireLeaderDuring(cluster, Fault.FREEZE_ONE_SERVER);
   }
 
   @Rule(value = "MEND-7", needs = Fault.REFUSE_WRITES)

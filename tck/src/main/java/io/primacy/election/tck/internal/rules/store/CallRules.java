@@ -13,6 +13,7 @@ import io.primacy.election.tck.Outage;
 import io.primacy.election.tck.internal.cluster.CallLog;
 import io.primacy.election.tck.internal.cluster.Client;
 import io.primacy.election.tck.internal.cluster.LongFaults;
+import io.primacy.election.tck.internal.cluster.ServerLoss;
 import io.primacy.election.tck.internal.cluster.TckCluster;
 import io.primacy.election.tck.internal.rules.Rule;
 import io.primacy.election.tck.internal.timing.Limit;
@@ -25,7 +26,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Timeout;
 
 /** CALL-*: every call completes in time, never blocks, and reports unknown results as unknown. */
 public class CallRules {
@@ -160,23 +163,35 @@ public class CallRules {
   }
 
   @Rule(value = "CALL-8", needs = Fault.STOP_ONE_SERVER)
+  @Timeout(value = Rule.MINUTES_FOR_TURNS, unit = TimeUnit.MINUTES)
   final void writesAndReadsContinueAfterTheLossOfOneServer(TckCluster cluster) throws Exception {
+    // Two passes, because stopping the leader may move its role to a server that has had its turn.
+    ServerLoss.inTurns(cluster, Fault.STOP_ONE_SERVER, loss -> requireNoLostWrites(cluster, loss));
+    if (cluster.harness().faults().contains(Fault.FREEZE_ONE_SERVER)) {
+      ServerLoss.inTurns(
+          cluster, Fault.FREEZE_ONE_SERVER, loss -> requireNoOldReads(cluster, loss));
+    }
+  }
+
+  private static RecordKey key(String name, ServerLoss loss) {
+    return new RecordKey("tck", name + "-" + loss.turn());
+  }
+
+  private static void requireNoLostWrites(TckCluster cluster, ServerLoss loss) throws Exception {
     Client a = cluster.client("a");
     Client b = cluster.client("b");
-    long version = a.commit(KEY, 0, "first");
+    RecordKey key = key("call-stopped", loss);
+    long version = a.commitWhenPossible(key, 0, "first");
 
-    LastWrite last = new LastWrite(cluster, cluster.client("c"));
+    LastWrite last = new LastWrite(cluster, cluster.client("c"), key("call-counter", loss));
     last.writeNext();
     cluster.settle();
-    Outage outage = cluster.stopOneServer();
+    Outage outage = loss.begin();
 
     last.requireStored();
-    long second = a.commitWhenPossible(KEY, version, "second");
-    b.catchUp(KEY, second);
+    long second = a.commitWhenPossible(key, version, "second");
+    b.catchUp(key, second);
     outage.end();
-    if (cluster.harness().faults().contains(Fault.FREEZE_ONE_SERVER)) {
-      requireNoOldReads(cluster, second);
-    }
   }
 
   /**
@@ -184,15 +199,15 @@ public class CallRules {
    */
   private static final class LastWrite {
 
-    private static final RecordKey KEY = new RecordKey("tck", "call-counter");
-
+    private final RecordKey key;
     private final TckCluster cluster;
     private final Client client;
     private volatile long version;
     private final AtomicInteger number = new AtomicInteger();
     private volatile boolean isDone;
 
-    LastWrite(TckCluster cluster, Client client) {
+    LastWrite(TckCluster cluster, Client client, RecordKey key) {
+      this.key = key;
       this.cluster = cluster;
       this.client = client;
     }
@@ -203,7 +218,7 @@ public class CallRules {
     void writeNext() {
       client
           .backend()
-          .write(KEY, version, Client.bytes(String.valueOf(number.get() + 1)))
+          .write(key, version, Client.bytes(String.valueOf(number.get() + 1)))
           .whenComplete(
               (outcome, failure) -> {
                 if (!isDone && outcome instanceof WriteOutcome.Committed committed) {
@@ -217,7 +232,7 @@ public class CallRules {
     void requireStored() {
       cluster.settle();
       isDone = true;
-      Optional<StoredRecord> found = client.currentIfPresent(KEY);
+      Optional<StoredRecord> found = client.currentIfPresent(key);
       if (found.map(StoredRecord::version).orElse(0L) < version) {
         throw new AssertionError(
             "One server stopped while a client wrote. The last confirmed write stored '%d' with version %d, but now the store has %s: it confirms writes before enough servers have them"
@@ -230,16 +245,19 @@ public class CallRules {
    * A suspended server has missed some changes. Clients that know those changes reconnect to it
    * and read as soon as it resumes.
    */
-  private static void requireNoOldReads(TckCluster cluster, long version) throws Exception {
+  private static void requireNoOldReads(TckCluster cluster, ServerLoss loss) throws Exception {
     Client a = cluster.client("a");
     Client b = cluster.client("b");
-    Outage outage = cluster.freezeOneServer();
-    writeMany(cluster, a);
-    OptionalLong latest = a.commitWithin(cluster.inTime(), KEY, version, "while one is suspended");
+    RecordKey key = key("call-frozen", loss);
+    long version = a.commitWhenPossible(key, 0, "first");
+    Outage outage = loss.begin();
+    writeMany(cluster, a, loss);
+    OptionalLong latest = a.commitWithin(cluster.inTime(), key, version, "while one is suspended");
     if (latest.isEmpty()) {
+      outage.end();
       return; // The client stuck to the frozen server, so it saw no changes. See READ-6.
     }
-    b.current(KEY); // Now b also knows the latest version.
+    b.current(key); // Now b also knows the latest version.
     cluster.refuseConnections("a").end();
     cluster.refuseConnections("b").end();
     List<CompletableFuture<Optional<StoredRecord>>> reads = new ArrayList<>();
@@ -247,8 +265,8 @@ public class CallRules {
       if (i == READS / 2) {
         outage.end();
       }
-      reads.add(a.backend().read(KEY).toCompletableFuture());
-      reads.add(b.backend().read(KEY).toCompletableFuture());
+      reads.add(a.backend().read(key).toCompletableFuture());
+      reads.add(b.backend().read(key).toCompletableFuture());
       cluster.pass(BETWEEN_READS);
     }
     cluster.until("all reads complete", () -> reads.stream().allMatch(CompletableFuture::isDone));
@@ -268,12 +286,12 @@ public class CallRules {
   /*
    * Writes enough that the suspended server needs some time to catch up.
    */
-  private static void writeMany(TckCluster cluster, Client client) {
+  private static void writeMany(TckCluster cluster, Client client, ServerLoss loss) {
     cluster.calls().add("a writes " + CHANGES + " other records");
     byte[] value = new byte[StoredRecord.MAX_BYTES / 16];
     List<CompletableFuture<WriteOutcome>> writes = new ArrayList<>();
     for (int i = 0; i < CHANGES; i++) {
-      RecordKey key = new RecordKey("tck", "missed-" + i);
+      RecordKey key = key("missed-" + i, loss);
       writes.add(client.backend().write(key, 0, value).toCompletableFuture());
     }
     cluster.until(

@@ -13,6 +13,7 @@ import io.primacy.election.tck.Outage;
 import io.primacy.election.tck.internal.cluster.CallLog;
 import io.primacy.election.tck.internal.cluster.Client;
 import io.primacy.election.tck.internal.cluster.LeakCheck;
+import io.primacy.election.tck.internal.cluster.ServerLoss;
 import io.primacy.election.tck.internal.cluster.TckCluster;
 import io.primacy.election.tck.internal.rules.Rule;
 import io.primacy.election.tck.internal.timing.Limit;
@@ -23,7 +24,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.junit.jupiter.api.Timeout;
 
 /** FAULT-*: network and store faults cause neither data loss nor wrong results. */
 public class FaultRules {
@@ -181,7 +184,7 @@ public class FaultRules {
   final void repeatedOpeningAndClosingLeaksNothing(TckCluster cluster) {
     LeakCheck.repeat(
         cluster,
-        cluster.harness().cycles(),
+        cluster.cycles(),
         () -> {
           try (var backend = cluster.openBackend("a", cluster.namespace(), cluster.lease())) {
             Client client = new Client(cluster, "a", backend, cluster.lease());
@@ -299,17 +302,24 @@ public class FaultRules {
   }
 
   @Rule(value = "FAULT-11", needs = Fault.POWER_OFF_ONE_SERVER)
+  @Timeout(value = Rule.MINUTES_FOR_TURNS, unit = TimeUnit.MINUTES)
   final void writesContinueWhileOneServerDoesNotRespond(TckCluster cluster) throws Exception {
     Client a = cluster.client("a");
     Client b = cluster.client("b");
-    long version = a.commit(KEY, 0, "first");
+    ServerLoss.inTurns(
+        cluster,
+        Fault.POWER_OFF_ONE_SERVER,
+        loss -> {
+          RecordKey key = key(loss.turn());
+          long version = a.commitWhenPossible(key, 0, "first");
 
-    Outage outage = cluster.powerOffOneServer();
+          Outage outage = loss.begin();
 
-    long second = a.commitWhenPossible(KEY, version, "second");
-    b.catchUp(KEY, second);
-    outage.end();
-    a.commitWhenPossible(KEY, second, "third");
+          long second = a.commitWhenPossible(key, version, "second");
+          b.catchUp(key, second);
+          outage.end();
+          a.commitWhenPossible(key, second, "third");
+        });
   }
 
   @Rule(value = "FAULT-12", needs = Fault.FILL_DISKS, claims = Capability.SURVIVES_FULL_RESTART)
@@ -338,6 +348,9 @@ public class FaultRules {
               .formatted(number, version, CallLog.describe(found)));
     }
     a.commitWhenPossible(KEY, stored, "after the fault");
+    if (number == REPETITIONS) { // All writes reached the disk, for example through mapped memory.
+      cluster.markUnsupported(Fault.FILL_DISKS);
+    }
   }
 
   @Rule(value = "FAULT-13", needs = Fault.SILENCE_CONNECTIONS)

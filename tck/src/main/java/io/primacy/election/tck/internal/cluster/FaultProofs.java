@@ -1,0 +1,126 @@
+package io.primacy.election.tck.internal.cluster;
+
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import io.primacy.election.tck.Fault;
+import io.primacy.election.tck.Outage;
+import io.primacy.election.tck.ServerFaults;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * Checks that a harness's faults have an effect, because most rules also pass if nothing happens.
+ * Each fault is tried apart from the rules, whose scenarios an additional write would change.
+ */
+public final class FaultProofs {
+
+  private static final RecordKey KEY = new RecordKey("tck", "proof");
+  private static final RecordKey AFTERWARDS = new RecordKey("tck", "proof-afterwards");
+
+  private final Set<Fault> proven = ConcurrentHashMap.newKeySet();
+
+  /**
+   * Marks a rule's attempt as inconclusive unless its fault is known to work.
+   *
+   * @param clusters creates clusters in the rule's slot
+   */
+  public void require(Fault fault, TckCluster attempt, Supplier<TckCluster> clusters) {
+    Optional<Fault> tried = evidenceFor(fault, attempt.servers());
+    if (tried.isPresent() && !proven.contains(tried.get())) {
+      doubt(tried.get(), clusters.get())
+          .ifPresentOrElse(
+              doubt -> attempt.markNotInjected(tried.get(), doubt), () -> proven.add(tried.get()));
+    }
+  }
+
+  /* A fault that need not stop a write is judged by one that takes the same path. */
+  private static Optional<Fault> evidenceFor(Fault fault, StoreServers servers) {
+    Set<Fault> supported = servers.harness().faults();
+    return switch (fault) {
+      case DELETE_RECORD,
+          RESTART_SERVICE,
+          REFUSE_WRITES,
+          CUT_OFF_CLIENT,
+          LOSE_REQUESTS,
+          LOSE_ANSWERS,
+          HOLD_REQUESTS,
+          DELAY ->
+          Optional.of(fault);
+      case CUT_OFF_FOR_LONG -> Optional.of(Fault.CUT_OFF_CLIENT);
+      case RESET_CONNECTIONS, SILENCE_CONNECTIONS, DRIP ->
+          Optional.of(Fault.LOSE_REQUESTS).filter(supported::contains);
+      case FREEZE_ONE_SERVER ->
+          Optional.of(fault)
+              .filter(any -> servers.group().isPresent() && !servers.each().isEmpty());
+      // Their rules check these themselves.
+      case STOP_ONE_SERVER, POWER_OFF_ONE_SERVER, FILL_DISKS, COUNT_REQUESTS -> Optional.empty();
+      case COMPACT_LOG -> Optional.empty(); // No client can see it.
+    };
+  }
+
+  /** Tries a fault and closes the cluster. Empty if the fault has held up a write. */
+  public static Optional<String> doubt(Fault fault, TckCluster cluster) {
+    try {
+      Client a = cluster.client("a");
+      long version = a.commitWhenPossible(KEY, 0, "before the fault");
+      Outage outage = inject(fault, cluster);
+      boolean isCommitted = commitsAtOnce(fault, cluster, a, version);
+      outage.end();
+      if (fault == Fault.RESTART_SERVICE || fault == Fault.FREEZE_ONE_SERVER) {
+        cluster.client("b").commitWhenPossible(AFTERWARDS, 0, "ready for the next rule");
+      }
+      return isCommitted ? Optional.of("a write was committed as usual") : Optional.empty();
+    } catch (Exception | AssertionError e) {
+      return Optional.of("trying it failed. " + TckCluster.describe(e));
+    } finally {
+      cluster.finish(null);
+    }
+  }
+
+  private static boolean commitsAtOnce(Fault fault, TckCluster cluster, Client a, long version) {
+    Duration lease = cluster.harness().lease();
+    // Not stretched, because a delayed write does arrive in the end.
+    Duration limit = fault == Fault.DELAY ? fault.delay(lease) : lease.dividedBy(4);
+    long start = cluster.nanoTime();
+    CompletableFuture<Boolean> isPrompt =
+        a.sendWrite(KEY, version, "during the fault")
+            .thenApply(
+                outcome ->
+                    outcome instanceof WriteOutcome.Committed
+                        && cluster.nanoTime() - start < limit.toNanos())
+            .toCompletableFuture();
+    return cluster.holdsWithin(limit, isPrompt::isDone) && isPrompt.join();
+  }
+
+  private static Outage inject(Fault fault, TckCluster cluster) throws Exception {
+    return switch (fault) {
+      case DELETE_RECORD -> {
+        cluster.deleteRecord(KEY);
+        yield () -> {};
+      }
+      case RESTART_SERVICE -> cluster.stopStore();
+      case REFUSE_WRITES -> cluster.refuseWrites();
+      case CUT_OFF_CLIENT -> cluster.cutOff("a");
+      case FREEZE_ONE_SERVER -> freezeAll(cluster);
+      default -> cluster.disturb("a", fault);
+    };
+  }
+
+  private static Outage freezeAll(TckCluster cluster) throws Exception {
+    List<Outage> outages = new ArrayList<>();
+    for (ServerFaults server : cluster.servers().each()) {
+      outages.add(cluster.begin("freeze a server", server.freeze()));
+    }
+    return () -> {
+      for (Outage outage : outages) {
+        outage.end();
+      }
+    };
+  }
+}

@@ -1,0 +1,99 @@
+package io.primacy.election.tck.internal.cluster;
+
+import io.primacy.election.spi.Settings;
+import io.primacy.election.tck.BackendHarness;
+import io.primacy.election.tck.Fault;
+import io.primacy.election.tck.Outage;
+import io.primacy.election.tck.ServerFaults;
+import io.primacy.election.tck.internal.servers.ServerGroup;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.Callable;
+
+/**
+ * What the kit knows about a store's servers, and which of them a fault must strike.
+ *
+ * @param group present if the kit itself runs the servers
+ * @param usesOwnFaults whether the kit suspends them although the harness does not offer that
+ */
+public record StoreServers(
+    BackendHarness harness, Optional<ServerGroup<?>> group, boolean usesOwnFaults) {
+
+  /** One fault of one server. */
+  record Strike(String server, Callable<Outage> inject) {}
+
+  public StoreServers withOwnFaults() {
+    return new StoreServers(harness, group, true);
+  }
+
+  /** The faults of each server; empty if nobody can inject them. */
+  public List<ServerFaults> each() {
+    return usesOwnFaults ? group.orElseThrow().ownFaults() : harness.faultsOfEachServer();
+  }
+
+  /** Whether there are two servers, which need not stay available when one of them fails. */
+  public boolean isPair() {
+    return each().size() == 2;
+  }
+
+  /** Empty if neither the harness nor the provider names any server. */
+  public OptionalInt count() {
+    if (group.isPresent()) {
+      return OptionalInt.of(group.get().size());
+    }
+    int known = each().isEmpty() ? namedInSettings() : each().size();
+    return known == 0 ? OptionalInt.empty() : OptionalInt.of(known);
+  }
+
+  private int namedInSettings() {
+    List<String> problems = new ArrayList<>(); // Reported when the first client opens.
+    Settings settings =
+        Settings.check("", harness.provider().settings(), harness.settings("a"), problems);
+    return problems.isEmpty() ? harness.provider().servers(settings).size() : 0;
+  }
+
+  /** The index of the server that the harness names as the leader. */
+  public OptionalInt leader() throws Exception {
+    List<ServerFaults> servers = each();
+    for (int i = 0; i < servers.size(); i++) {
+      if (servers.get(i).isLeader()) {
+        return OptionalInt.of(i);
+      }
+    }
+    return OptionalInt.empty();
+  }
+
+  /**
+   * The strikes that bring a fault to the leader. If it is unknown, each server gets its turn.
+   * Losing a follower gives the leader no reason to resign, so it still leads when its turn comes.
+   */
+  List<Strike> strikes(Fault fault) throws Exception {
+    Callable<Outage> ofHarness =
+        switch (fault) {
+          case STOP_ONE_SERVER -> harness::stopOneServer;
+          case FREEZE_ONE_SERVER -> harness::freezeOneServer;
+          case POWER_OFF_ONE_SERVER -> harness::powerOffOneServer;
+          default -> throw new IllegalArgumentException("Not a fault of one server: " + fault);
+        };
+    List<Strike> strikes = new ArrayList<>();
+    if (group.isPresent() && group.get().size() > 1 && group.get().namedLeader().isEmpty()) {
+      for (int i = 0; i < group.get().size(); i++) {
+        int index = i;
+        strikes.add(new Strike("server " + (i + 1), () -> group.get().aimAt(index, ofHarness)));
+      }
+    } else {
+      strikes.add(new Strike("the server that the harness chose", ofHarness));
+    }
+    // A vendor's own way to freeze a server may always pick the same one, or do nothing.
+    if (fault == Fault.FREEZE_ONE_SERVER
+        && (group.isPresent() ? group.get().freezesInItsOwnWay() : leader().isEmpty())) {
+      List<ServerFaults> servers = each();
+      for (int i = 0; i < servers.size(); i++) {
+        strikes.add(new Strike("server " + (i + 1), servers.get(i)::freeze));
+      }
+    }
+    return strikes;
+  }
+}

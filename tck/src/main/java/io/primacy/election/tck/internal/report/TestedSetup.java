@@ -1,0 +1,89 @@
+package io.primacy.election.tck.internal.report;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+
+/**
+ * What a run can and cannot say about a store, in a buyer's words.
+ *
+ * @param servers empty if the harness names none
+ * @param eventually the longest wait for an expected event
+ * @param unclaimed the ids of the rules that this store and harness cannot pass, selected or not
+ * @param onTrust what the kit has accepted from the harness without a test
+ */
+public record TestedSetup(
+    OptionalInt servers,
+    Duration lease,
+    Duration eventually,
+    Set<String> unclaimed,
+    List<String> onTrust) {
+
+  static final List<String> NEVER_TESTED =
+      List.of(
+          "Loss of unsynced data: a killed server keeps writes that a power failure would lose.",
+          "Network partitions between the servers: the kit only disconnects clients.",
+          "Eviction of records when the store runs out of memory.",
+          "Late expiry: the kit watches records for little more than a minute.");
+
+  private static final String FAILOVER = "CALL-8";
+  private static final String LAG = "READ-6";
+
+  /* One rule for each capability and fault, the most important first. */
+  private static final List<Map.Entry<String, String>> GUARANTEES =
+      List.of(
+          Map.entry("VERSION-3", "Records and fencing tokens survive a restart of the store."),
+          Map.entry(FAILOVER, "Confirmed writes survive the loss of one server."),
+          Map.entry(LAG, "Reads never go backwards when a server lags behind the others."),
+          Map.entry("MEND-6", "Elections continue while one server is frozen."),
+          Map.entry("FAULT-11", "Writes continue while one server has no power."),
+          Map.entry("VERSION-5", "Fencing tokens keep rising after an operator deletes a record."),
+          Map.entry("VERSION-7", "Nodes notice that a record was deleted."),
+          Map.entry("FAULT-12", "Confirmed writes survive full disks."),
+          Map.entry("FAULT-7", "Confirmed writes survive log compaction."),
+          Map.entry("FAULT-6", "A write that the store rejects is never reported as stored."),
+          Map.entry("CALL-2", "Calls end in time while the store is down."),
+          Map.entry("CALL-1", "A node that is cut off from the store gives up in time."),
+          Map.entry("CALL-9", "Nodes reconnect quickly after a long outage."),
+          Map.entry("FAULT-9", "A write that timed out is never sent again."));
+
+  private static final List<Map.Entry<String, String>> NETWORK_FAULTS =
+      List.of(
+          Map.entry("FAULT-1", "lost requests"),
+          Map.entry("FAULT-2", "lost responses"),
+          Map.entry("FAULT-10", "requests that arrive late"),
+          Map.entry("FAULT-3", "connection resets"),
+          Map.entry("FAULT-13", "connections that go silent"),
+          Map.entry("FAULT-4", "high latency"),
+          Map.entry("FAULT-5", "data that arrives in small pieces"));
+
+  /** Whether replication is {@code tested}, {@code partly untested} or {@code untested}. */
+  String replication() {
+    if (servers.orElse(2) < 2 || unclaimed.containsAll(List.of(FAILOVER, LAG))) {
+      return "untested";
+    }
+    return unclaimed.contains(FAILOVER) || unclaimed.contains(LAG) ? "partly untested" : "tested";
+  }
+
+  List<String> guaranteesNotClaimed(List<String> capabilities) {
+    List<String> sentences = new ArrayList<>(unclaimedOf(GUARANTEES));
+    List<String> faults = unclaimedOf(NETWORK_FAULTS);
+    if (!faults.isEmpty()) {
+      sentences.add("The client copes with " + String.join(", ", faults) + ".");
+    }
+    if (!capabilities.contains("REMOTE_CLIENTS")) {
+      sentences.add("Remote clients, which are not part of the store, can use it.");
+    }
+    return sentences;
+  }
+
+  private List<String> unclaimedOf(List<Map.Entry<String, String>> texts) {
+    return texts.stream()
+        .filter(text -> unclaimed.contains(text.getKey()))
+        .map(Map.Entry::getValue)
+        .toList();
+  }
+}

@@ -1,0 +1,105 @@
+package io.primacy.election.tck.internal.rules.store;
+
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import io.primacy.election.tck.internal.cluster.CallLog;
+import io.primacy.election.tck.internal.cluster.Client;
+import io.primacy.election.tck.internal.cluster.TckCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
+
+/** Calls that may fail, but must not return an older version than the clients already know. */
+final class StalenessProbes {
+
+  private static final int READS_IN_LEASE = 20;
+  private static final String LAG =
+      ". The client could reach only a server that had missed this change, while the other servers were suspended";
+
+  private final TckCluster cluster;
+  private final List<Client> clients;
+  private final Map<RecordKey, Long> known;
+  private final List<CompletableFuture<?>> open = new ArrayList<>();
+  private final List<String> wrong = new CopyOnWriteArrayList<>();
+
+  StalenessProbes(TckCluster cluster, List<Client> clients, Map<RecordKey, Long> known) {
+    this.cluster = cluster;
+    this.clients = clients;
+    this.known = new TreeMap<>(Comparator.comparing(RecordKey::toString));
+    this.known.putAll(known);
+  }
+
+  /** Keeps reading until the condition holds or the limit expires, and returns whether it holds. */
+  boolean readUntil(Duration limit, BooleanSupplier condition) {
+    return cluster.holdsWithin(
+        limit,
+        () -> {
+          for (Client client : clients) {
+            known.forEach((key, version) -> read(client, key, version));
+          }
+          cluster.pass(cluster.lease().dividedBy(READS_IN_LEASE));
+          requireNoWrongAnswer();
+          return condition.getAsBoolean();
+        });
+  }
+
+  private void read(Client client, RecordKey key, long version) {
+    open.add(
+        client
+            .sendRead(key)
+            .thenAccept(found -> check("A read of " + key, found, version))
+            .toCompletableFuture());
+  }
+
+  /** Tries to create the records, which exist. */
+  void write() {
+    for (Client client : clients) {
+      known.forEach((key, version) -> write(client, key, version));
+    }
+  }
+
+  private void write(Client client, RecordKey key, long version) {
+    open.add(
+        client
+            .sendWrite(key, 0, Client.PROBE)
+            .thenAccept(
+                outcome -> {
+                  if (outcome instanceof WriteOutcome.Conflict conflict) {
+                    check("A conflict of " + key, conflict.current(), version);
+                  } else if (outcome instanceof WriteOutcome.Committed) {
+                    wrong.add(
+                        "A write created %s, which exists with version %d".formatted(key, version));
+                  }
+                })
+            .toCompletableFuture());
+  }
+
+  private void check(String source, Optional<StoredRecord> found, long version) {
+    if (found.map(StoredRecord::version).orElse(0L) < version) {
+      wrong.add(
+          "%s returned %s, but an earlier call of this client returned version %d"
+              .formatted(source, CallLog.describe(found), version));
+    }
+  }
+
+  void awaitAnswers() {
+    cluster.until(
+        "all calls to the server that lags complete",
+        () -> !wrong.isEmpty() || open.stream().allMatch(CompletableFuture::isDone));
+    requireNoWrongAnswer();
+  }
+
+  private void requireNoWrongAnswer() {
+    if (!wrong.isEmpty()) {
+      throw new AssertionError(wrong.get(0) + LAG);
+    }
+  }
+}
