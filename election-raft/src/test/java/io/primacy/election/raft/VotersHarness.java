@@ -103,8 +103,11 @@ final class VotersHarness implements BackendHarness {
 
   @Override
   public Outage stopOneServer() {
-    voters.stop("s1");
-    return () -> startAgain(List.of("s1"));
+    // If one of the kit's nodes leads, the rule still needs it.
+    String id =
+        STANDING.stream().filter(each -> voters.raft(each).isLeader()).findFirst().orElse("s1");
+    voters.stop(id);
+    return () -> startAgain(List.of(id));
   }
 
   /* Until all take part: connections that are still being made would be taken for another rule's. */

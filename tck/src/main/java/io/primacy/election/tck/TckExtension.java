@@ -312,7 +312,8 @@ final class TckExtension
   public void handleTestExecutionException(ExtensionContext context, Throwable failure)
       throws Throwable {
     String id = rule(context).value();
-    if (String.valueOf(failure.getMessage()).startsWith(id)) {
+    if (failure instanceof TestAbortedException
+        || String.valueOf(failure.getMessage()).startsWith(id)) {
       throw failure;
     }
     String explained =

@@ -22,6 +22,21 @@ final class KitRuns {
         .execute();
   }
 
+  static EngineExecutionResults run(BackendHarness harness, String rules, Path reports) {
+    Given.harness = harness;
+    return run(Given.class, rules, reports);
+  }
+
+  /** Not a test of its own. */
+  static final class Given extends ElectionTck {
+    private static BackendHarness harness;
+
+    @Override
+    protected BackendHarness harness() {
+      return harness;
+    }
+  }
+
   /** Runs the rules, and returns the messages of those that fail. */
   static List<String> failures(Class<?> kit, String rules, Path reports) {
     return run(kit, rules, reports).testEvents().failed().stream()

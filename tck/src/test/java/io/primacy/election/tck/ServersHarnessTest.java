@@ -8,6 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.tck.internal.cluster.ServerLoss;
+import io.primacy.election.tck.internal.cluster.StoreServers;
+import io.primacy.election.tck.internal.cluster.TckCluster;
+import io.primacy.election.tck.internal.timing.MachineLoad;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
 import io.primacy.testing.JavaCommand;
@@ -16,7 +20,10 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,6 +57,11 @@ class ServersHarnessTest {
 
     boolean isReady(int number) throws Exception {
       return isReady(servers().get(number - 1));
+    }
+
+    @Override
+    public Duration lease() {
+      return Duration.ofMillis(100);
     }
 
     @Override
@@ -124,6 +136,32 @@ class ServersHarnessTest {
 
     outage.end();
     assertTrue(harness.isReady(1));
+  }
+
+  @Test
+  void withoutANamedLeaderEachServerIsStruckInTurn() throws Exception {
+    harness.start();
+    StoreServers servers =
+        new StoreServers(harness, Optional.of(ServersHarness.groupOf(harness)), false);
+    TckCluster cluster =
+        new TckCluster(servers, (last, part) -> MachineLoad.NONE, "turns", 0, null);
+    List<Integer> stopped = new ArrayList<>();
+
+    ServerLoss.inTurns(
+        cluster,
+        Fault.STOP_ONE_SERVER,
+        loss -> {
+          Outage outage = loss.begin();
+          for (int server = 1; server <= 3; server++) {
+            if (!harness.isReady(server)) {
+              stopped.add(server);
+            }
+          }
+          outage.end();
+        });
+
+    assertThat(cluster.finish(null).problems()).isEmpty();
+    assertThat(stopped).containsExactly(1, 2, 3);
   }
 
   @Test

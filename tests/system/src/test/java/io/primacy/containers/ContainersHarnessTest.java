@@ -160,7 +160,11 @@ class ContainersHarnessTest {
                     container ->
                         container.withCommand("java", "--no-such-option").waitingFor(briefly)))
         .hasMessageStartingWith("zookeeper server 1 ")
-        .hasMessageContaining("Unrecognized option: --no-such-option");
+        .message()
+        .containsSubsequence(
+            "did not start. Its last output",
+            "Unrecognized option: --no-such-option",
+            "Testcontainers reports: ");
   }
 
   @Test

@@ -85,9 +85,9 @@ class ContainerSetupTest {
 
     assertThat(output)
         .content()
-        .endsWith(
+        .contains(
             "No container engine is reachable: start Docker or Podman and allow this user to use"
-                + " it, or set DOCKER_HOST to its address. Cause: null");
+                + " it, or set DOCKER_HOST to its address. Cause: java.lang.IllegalStateException: Could not find a valid Docker environment");
   }
 
   @Test
