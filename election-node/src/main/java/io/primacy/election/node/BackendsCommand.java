@@ -72,6 +72,8 @@ final class BackendsCommand implements Callable<Integer> {
         text.append("%n%s cannot be used: %s%n".formatted(backend.place(), problem));
       }
     }
+    InstalledBackends.warnings()
+        .forEach(warning -> text.append("%nWarning: %s%n".formatted(warning)));
     return text.toString();
   }
 
@@ -98,6 +100,7 @@ final class BackendsCommand implements Callable<Integer> {
       backend.jars().forEach(one.withArray("jars")::add);
       backend.problems().forEach(one.withArray("problems")::add);
     }
+    InstalledBackends.warnings().forEach(warning -> object.withArray("warnings").add(warning));
     return Json.line(object);
   }
 }

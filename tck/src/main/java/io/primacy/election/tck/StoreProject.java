@@ -29,6 +29,7 @@ record StoreProject(
     String repositories) {
 
   private static final String POM = "pom.xml";
+  private static final String LOGGING = "src/test/resources/logging.properties";
   private static final Pattern PLACEHOLDER =
       Pattern.compile("org[./]shelf|[Ss]helf|@version@|@repositories@\n");
   private static final Pattern FOR_CONTAINERS = Pattern.compile("(?s)@containers@\n(.*?)@end@\n");
@@ -59,6 +60,11 @@ record StoreProject(
           file.endsWith(POM)
               ? examplePom(path.getName(1).toString(), read(file), pom)
               : TAG.matcher(read(file)).replaceAll(""));
+      if (file.endsWith(POM)) {
+        save(
+            project.resolve(path.toString()).resolveSibling(LOGGING),
+            read(templates.resolve(LOGGING)));
+      }
     }
   }
 

@@ -84,6 +84,8 @@ class NewBackendTest {
     Path examples = directory.resolve("election-mariadb/examples");
     assertThat(examples.toFile().list()).containsExactlyInAnyOrder("etcd", "sqlite");
     Path example = examples.resolve(name);
+    assertThat(example.resolve(inPom(example, "build//java.util.logging.config.file")))
+        .isNotEmptyFile();
     assertEquals("", inPom(example, "parent"));
     assertEquals("*", inPom(example, "properties/tck.rules"));
     assertEquals("true", inPom(example, "build//failIfNoTests"));

@@ -6,6 +6,7 @@ import io.primacy.election.spi.ElectionProvider;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.System.Logger.Level;
 import java.lang.ref.WeakReference;
 import java.net.MalformedURLException;
 import java.net.URL;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +50,9 @@ public final class InstalledBackends {
    */
   private static final Map<BackendFolder, WeakReference<ClassLoader>> LOADERS = new HashMap<>();
 
+  /* A node asks for the providers at every reload, but should warn only once. */
+  private static final Set<BackendFolder> CHECKED = ConcurrentHashMap.newKeySet();
+
   /**
    * A backend, or a folder that should contain one but does not.
    *
@@ -67,8 +72,13 @@ public final class InstalledBackends {
 
   private InstalledBackends() {}
 
-  /** The providers of all backends. */
+  /** The providers of all backends. Logs the {@link #warnings} that are new. */
   public static Providers providers() {
+    folders()
+        .filter(CHECKED::add)
+        .flatMap(folder -> folder.warnings().stream())
+        .forEach(
+            text -> System.getLogger(InstalledBackends.class.getName()).log(Level.WARNING, text));
     return directories().isEmpty()
         ? Providers.onClassPath()
         : Providers.in(
@@ -80,6 +90,11 @@ public final class InstalledBackends {
     return directories().isEmpty()
         ? all(Providers.onClassPath(), CLASS_PATH, List.of())
         : folders().flatMap(InstalledBackends::in).toList();
+  }
+
+  /** Problems that do not keep a backend from loading: two versions of a jar in its folder. */
+  public static List<String> warnings() {
+    return folders().flatMap(folder -> folder.warnings().stream()).toList();
   }
 
   /** Describes the searched directories. */
@@ -186,6 +201,13 @@ public final class InstalledBackends {
         }
         return loader;
       }
+    }
+
+    List<String> warnings() {
+      String prefix = isOnClassPath() ? PRIMACY_JAR_PREFIX : "";
+      return DuplicateJars.warnings(
+          jars,
+          jars.stream().filter(jar -> jar.getFileName().toString().startsWith(prefix)).toList());
     }
 
     private ClassLoader newLoader() {

@@ -86,6 +86,14 @@ record Namespaces(CommandConfig config, Duration limit, Optional<StoreContents> 
     return found;
   }
 
+  /**
+   * The same for a command that only shows things. If the store cannot list its namespaces, a file
+   * means the default one, as it does for the nodes that share it.
+   */
+  List<String> namesToShow() {
+    return contents.isEmpty() && config.hasFile() ? List.of(config.store().namespace()) : names();
+  }
+
   boolean tookPartInMove(String namespace) {
     return contents.filter(found -> found.tookPartInMove(namespace)).isPresent();
   }

@@ -95,7 +95,7 @@ public final class StatusCommand implements Callable<Integer> {
 
   /** The elections to show in each namespace. An empty list means all. */
   private Map<String, List<String>> wanted(Namespaces namespaces) {
-    List<String> names = namespaces.names();
+    List<String> names = namespaces.namesToShow();
     List<String> asked = elections.stream().distinct().toList();
     Map<String, List<String>> wanted = new LinkedHashMap<>();
     if (asked.isEmpty() || names.size() == 1) {

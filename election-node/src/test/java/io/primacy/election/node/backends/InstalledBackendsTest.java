@@ -1,5 +1,6 @@
 package io.primacy.election.node.backends;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -28,6 +29,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A vendor's backend, added by dropping in a folder. */
 @Tag("service")
@@ -155,6 +158,45 @@ class InstalledBackendsTest {
   void aDirectoryThatIsMissingHoldsNothing() {
     System.setProperty(InstalledBackends.DIRECTORIES, first.resolve("missing").toString());
     assertEquals(List.of(), InstalledBackends.list());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"lake-1.jar", "acme-store.jar"})
+  void ofTwoVersionsTheFirstIsLoadedAndBothAreNamed(String old) throws IOException {
+    Path folder = first.resolve("lake");
+    vendor(folder, "1");
+    Files.move(folder.resolve("lake.jar"), folder.resolve(old));
+    assertThat(InstalledBackends.warnings()).isEmpty();
+    vendor(folder, "2");
+
+    assertThat(InstalledBackends.list())
+        .extracting(Found::version)
+        .containsExactly(Optional.of("1"));
+    assertThat(InstalledBackends.warnings())
+        .singleElement()
+        .asString()
+        .contains(folder.toString(), old + " and lake.jar. Primacy uses " + old);
+  }
+
+  @Test
+  void twoVersionsOfALibraryAreNamedButNamesakesAreNot() throws IOException {
+    Path folder = Files.createDirectory(first.resolve("lake"));
+    library(folder.resolve("client-1.9.jar"), "Client");
+    library(folder.resolve("client-2.0.jar"), "Client");
+    library(folder.resolve("annotations-4.jar"), "Nullable");
+    library(folder.resolve("annotations-13.jar"), "NotNull");
+
+    assertThat(InstalledBackends.warnings())
+        .singleElement()
+        .asString()
+        .contains("client-1.9.jar and client-2.0.jar");
+  }
+
+  private static void library(Path file, String type) throws IOException {
+    try (JarOutputStream jar = new JarOutputStream(Files.newOutputStream(file))) {
+      jar.putNextEntry(new JarEntry("module-info.class"));
+      jar.putNextEntry(new JarEntry(type + ".class"));
+    }
   }
 
   private void vendor(Path folder, String version) throws IOException {

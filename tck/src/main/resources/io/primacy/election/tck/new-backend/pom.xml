@@ -12,6 +12,7 @@
     <!-- The command that mvn exec:java runs. The default lists the stores in target/backends. -->
     <exec.args>backends</exec.args>
 
+    <slf4j.version>2.0.20</slf4j.version>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
@@ -27,6 +28,19 @@
       <groupId>io.primacy</groupId>
       <artifactId>primacy-tck</artifactId>
       <version>${primacy.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- Sends the logs of client libraries and Testcontainers to target/tck.log. -->
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+      <version>${slf4j.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-jdk14</artifactId>
+      <version>${slf4j.version}</version>
       <scope>test</scope>
     </dependency>
 @containers@
@@ -60,21 +74,39 @@
           <statelessTestsetInfoReporter implementation="org.apache.maven.plugin.surefire.extensions.junit5.JUnit5StatelessTestsetInfoReporter">
             <disable>true</disable>
           </statelessTestsetInfoReporter>
-          <!-- Test output goes to target/surefire-reports. -->
-          <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <systemPropertyVariables>
+            <java.util.logging.config.file>src/test/resources/logging.properties</java.util.logging.config.file>
             <tck.rules>${tck.rules}</tck.rules>
             <tck.store.version>${project.version}</tck.store.version>
           </systemPropertyVariables>
 @containers@
-          <!-- Without these, Testcontainers pulls helper images, which many networks do not allow. The
-               containers are still removed, unless the JVM is killed. -->
+          <!-- The checks need a helper image, which many networks cannot pull. -->
           <environmentVariables>
-            <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
             <TESTCONTAINERS_CHECKS_DISABLE>true</TESTCONTAINERS_CHECKS_DISABLE>
           </environmentVariables>
 @end@
         </configuration>
+      </plugin>
+      <!-- Removes the jars of earlier versions, which a node might load instead of the new ones. -->
+      <plugin>
+        <artifactId>maven-clean-plugin</artifactId>
+        <version>3.5.0</version>
+        <executions>
+          <execution>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}/backends/shelf</directory>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <!-- Creates the folder target/backends/shelf, which a node can load: the store's jar and its
            dependencies. -->
@@ -142,6 +174,28 @@
 @containers@
 
   <profiles>
+    <!-- Ryuk removes the containers even if the JVM is killed, but needs a helper image. If you can pull it,
+         set the environment variable to false. -->
+    <profile>
+      <id>without-ryuk</id>
+      <activation>
+        <property>
+          <name>!env.TESTCONTAINERS_RYUK_DISABLED</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <environmentVariables>
+                <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
+              </environmentVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- If the build and Docker run in the same container, Testcontainers would pull a helper image to find
          the published ports. -->
     <profile>

@@ -25,6 +25,13 @@ final class ShelfHarness extends ServersHarness {
   }
 
   @Override
+  protected Server leader() throws Exception {
+    // Replace, for a cluster: ask the servers which one leads. Until then, the kit strikes each
+    // server in turn, which takes longer.
+    return super.leader();
+  }
+
+  @Override
   public Map<String, String> settings(String node) {
     return Map.of("servers", SERVERS == 0 ? "127.0.0.1:1" : connect(node));
   }
