@@ -52,7 +52,7 @@
         <directory>src/main/resources</directory>
       </resource>
       <resource>
-        <directory>${project.basedir}/../docs/internals</directory>
+        <directory>${project.basedir}/../docs/vendors</directory>
         <includes>
           <include>spec.md</include>
         </includes>

@@ -11,7 +11,7 @@
 
   <artifactId>primacy-example-etcd</artifactId>
   <name>Primacy example with etcd</name>
-  <description>Election records in etcd, the example of docs/internals/write-a-store.md</description>
+  <description>Election records in etcd, the example of docs/vendors/write-a-store.md</description>
 
   <properties>
     <not.published>true</not.published>

@@ -11,7 +11,7 @@
 
   <artifactId>primacy-example-backend</artifactId>
   <name>Primacy example of a backend</name>
-  <description>Election records in one SQLite file, the example of docs/internals/write-a-store.md</description>
+  <description>Election records in one SQLite file, the example of docs/vendors/write-a-store.md</description>
 
   <properties>
     <not.published>true</not.published>

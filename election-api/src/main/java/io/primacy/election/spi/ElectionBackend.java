@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
  * timeout} even if the store never answers. Stages can complete on any thread; the caller does not
  * block it.
  *
- * <p>A backend must guarantee the following. {@code docs/internals/spec.md} contains the complete
+ * <p>A backend must guarantee the following. {@code docs/vendors/spec.md} contains the complete
  * rules, and the compatibility kit tests them.
  *
  * <ul>

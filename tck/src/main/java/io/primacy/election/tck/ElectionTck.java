@@ -33,7 +33,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /**
  * The compatibility kit as a JUnit test class. A vendor extends it and implements {@link #harness}.
  *
- * <p>The kit runs every rule of {@code docs/internals/spec.md} once and writes reports to {@code
+ * <p>The kit runs every rule of {@code docs/vendors/spec.md} once and writes reports to {@code
  * target/tck/<provider>.html}, {@code .md} and {@code .json}. The run fails if a rule fails or does
  * not run. JUnit shows an inconclusive rule as skipped, and the report then certifies nothing. Each
  * kit class needs a Maven module of its own.

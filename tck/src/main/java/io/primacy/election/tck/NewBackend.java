@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 /**
  * Creates a Maven project for a new store: {@code java -jar primacy-tck.jar [--blocking]
  * [--containers] NAME [PACKAGE]}. The project compiles, runs one rule, and builds the folder that a
- * node loads. It also contains the examples of {@code docs/internals/write-a-store.md}, as projects
+ * node loads. It also contains the examples of {@code docs/vendors/write-a-store.md}, as projects
  * that run all rules.
  *
  * <p>Uses only classes of the JDK, because it runs from the jar alone.

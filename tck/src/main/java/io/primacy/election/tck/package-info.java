@@ -4,8 +4,8 @@
  * <p>A vendor extends {@link io.primacy.election.tck.ElectionTck} and gives it a harness: a {@link
  * io.primacy.election.tck.ContainersHarness} for a container image, a {@link
  * io.primacy.election.tck.ServersHarness} for an installed server, or a plain {@link
- * io.primacy.election.tck.BackendHarness} for a store without servers. {@code
- * docs/internals/spec.md} lists the rules and the classes that contain their tests.
+ * io.primacy.election.tck.BackendHarness} for a store without servers. {@code docs/vendors/spec.md}
+ * lists the rules and the classes that contain their tests.
  *
  * <p>To read the implementation, start at {@code TckExtension}, which runs the tests in {@code
  * internal.rules}. The packages below {@code internal} are not API, and can change in any release.

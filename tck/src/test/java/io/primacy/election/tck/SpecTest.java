@@ -46,6 +46,6 @@ class SpecTest {
   }
 
   private static Collection<RuleText> documented() throws IOException {
-    return Specification.rules(Files.readAllLines(Path.of("../docs/internals/spec.md"))).values();
+    return Specification.rules(Files.readAllLines(Path.of("../docs/vendors/spec.md"))).values();
   }
 }

@@ -17,11 +17,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Checks docs/internals/kit-results.md against the specification and the reports of this build. */
+/** Checks docs/vendors/results.md against the specification and the reports of this build. */
 class CompatibilityTest {
 
   private static final Path ROOT = Path.of("..", "..").toAbsolutePath().normalize();
-  private static final Path PAGE = ROOT.resolve("docs/internals/kit-results.md");
+  private static final Path PAGE = ROOT.resolve("docs/vendors/results.md");
   private static final String SERVICE =
       "src/main/resources/META-INF/services/io.primacy.election.spi.ElectionProvider";
 
@@ -36,8 +36,7 @@ class CompatibilityTest {
 
   @Test
   void thePageNamesOnlyExistingRules() throws IOException {
-    Set<String> rules =
-        found(RULE_OF_SPEC, Files.readString(ROOT.resolve("docs/internals/spec.md")));
+    Set<String> rules = found(RULE_OF_SPEC, Files.readString(ROOT.resolve("docs/vendors/spec.md")));
     List<MatchResult> rows = ROW.matcher(Files.readString(PAGE)).results().toList();
     assertThat(rules).isNotEmpty();
     assertThat(rows).isNotEmpty();
@@ -86,7 +85,7 @@ class CompatibilityTest {
               ? line -> line.replaceFirst("\\| \\w+: \\d+ of \\d+[^|]*", "")
               : UnaryOperator.identity();
       assertThat(page.stream().map(compared))
-          .as("If the report is right, write this into docs/internals/kit-results.md: %s", row)
+          .as("If the report is right, write this into docs/vendors/results.md: %s", row)
           .contains(compared.apply(row));
     }
   }

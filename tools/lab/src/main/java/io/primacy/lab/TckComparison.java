@@ -108,13 +108,13 @@ final class TckComparison {
     return lines;
   }
 
-  /** The page docs/internals/kit-results.md. */
+  /** A page with the tables of docs/vendors/results.md. */
   String markdown() {
     String stores =
         """
         # Results of the compatibility kit
 
-        The compatibility kit tests every store against the %d rules of the [specification](../internals/spec.md).
+        The compatibility kit tests every store against the %d rules of the [specification](../vendors/spec.md).
         A rule is *not claimed* if the store does not declare the capability that it needs, or if the
         store's test harness cannot inject the fault.
 
@@ -132,7 +132,7 @@ final class TckComparison {
         ## Examples
 
         These are not part of Primacy's packages, and are not meant for production. They serve as
-        [examples for store authors](../internals/write-a-store.md), or, in the case of `simulated`, for tests.
+        [examples for store authors](../vendors/write-a-store.md), or, in the case of `simulated`, for tests.
         """
         + table(report -> EXAMPLES.contains(report.provider()));
   }
@@ -142,7 +142,7 @@ final class TckComparison {
         + reports.stream().filter(included).map(TckComparison::row).collect(joining());
   }
 
-  /** The line of a store on the page docs/internals/kit-results.md. */
+  /** The line of a store on the page docs/vendors/results.md. */
   static String row(KitReport report) {
     long failed = report.count("FAILED");
     return "| %s | %s | %s: %d of %d%s | %s | %s |\n"

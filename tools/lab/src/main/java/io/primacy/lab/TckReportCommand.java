@@ -39,7 +39,7 @@ final class TckReportCommand implements Callable<Integer> {
       description = "Reports (JSON) or folders with reports. Default: */target/tck.")
   private List<Path> paths = new ArrayList<>();
 
-  @Option(names = "--markdown", description = "Print the page docs/internals/kit-results.md.")
+  @Option(names = "--markdown", description = "Print the tables of docs/vendors/results.md.")
   private boolean markdown;
 
   @Option(

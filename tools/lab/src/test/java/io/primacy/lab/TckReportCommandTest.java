@@ -136,7 +136,7 @@ class TckReportCommandTest {
     Answer answer = run("tck-report", "--markdown", folder.toString());
 
     assertThat(answer.out())
-        .contains(" the 2 rules of the [specification](../internals/spec.md)")
+        .contains(" the 2 rules of the [specification](../vendors/spec.md)")
         .contains("\n| lake | ")
         .endsWith(
             " | passed: 1 of 2 | remote clients"

@@ -1,4 +1,4 @@
-/** Keeps election records in etcd: the example of {@code docs/internals/write-a-store.md}. */
+/** Keeps election records in etcd: the example of {@code docs/vendors/write-a-store.md}. */
 @NullMarked
 package io.primacy.example.etcd;
 

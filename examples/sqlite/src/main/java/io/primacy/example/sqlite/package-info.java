@@ -1,5 +1,5 @@
 /**
- * Keeps election records in an SQLite file: the example of {@code docs/internals/write-a-store.md}.
+ * Keeps election records in an SQLite file: the example of {@code docs/vendors/write-a-store.md}.
  */
 @NullMarked
 package io.primacy.example.sqlite;

@@ -15,10 +15,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks the code of both examples in docs/internals/write-a-store.md. */
+/** Checks the code of both examples in docs/vendors/write-a-store.md. */
 class GuideTest {
 
-  private static final Path GUIDE = Path.of("..", "..", "docs", "internals", "write-a-store.md");
+  private static final Path GUIDE = Path.of("..", "..", "docs", "vendors", "write-a-store.md");
   private static final Pattern QUOTED = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
   @Test

@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The rules in {@code docs/internals/spec.md}, and the known mutants in the resource {@code
+ * The rules in {@code docs/vendors/spec.md}, and the known mutants in the resource {@code
  * mutants.txt}.
  */
 public final class Specification {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The test of one rule in {@code docs/internals/spec.md}. The method name is the title of the rule.
+ * The test of one rule in {@code docs/vendors/spec.md}. The method name is the title of the rule.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
