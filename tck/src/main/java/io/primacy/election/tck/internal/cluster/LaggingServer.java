@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class LaggingServer {
 
-  /* Shorter than a store's failure detection, and longer than an undisturbed write. */
+  /* Shorter than a store's failure detection. */
   private static final Duration PROMPTLY = Duration.ofMillis(250);
 
   /*
@@ -78,14 +78,17 @@ public final class LaggingServer {
    */
   public boolean isMissedWhenSuspended(Client writer) throws Exception {
     keepNodesAway();
-    boolean hasReconnected = commitsWithin(cluster.lease(), writer);
-    suspend();
-    if (!hasReconnected) {
+    if (!commitsWithin(cluster.lease(), writer)) {
+      suspend();
       return true;
     }
+    long start = cluster.nanoTime();
+    writer.write(key("usual"), 0, "shows how slow the store and the machine are");
+    Duration limit = PROMPTLY.plusNanos(2 * (cluster.nanoTime() - start));
+    suspend();
     CompletableFuture<WriteOutcome> write =
         writer.sendWrite(key("prompt"), 0, "without " + name).toCompletableFuture();
-    cluster.holdsWithin(PROMPTLY, write::isDone);
+    cluster.holdsWithin(limit, write::isDone);
     return !(write.getNow(null) instanceof WriteOutcome.Committed);
   }
 

@@ -110,10 +110,12 @@ final class LagScenario {
     long version = a.commitWhenPossible(key, 0, "known to both servers");
     cluster.settle();
     server.suspend();
-    if (!server.commitsWithin(cluster.lease(), a)) {
+    boolean isAvailable = server.commitsWithin(cluster.lease(), a);
+    if (!isAvailable) {
       server.keepNodesAway();
+      isAvailable = server.commitsWithin(cluster.eventually(), a);
     }
-    if (server.commitsWithin(cluster.eventually(), a)) {
+    if (isAvailable) {
       version = server.fillBuffersWhilePossible(a, key, version);
     }
     StalenessProbes probes = new StalenessProbes(cluster, List.of(a), Map.of(key, version));
