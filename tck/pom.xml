@@ -58,6 +58,11 @@
         </includes>
         <targetPath>io/primacy/election/tck</targetPath>
       </resource>
+      <resource>
+        <directory>src/main/filtered</directory>
+        <filtering>true</filtering>
+        <targetPath>io/primacy/election/tck</targetPath>
+      </resource>
       <!-- Every generated store project contains the examples. -->
       <resource>
         <directory>${project.basedir}/../examples</directory>

@@ -105,6 +105,9 @@ class CertificateTest {
         "Eviction",
         "Late expiry",
         "drip");
+    assertThat(reports.resolve("simulated." + format))
+        .content()
+        .containsPattern("compatibility kit: (<b>)?\\d+\\.\\d+");
   }
 
   @Test

@@ -237,6 +237,7 @@ class KitTest {
       for (String expected :
           List.of(
               "not run. Rules with a stretched lease or time limit: 1. Repeated rules: 1.",
+              "0.5 s (up to 1.25 s while the machine was busy)",
               "Lease stretched by a factor of 2.5.",
               "Time limits stretched by a factor of 2.5.",
               "Repeated because " + reason)) {

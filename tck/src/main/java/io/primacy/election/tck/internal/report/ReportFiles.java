@@ -74,11 +74,23 @@ public final class ReportFiles {
     facts.add(
         Map.entry(
             "servers", servers.isPresent() ? Integer.toString(servers.getAsInt()) : "none named"));
-    facts.add(Map.entry("lease", seconds(report.setup().lease())));
+    facts.add(Map.entry("lease", lease(report)));
     facts.add(Map.entry("time allowed to recover", seconds(report.setup().eventually())));
     facts.addAll(new TreeMap<>(report.about()).entrySet());
     facts.add(Map.entry("date", report.date().toString()));
     return facts;
+  }
+
+  private static String lease(TckReport report) {
+    Duration lease = report.setup().lease();
+    double factor =
+        report.results().stream()
+            .mapToDouble(result -> result.leniency().leaseFactor())
+            .max()
+            .orElse(1);
+    Duration longest = Duration.ofMillis(Math.round(lease.toMillis() * factor));
+    return seconds(lease)
+        + (factor > 1 ? " (up to " + seconds(longest) + " while the machine was busy)" : "");
   }
 
   private static String seconds(Duration time) {

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -25,6 +24,7 @@ public final class Specification {
 
   /* Read once, because the report is written after every rule. */
   private static final Map<String, RuleText> RULES = rules(lines("spec.md"));
+  private static final String VERSION = lines("version.txt").get(0);
   private static final List<KnownMutant> MUTANTS = mutants(lines("mutants.txt"));
 
   private Specification() {}
@@ -70,10 +70,9 @@ public final class Specification {
     return rules;
   }
 
-  /** The version of this kit. Classes that are not in a jar have none. */
+  /** The version of Primacy and this kit. Not from the manifest, which only a jar has. */
   public static String kitVersion() {
-    return Optional.ofNullable(Specification.class.getPackage().getImplementationVersion())
-        .orElse("unknown");
+    return VERSION;
   }
 
   /** Parses a rule. Its title is the first sentence of its requirement. */
