@@ -1,9 +1,7 @@
 package io.primacy.election.core.election;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
-import io.primacy.election.Actor;
 import io.primacy.election.Candidacy;
 import io.primacy.election.Directives.Directive;
 import io.primacy.election.Directives.Directive.Kind;
@@ -17,7 +15,6 @@ import io.primacy.election.core.record.ElectionRecord.Answer;
 import io.primacy.election.core.record.ElectionRecord.Candidate;
 import io.primacy.election.core.record.ElectionRecord.Cause;
 import io.primacy.election.core.record.ElectionRecord.Holder;
-import io.primacy.election.core.record.Line;
 import io.primacy.election.core.safety.Peer;
 import io.primacy.election.core.safety.Safety;
 import io.primacy.election.core.session.Self;
@@ -307,16 +304,7 @@ public record ElectionRules(
     if (now - turn < 0) {
       return new Decision.Wait(turn);
     }
-    long lastSign = lastSignOfLeader(state, record, vacancy.get());
-    // The gap is unknown after a recovery, because the last leader's final writes may have been
-    // lost.
-    Cause cause =
-        record
-                .lastTransition()
-                .filter(last -> last.cause().word().equals(Cause.RECOVERY))
-                .isPresent()
-            ? new Cause(Cause.CLAIM, Optional.empty(), wallMillis)
-            : cause(Cause.CLAIM, Optional.empty(), sinceLastLeader(record, me, lastSign));
+    Cause cause = history().ofClaim(state, record, me, vacancy.get());
     Candidate own = candidates.candidate(me.node()).orElseThrow();
     ElectionRecord claimed = candidates.claimedBy(own, nextEpoch(state, record), cause);
     return write(state, claimed.withRoomForLeader(record));
@@ -393,44 +381,6 @@ public record ElectionRules(
     return record.recreationWaitMillis() > 0
         ? timing.patience(Duration.ofMillis(record.recreationWaitMillis())).toNanos()
         : 0;
-  }
-
-  /**
-   * When the election lost its leader, for the history: at the last renewal that was seen of a lost
-   * leader, or else when this node first saw no leader. A lost leader may have led for a while
-   * after that renewal.
-   */
-  private long lastSignOfLeader(ElectionState state, ElectionRecord record, Vacancy vacancy) {
-    return record
-        .holder()
-        .map(holder -> peer(holder.node()))
-        .filter(Peer::seen)
-        .map(Peer::lastSign)
-        .filter(sign -> sign - vacancy.since() < 0)
-        .orElse(state.leaderlessSince().orElse(vacancy.since()));
-  }
-
-  /**
-   * How long there was no leader, in nanoseconds. If the leader was lost before this node opened
-   * its session, for example because all nodes were stopped, this node's monotonic clock cannot
-   * measure the gap, so the wall clock is used.
-   */
-  private long sinceLastLeader(ElectionRecord record, Self me, long lastSign) {
-    OptionalLong lost =
-        record
-            .holder()
-            .map(
-                holder ->
-                    holder.node().equals(me.node())
-                        ? me.lastSignBefore()
-                        : peer(holder.node())
-                            .session()
-                            .map(session -> session.lastSignOf(holder.incarnation()))
-                            .orElse(OptionalLong.empty()))
-            .orElseGet(record::leaderlessSince);
-    long byWallClock =
-        lost.isPresent() ? MILLISECONDS.toNanos(Math.max(0, wallMillis - lost.getAsLong())) : 0;
-    return byWallClock > now - me.openedAt() ? byWallClock : now - lastSign;
   }
 
   // ---- Lead: the duties of a leader besides its own work
@@ -556,7 +506,7 @@ public record ElectionRules(
   private ElectionRecord transferredTo(
       Candidate successor, ElectionState state, ElectionRecord base, Transfer transfer, Self me) {
     long epoch = nextEpoch(state, base);
-    Cause cause = cause(transfer.cause(), transfer.by(), now - state.leaderlessSince().orElse(now));
+    Cause cause = history().ofTransfer(state, transfer);
     return successor.node().equals(me.node())
         ? base.claimedBy(successor, epoch, cause)
         : base.transferredTo(
@@ -765,9 +715,8 @@ public record ElectionRules(
     return safety.nextEpoch(record, state.version(), state.floor());
   }
 
-  private Cause cause(String word, Optional<Actor> by, long withoutLeader) {
-    long gap = Math.max(0, NANOSECONDS.toMillis(withoutLeader));
-    return new Cause(word, by, OptionalLong.of(Math.min(Line.LONGEST_MILLIS, gap)), wallMillis);
+  private HistoryRules history() {
+    return new HistoryRules(peers, now, wallMillis);
   }
 
   private static Decision write(ElectionState state, ElectionRecord content) {

@@ -1,0 +1,84 @@
+package io.primacy.election.core.election;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import io.primacy.election.Actor;
+import io.primacy.election.core.election.ElectionState.Transfer;
+import io.primacy.election.core.election.ElectionState.Vacancy;
+import io.primacy.election.core.record.ElectionRecord;
+import io.primacy.election.core.record.ElectionRecord.Cause;
+import io.primacy.election.core.record.Line;
+import io.primacy.election.core.safety.Peer;
+import io.primacy.election.core.session.Self;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+
+/**
+ * What the history says about a new leader, and how long the election had none before it. That gap
+ * is only shown to operators, so safety does not depend on it. A pure function.
+ *
+ * @param now on the monotonic clock
+ */
+record HistoryRules(Function<String, Peer> peers, long now, long wallMillis) {
+
+  Cause ofClaim(ElectionState state, ElectionRecord record, Self me, Vacancy vacancy) {
+    if (record
+        .lastTransition()
+        .filter(last -> last.cause().word().equals(Cause.RECOVERY))
+        .isPresent()) {
+      // The gap is unknown, because the last leader's final writes may have been lost.
+      return new Cause(Cause.CLAIM, Optional.empty(), wallMillis);
+    }
+    long lastSign = lastSignOfLeader(state, record, vacancy);
+    return cause(Cause.CLAIM, Optional.empty(), sinceLastLeader(record, me, lastSign));
+  }
+
+  Cause ofTransfer(ElectionState state, Transfer transfer) {
+    return cause(transfer.cause(), transfer.by(), now - state.leaderlessSince().orElse(now));
+  }
+
+  /**
+   * When the election lost its leader: at the last renewal that was seen of a lost leader, or else
+   * when this node first saw no leader. A lost leader may have led for a while after that renewal.
+   */
+  private long lastSignOfLeader(ElectionState state, ElectionRecord record, Vacancy vacancy) {
+    return record
+        .holder()
+        .map(holder -> peers.apply(holder.node()))
+        .filter(Peer::seen)
+        .map(Peer::lastSign)
+        .filter(sign -> sign - vacancy.since() < 0)
+        .orElse(state.leaderlessSince().orElse(vacancy.since()));
+  }
+
+  /**
+   * How long there was no leader, in nanoseconds. If the leader was lost before this node opened
+   * its session, for example because all nodes were stopped, this node's monotonic clock cannot
+   * measure the gap, so the wall clock is used.
+   */
+  private long sinceLastLeader(ElectionRecord record, Self me, long lastSign) {
+    OptionalLong lost =
+        record
+            .holder()
+            .map(
+                holder ->
+                    holder.node().equals(me.node())
+                        ? me.lastSignBefore()
+                        : peers
+                            .apply(holder.node())
+                            .session()
+                            .map(session -> session.lastSignOf(holder.incarnation()))
+                            .orElse(OptionalLong.empty()))
+            .orElseGet(record::leaderlessSince);
+    long byWallClock =
+        lost.isPresent() ? MILLISECONDS.toNanos(Math.max(0, wallMillis - lost.getAsLong())) : 0;
+    return byWallClock > now - me.openedAt() ? byWallClock : now - lastSign;
+  }
+
+  private Cause cause(String word, Optional<Actor> by, long withoutLeader) {
+    long gap = Math.max(0, NANOSECONDS.toMillis(withoutLeader));
+    return new Cause(word, by, OptionalLong.of(Math.min(Line.LONGEST_MILLIS, gap)), wallMillis);
+  }
+}
