@@ -17,6 +17,9 @@ final class SimulatedCluster {
   /** Nodes that start from now on change their lease at random. */
   boolean changesLeases;
 
+  /** Nodes that start from now on write in batches, as on an SQL store. */
+  boolean batchesWrites;
+
   /** The nodes that start as an {@link EarlierRelease}. */
   final Set<String> earlierRelease = new HashSet<>();
 

@@ -9,6 +9,7 @@ import io.primacy.election.FencingToken;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
 import io.primacy.election.Timing;
+import io.primacy.election.spi.BatchingConnection;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.tck.sim.FaultyMachine;
 import io.primacy.election.tck.sim.FaultyStore;
@@ -66,7 +67,13 @@ final class SimulatedNode {
         application == null
             ? ElectionsConfig.builder().node(name)
             : ElectionsConfig.builder().application(application);
-    ElectionProvider store = cluster.store.provider(machine, link);
+    ElectionProvider network = cluster.store.provider(machine, link);
+    ElectionProvider store =
+        cluster.batchesWrites
+            ? new TestProvider(
+                context ->
+                    new BatchingConnection(network.open(context), cluster.store, machine, context))
+            : network;
     ElectionProvider provider =
         cluster.earlierRelease.contains(name)
             ? new TestProvider(context -> new EarlierRelease(store.open(context)))

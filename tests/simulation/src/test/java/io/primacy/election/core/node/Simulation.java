@@ -28,7 +28,9 @@ final class Simulation {
     /** Somebody writes back old records. */
     OLD_RECORDS,
     /** Writes take up to half a lease during the faults, and a third of a lease afterwards. */
-    SLOW_WRITES
+    SLOW_WRITES,
+    /** Nodes write in batches, as on an SQL store. Batches or rows are slow during the faults. */
+    BATCHED_WRITES
   }
 
   static final long LEASE = 200_000_000; // 200 ms, in true nanoseconds.
@@ -59,6 +61,7 @@ final class Simulation {
     this.store = cluster.store;
     this.checker = cluster.checker;
     cluster.changesLeases = scenario == Scenario.CHANGING_LEASES;
+    cluster.batchesWrites = scenario == Scenario.BATCHED_WRITES;
     store.onCommit(new CommitChecker(cluster));
     this.slowWrites = scenario == Scenario.SLOW_WRITES;
     this.elections = scheduler.chance(0.3) ? List.of("ledger", "orders") : List.of("ledger");
@@ -92,6 +95,9 @@ final class Simulation {
     faults.scheduleUntil(faultsEnd);
     for (long at = 0; slowWrites && at < faultsEnd; at += LEASE / 2) {
       scheduler.schedule(at, () -> store.faults.writeTime = scheduler.random.nextLong(LEASE / 2));
+    }
+    for (long at = 0; cluster.batchesWrites && at < faultsEnd; at += 2 * LEASE) {
+      scheduler.schedule(at, this::slowDownBatches);
     }
     runUntil(faultsEnd);
     heal();
@@ -129,11 +135,19 @@ final class Simulation {
     return new SimulatedNode(cluster, name, timing, rate, ledger);
   }
 
+  private void slowDownBatches() {
+    long time = scheduler.random.nextLong(LEASE / 3);
+    store.faults.rowTime = scheduler.chance(0.5) ? time : 0;
+    store.faults.batchTime = time - store.faults.rowTime;
+  }
+
   private void heal() {
     checker.note(() -> "all faults end");
     store.faults.loss = 0;
     store.faults.staleness = 0;
     store.faults.writeTime = 0;
+    store.faults.batchTime = 0;
+    store.faults.rowTime = 0;
     store.resume();
     for (SimulatedNode node : nodes) {
       node.link.cutOff = false;

@@ -69,6 +69,15 @@ class SimulationTest {
 
   @Test
   @Tag("soak")
+  void noSeedBreaksAPropertyIfWritesAreBatched() {
+    requireSound(
+        Scenario.BATCHED_WRITES,
+        Long.getLong("simulation.first", 1),
+        Long.getLong("simulation.seeds", FEW));
+  }
+
+  @Test
+  @Tag("soak")
   void noneOfManySeedsBreaksAPropertyOfTheElection() {
     assumeTrue(Long.getLong("simulation.seeds") == null, "the seeds are given");
     requireSound(Scenario.PLAIN, FEW + 1, MANY - FEW);

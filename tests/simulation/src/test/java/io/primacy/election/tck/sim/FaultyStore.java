@@ -34,6 +34,12 @@ public final class FaultyStore {
     /** How long a write takes in addition to the latency. */
     public long writeTime;
 
+    /** How long a batch takes, if the connection writes in batches. */
+    public long batchTime;
+
+    /** How much longer each changed record makes it. */
+    public long rowTime;
+
     /**
      * Whether faults also affect the state of the store, which every process checks when it starts.
      * Otherwise that check takes no time and no random number, so known seeds stay valid.

@@ -1,0 +1,93 @@
+package io.primacy.election.core.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.primacy.election.Candidacy;
+import io.primacy.election.Timing;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Checks the limits that the manual gives for a slow SQL store, with real nodes whose renewals
+ * compete with other writes for one connection.
+ */
+class SlowWritesSimulationTest {
+
+  private static final Timing TIMING = Timing.ofLease(Duration.ofSeconds(10));
+  private static final long LEASE = TIMING.lease().toNanos();
+  private static final List<String> ELECTIONS = List.of("ledger", "orders", "reports");
+
+  enum Slow {
+    BATCHES,
+    ROWS
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aSlowStoreCostsNoLeadershipAndOtherWritesContinue(Slow slow) {
+    for (long seed = 1; seed <= 4; seed++) {
+      run(slow, seed);
+    }
+  }
+
+  @Tag("soak")
+  @ParameterizedTest
+  @EnumSource
+  void manySeedsAgree(Slow slow) {
+    for (long seed = 1; seed <= Long.getLong("simulation.seeds", 200); seed++) {
+      run(slow, seed);
+    }
+  }
+
+  private static void run(Slow slow, long seed) {
+    SimulatedCluster cluster = new SimulatedCluster(seed);
+    cluster.batchesWrites = true;
+    SimulatedNode leader = join(cluster, "n1");
+    SimulatedNode standby = join(cluster, "n2");
+    double ofLimit = seed % 2 == 0 ? 1 : cluster.scheduler.random.nextDouble(0.3, 1);
+    switch (slow) {
+      case BATCHES -> cluster.store.faults.batchTime = (long) (ofLimit * LEASE / 3);
+      case ROWS -> cluster.store.faults.rowTime = (long) (ofLimit * LEASE * 0.3);
+    }
+    String run = "seed %d, at %.2f of the limit".formatted(seed, ofLimit);
+    cluster.runFor(LEASE + cluster.scheduler.random.nextLong(LEASE));
+
+    AtomicInteger changes = new AtomicInteger();
+    ELECTIONS.forEach(election -> keepChanging(leader, election, changes));
+    cluster.runFor(12 * LEASE);
+
+    assertThat(cluster.checker.grants).as("leaderships, " + run).isEqualTo(ELECTIONS.size());
+    // About one per lease. With slow rows, the records do not get equal shares of them.
+    assertThat(changes).as("changes, " + run).hasValueGreaterThanOrEqualTo(10);
+
+    leader.kill();
+    cluster.runFor(8 * LEASE);
+
+    assertThat(ELECTIONS)
+        .as("failover, " + run)
+        .allMatch(name -> standby.election(name).leadership().isPresent());
+    assertThat(cluster.checker.violation()).as(run).isNull();
+  }
+
+  private static SimulatedNode join(SimulatedCluster cluster, String name) {
+    SimulatedNode node = cluster.start(name, TIMING, 1);
+    ELECTIONS.forEach(election -> node.campaign(election, Candidacy.plain()));
+    cluster.runFor(LEASE + cluster.scheduler.random.nextLong(LEASE));
+    return node;
+  }
+
+  /** Writes the election's record again as soon as the last change is stored. */
+  private static void keepChanging(SimulatedNode node, String election, AtomicInteger stored) {
+    node.election(election)
+        .change(Candidacy.plain().withPriority(1 + stored.get()))
+        .thenRun(
+            () -> {
+              stored.incrementAndGet();
+              keepChanging(node, election, stored);
+            });
+  }
+}
