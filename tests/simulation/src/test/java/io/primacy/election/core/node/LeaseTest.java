@@ -21,6 +21,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LeaseTest {
@@ -204,6 +205,7 @@ class LeaseTest {
   }
 
   @Test
+  @Tag("no-pit")
   void noThreadSeesAnExpiredLeaseHeldAgain() throws InterruptedException {
     TimeSource machine = Environment.system().time();
     TimeSource time = // The threads race only if a renewal is quick, so without the uptime.
@@ -273,6 +275,7 @@ class LeaseTest {
   }
 
   @Test
+  @Tag("no-pit")
   void askingAllocatesNothing() {
     TimeSource time = Environment.system().time();
     Lease lease = new Lease(time, 600 * SECOND, Moment.now(time), () -> {});

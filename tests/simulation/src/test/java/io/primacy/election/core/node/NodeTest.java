@@ -35,6 +35,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.logging.Level;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One node, step by step: what no test in real time could show for certain. */
@@ -163,6 +164,7 @@ class NodeTest extends ManualNodeFixture {
 
   /* After REVOKE, nobody led, and the log said only that a lease had expired. */
   @Test
+  @Tag("no-pit")
   void aLeaderThatLosesTheRightToWriteSaysSoOnceAnHour() {
     ledger().campaign(Candidacy.plain(), nobody);
     node.election("other").campaign(Candidacy.plain(), nobody);
@@ -347,6 +349,7 @@ class NodeTest extends ManualNodeFixture {
   }
 
   @Test
+  @Tag("no-pit")
   void aLeaderStepsDownForTheOnlyEligibleOfManyCandidates() {
     lead();
     StringBuilder others = new StringBuilder();
@@ -562,6 +565,7 @@ class NodeTest extends ManualNodeFixture {
   }
 
   @Test
+  @Tag("no-pit")
   void aRecordThatWouldBeTooLargeIsNotWritten() {
     StringBuilder full = new StringBuilder("primacy/1\nelection epoch=1 reborn=0ms\n");
     while (full.length() < StoredRecord.MAX_BYTES - 60) {
@@ -578,6 +582,7 @@ class NodeTest extends ManualNodeFixture {
   }
 
   @Test
+  @Tag("no-pit")
   void aDeletedRecordReturnsWithoutTheForeignLinesThatBlockedIt() {
     String head = "primacy/1\nelection epoch=700 reborn=20000ms\n";
     store.put(LEDGER, head + "s\n".repeat((StoredRecord.MAX_BYTES - head.length()) / 2));
@@ -611,6 +616,7 @@ class NodeTest extends ManualNodeFixture {
   }
 
   @Test
+  @Tag("no-pit")
   void aChangeThatDoesNotFitPreventsNoOtherChange() {
     lead();
     addLiving("n2", LEDGER);
@@ -719,6 +725,7 @@ class NodeTest extends ManualNodeFixture {
   }
 
   @Test
+  @Tag("no-pit")
   void aContenderIsRevokedWhenItsExecutorRejectsTasks() throws InterruptedException {
     BlockingQueue<String> told = new LinkedBlockingQueue<>();
     Contender contender =

@@ -17,6 +17,15 @@ import java.util.concurrent.Executor;
  */
 public final class ManualLoop implements EventLoop, TimeSource {
 
+  /**
+   * Mutation tests cause many endless loops, so they need to notice each one within milliseconds.
+   */
+  private static final boolean IMPATIENT = Boolean.getBoolean("loop.impatient");
+
+  private static final int MAX_TASKS_AT_ONCE = IMPATIENT ? 1_000 : 100_000;
+  private static final int MAX_TIMERS_AT_ONCE = MAX_TASKS_AT_ONCE / 10;
+  private static final long MAX_READINGS_PER_TASK = IMPATIENT ? 2_000 : Long.MAX_VALUE;
+
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
   private final EventQueue events = new EventQueue();
   private final Set<Timer> timers = new HashSet<>();
@@ -24,6 +33,7 @@ public final class ManualLoop implements EventLoop, TimeSource {
   private long suspended; // Timers do not count this time.
   private int readingsUntilFreeze = -1;
   private Duration freeze = Duration.ZERO;
+  private long readingsInTask;
   private boolean closed;
 
   /** A loop whose monotonic clock starts at this value. */
@@ -64,13 +74,15 @@ public final class ManualLoop implements EventLoop, TimeSource {
 
   /** Runs only the next task. */
   public void step() {
+    readingsInTask = 0;
     tasks.remove().run();
   }
 
   /** Runs the queued tasks and those that they add. No time passes. */
   public ManualLoop run() {
+    readingsInTask = 0;
     for (int ran = 0; !tasks.isEmpty(); ran++) {
-      if (ran == 100_000) {
+      if (ran == MAX_TASKS_AT_ONCE) {
         throw new AssertionError("The loop never becomes idle");
       }
       step();
@@ -90,7 +102,7 @@ public final class ManualLoop implements EventLoop, TimeSource {
         return this;
       }
       firedAtSameTime = events.now() > before ? 0 : firedAtSameTime + 1;
-      if (firedAtSameTime == 10_000) {
+      if (firedAtSameTime == MAX_TIMERS_AT_ONCE) {
         throw new AssertionError("A timer fires again and again while no time passes");
       }
       timer.run();
@@ -142,6 +154,10 @@ public final class ManualLoop implements EventLoop, TimeSource {
 
   @Override
   public long nanoTime() {
+    if (++readingsInTask > MAX_READINGS_PER_TASK) {
+      readingsInTask = 0;
+      throw new AssertionError("A task never ends");
+    }
     long now = clock.nanoTime();
     if (readingsUntilFreeze-- == 0) {
       events.advanceTo(events.now() + freeze.toNanos());

@@ -1,0 +1,249 @@
+package io.primacy.election.core.election;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.primacy.election.Candidacy;
+import io.primacy.election.EndReason;
+import io.primacy.election.Timing;
+import io.primacy.election.core.election.ElectionRules.Decision;
+import io.primacy.election.core.record.ElectionRecord;
+import io.primacy.election.core.record.ElectionRecord.Candidate;
+import io.primacy.election.core.record.ElectionRecord.Holder;
+import io.primacy.election.core.record.SessionRecord;
+import io.primacy.election.core.safety.Peer;
+import io.primacy.election.core.safety.Safety;
+import io.primacy.election.core.session.Self;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The decisions about an election that the safety argument relies on; see docs/internals/audit.md.
+ */
+class ElectionPremisesTest {
+
+  private static final Timing TIMING = Timing.ofLease(Duration.ofSeconds(4));
+  private static final Holder ME = new Holder("n1", 5, 4_000);
+  private static final Holder OTHER = new Holder("n2", 3, 8_000);
+
+  /** The other node's lease, plus the drift and the margin. */
+  private static final long PATIENCE = 8_000 + 80 + 40;
+
+  private static final ElectionRecord VACANT =
+      ElectionRecord.EMPTY.withCandidate(
+          new Candidate("n1", 5, 4_000, Candidacy.plain().priority(), true, 0, Map.of()));
+
+  private long now = Duration.ofHours(1).toNanos();
+  private long version = 20;
+  private Optional<Self> self = Optional.of(new Self("n1", 5, 3, now, 4_000));
+  private Peer other = Peer.UNSEEN;
+  private ElectionState state = ElectionState.INITIAL.withCandidacy(Optional.of(Candidacy.plain()));
+
+  @Test
+  void aClaimNeedsAClosedSession() {
+    see(ledBy(OTHER, 9));
+    assertWaitsFor(60_000);
+    other = other.after(7, Optional.of(new SessionRecord(3, 2, "run", 1, 8_000, true)), now);
+    assertWaitsFor(PATIENCE);
+
+    Peer.Status.Expired expired = assertInstanceOf(Decision.CloseSession.class, decide()).expired();
+    assertEquals(7, expired.version());
+
+    other = other.after(8, Optional.of(expired.closed()), now);
+    assertEquals(Optional.of(ME), written().holder());
+  }
+
+  @Test
+  void aLaterProcessOfThisNodeIsNeverReplaced() {
+    see(ledBy(new Holder("n1", 6, 4_000), 9));
+    assertWaitsFor(60_000);
+  }
+
+  @Test
+  void anEarlierProcessOfThisNodeKeepsItsLeaseIfItsSessionWasDeleted() {
+    see(ledBy(new Holder("n1", 2, 8_000), 9));
+    assertWaitsFor(PATIENCE);
+    assertEquals(Optional.of(ME), written().holder());
+  }
+
+  @Test
+  void theEpochOfAnotherSessionIsNotLed() {
+    see(ledBy(new Holder("n2", 5, 4_000), 9));
+    assertWaitsFor(1);
+    see(ledBy(new Holder("n1", 4, 4_000), 10));
+    assertEquals(version + 1, written().epoch());
+  }
+
+  @Test
+  void aTokenExceedsTheVersionTheEpochAndTheFloor() {
+    see(VACANT);
+    assertEquals(version + 1, written().epoch());
+    see(VACANT.with(draft -> draft.epoch = 100));
+    assertEquals(101, written().epoch());
+    state = state.withFloor(200).withFloor(150);
+    assertEquals(201, written().epoch());
+  }
+
+  @Test
+  void anEpochIsLedOnce() {
+    lead();
+    state = state.ended(now).withUsedEpoch(0);
+    assertEquals(version + 1, written().epoch());
+  }
+
+  @Test
+  void anEpochAtTheFloorIsNotLed() {
+    see(ledBy(ME, 9));
+    state = state.withFloor(9);
+    assertEquals(version + 1, written().epoch());
+  }
+
+  @Test
+  void aLeadershipEndsWithItsSession() {
+    lead();
+    self = Optional.empty();
+    assertEquals(new Decision.End(EndReason.LEASE_EXPIRED), decide());
+    self = Optional.of(new Self("n1", 6, 3, now, 4_000));
+    assertEquals(new Decision.End(EndReason.LEASE_EXPIRED), decide());
+  }
+
+  @Test
+  void aLeadershipEndsWithItsRecord() {
+    lead();
+    see(ledBy(OTHER, 9));
+    assertEquals(new Decision.End(EndReason.SUPERSEDED), decide());
+    see(ledBy(ME, 10));
+    assertEquals(new Decision.End(EndReason.SUPERSEDED), decide());
+    seeDeletion();
+    assertEquals(new Decision.End(EndReason.RECORD_LOST), decide());
+  }
+
+  @Test
+  void aLeadershipEndsWhenTheFloorReachesItsToken() {
+    lead();
+    state = state.withFloor(9);
+    assertEquals(new Decision.End(EndReason.SUPERSEDED), decide());
+  }
+
+  @Test
+  void aLeaderIsNotOutUntilItsLeadershipHasEnded() {
+    lead();
+    see(ElectionRecord.EMPTY);
+    assertFalse(rules().isOut(state));
+    assertTrue(rules().isOut(state.ended(now)));
+  }
+
+  @Test
+  void aNodeIsNotOutWhileAWriteMayStillNameIt() {
+    see(ElectionRecord.EMPTY);
+    state = state.with(draft -> draft.pendingWrite = OptionalLong.of(version));
+    assertFalse(rules().isOut(state.withRecord(version, state.record(), now)));
+    see(ElectionRecord.EMPTY);
+    assertTrue(rules().isOut(state));
+  }
+
+  @Test
+  void aDeletedRecordIsClaimedOnlyAfterTheLongestLease() {
+    see(ledBy(OTHER, 100));
+    seeDeletion();
+    see(written());
+    assertWaitsFor(PATIENCE);
+    assertEquals(101, written().epoch());
+  }
+
+  @Test
+  void anOldCopyIsClaimedOnlyAfterTheLongestLease() {
+    see(ledBy(OTHER, 100));
+    see(VACANT);
+    see(written());
+    assertWaitsFor(PATIENCE);
+    assertEquals(101, written().epoch());
+  }
+
+  @Test
+  void aNodeThatAnOldCopyNamesPassesNothingOn() {
+    see(ledBy(OTHER, 100));
+    state = state.withCandidacy(Optional.empty());
+    see(ledBy(ME, 9));
+    assertEquals(8_000, written().recreationWaitMillis());
+  }
+
+  @Test
+  void aSecondDeletionRestartsTheWait() {
+    see(ledBy(OTHER, 9).recreated(4_000));
+    assertWaitsFor(5_000);
+    seeDeletion();
+    see(written());
+    assertWaitsFor(PATIENCE);
+  }
+
+  @Test
+  void aLeaderThatCameAndWentUnseenRestartsTheWait() {
+    see(ledBy(OTHER, 9).recreated(4_000));
+    assertWaitsFor(5_000);
+    see(ledBy(OTHER, 10).recreated(4_000));
+    assertWaitsFor(PATIENCE);
+  }
+
+  @Test
+  void theWaitAfterADeletionCoversEveryNodeThatMayHaveLed() {
+    ElectionRecord record =
+        VACANT.withCandidate(new Candidate("n2", 3, 8_000, 0, true, 0, Map.of()));
+    assertEquals(8_000, record.recreated(4_000).recreationWaitMillis());
+    assertEquals(9_000, record.recreated(9_000).recreationWaitMillis());
+  }
+
+  private static ElectionRecord ledBy(Holder holder, long epoch) {
+    return VACANT.with(
+        draft -> {
+          draft.holder = Optional.of(holder);
+          draft.epoch = epoch;
+        });
+  }
+
+  private void lead() {
+    see(ledBy(ME, 9));
+    assertEquals(new Decision.Lead(9), decide());
+    state = state.leading(9, ME.incarnation(), now);
+    assertWaitsFor(1);
+  }
+
+  private void see(ElectionRecord record) {
+    state = state.withRecord(++version, Optional.of(record), now);
+  }
+
+  private void seeDeletion() {
+    state = state.withRecord(0, Optional.empty(), now);
+  }
+
+  private ElectionRules rules() {
+    return new ElectionRules(TIMING, Safety.CHECKS, node -> other, self, false, now, 1);
+  }
+
+  private Decision decide() {
+    if (rules().next(state) instanceof Decision.Continue next) {
+      state = next.state();
+    }
+    return rules().next(state);
+  }
+
+  private ElectionRecord written() {
+    Decision.Write write = assertInstanceOf(Decision.Write.class, decide());
+    assertEquals(state.version(), write.expectedVersion());
+    return write.content();
+  }
+
+  /** Lets this time pass, and checks its first and its last nanosecond. */
+  private void assertWaitsFor(long millis) {
+    assertInstanceOf(Decision.Wait.class, decide());
+    now += MILLISECONDS.toNanos(millis) - 1;
+    assertInstanceOf(Decision.Wait.class, decide());
+    now++;
+  }
+}

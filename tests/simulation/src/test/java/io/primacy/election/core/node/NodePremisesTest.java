@@ -1,0 +1,228 @@
+package io.primacy.election.core.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.primacy.election.Candidacy;
+import io.primacy.election.Contender;
+import io.primacy.election.EndReason;
+import io.primacy.election.FencingToken;
+import io.primacy.election.LeaderElection;
+import io.primacy.election.Leadership;
+import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/**
+ * That a node executes its decisions as the safety argument assumes; see docs/internals/audit.md.
+ * While only {@code loop} advances, the contender's calls do not run.
+ */
+class NodePremisesTest extends ManualNodeFixture {
+
+  private static final RecordKey LEDGER = new RecordKey("elections", "ledger");
+  private static final RecordKey SESSION = new RecordKey("sessions", "n1");
+
+  private final LeaderElection ledger = node.election("ledger");
+  private final List<Leadership> granted = new ArrayList<>();
+  private final List<EndReason> revoked = new ArrayList<>();
+  private final Contender contender =
+      new Callbacks(granted::add, (ended, reason) -> revoked.add(reason));
+
+  @Test
+  void anEpochThatIsBeingPassedOnIsNotLed() {
+    ledger.campaign(Candidacy.plain().withEligible(false), contender);
+    pass(200);
+    store.ignoresWrites = true;
+    putLeader("n1", node.session().incarnation());
+    pass(50);
+    assertEquals(1, store.unansweredWrites.size());
+
+    ledger.eligible(true);
+    pass(50);
+
+    assertEquals(List.of(), granted);
+  }
+
+  @Test
+  void aLateAnswerCountsFromItsOwnAttempt() {
+    Leadership leadership = lead();
+    store.ignoresWrites = true;
+    pass(2_800); // The renewal is sent after 1 s, and again after 2.5 s.
+    assertEquals(2, store.unansweredWrites.size());
+
+    store.unansweredWrites.get(0).complete(new WriteOutcome.Committed(store.lastVersion() + 1));
+    loop.run();
+
+    assertEquals(Duration.ofMillis(1_000 + 4_000 - 2_900), leadership.remaining());
+  }
+
+  @Test
+  void anUnknownOutcomeExtendsNoLease() {
+    Leadership leadership = lead();
+    store.writeFailure = new BackendException("thrown by a test");
+    pass(3_900);
+    assertEnded(leadership, EndReason.LEASE_EXPIRED);
+  }
+
+  @Test
+  void aFrozenLeaderKnowsAtOnceThatItsLeaseIsOver() {
+    Leadership leadership = lead();
+    loop.block(Duration.ofMillis(3_900));
+    assertFalse(leadership.isHeld());
+  }
+
+  @Test
+  void aClosedSessionIsNotRenewed() {
+    Leadership leadership = lead();
+    store.put(SESSION, text(SESSION).replace("state=open", "state=closed"));
+    pass(1_000);
+    assertEnded(leadership, EndReason.FENCED);
+  }
+
+  @Test
+  void anUnreadableRecordEndsTheLeadershipAndIsNotOverwritten() {
+    Leadership leadership = lead();
+    int writes = store.writes.get(LEDGER);
+    store.put(LEDGER, "damaged");
+    pass(1_500);
+    assertEnded(leadership, EndReason.RECORD_LOST);
+    assertEquals(writes, store.writes.get(LEDGER));
+  }
+
+  @Test
+  void aDeletionWhoseHintArrivesDuringAWriteIsNoticed() {
+    Leadership leadership = lead();
+    store.afterWrites.add(() -> store.delete(LEDGER));
+    ledger.change(Candidacy.plain().withPriority(7));
+    pass(50);
+    assertEnded(leadership, EndReason.RECORD_LOST);
+  }
+
+  @Test
+  void aRaisedFloorReplacesTheToken() {
+    Leadership leadership = lead();
+    ledger.raiseAbove(new FencingToken(500));
+    pass(50);
+    assertEnded(leadership, EndReason.SUPERSEDED);
+    assertEquals(new FencingToken(501), granted.get(1).token());
+  }
+
+  @Test
+  void aLeaderLetsGoOnlyAfterItsWorkHasStopped() {
+    Leadership leadership = lead();
+    node.closeAsync();
+    loop.pass(3_000);
+    assertTrue(leadership.isHeld());
+    assertTrue(text(LEDGER).contains("holder node=n1"), text(LEDGER));
+    assertTrue(text(SESSION).contains("state=open"), text(SESSION));
+
+    List<Boolean> heldAtWrite = new ArrayList<>();
+    store.beforeWrites.add(() -> heldAtWrite.add(leadership.isHeld()));
+    pass(50);
+
+    assertEquals(List.of(false), heldAtWrite);
+    assertEnded(leadership, EndReason.CLOSED);
+    assertTrue(text(SESSION).contains("state=closed"), text(SESSION));
+  }
+
+  @Test
+  void theDrainLimitEndsALeadership() {
+    Leadership leadership = lead();
+    ledger.withdraw();
+    loop.pass(3_990);
+    assertTrue(leadership.isHeld());
+    loop.pass(300);
+    assertFalse(leadership.isHeld());
+  }
+
+  @Test
+  void theDrainOfAnEarlierLeadershipDoesNotCutALaterOneShort() {
+    lead();
+    ledger.eligible(false);
+    loop.pass(2_000);
+    ledger.eligible(true);
+    ledger.raiseAbove(new FencingToken(500));
+    loop.run();
+    Leadership later = ledger.leadership().orElseThrow();
+
+    ledger.withdraw();
+    threads.run(); // The earlier work stops, and the later one starts.
+    loop.pass(3_000);
+
+    assertTrue(later.isHeld());
+  }
+
+  @Test
+  void workDoesNotStartAfterItsLeadershipHasEnded() {
+    ledger.campaign(Candidacy.plain(), contender);
+    loop.pass(100);
+    assertTrue(ledger.leadership().isPresent());
+    putLeader("n2", 3);
+    pass(50);
+    assertEquals(List.of(), granted);
+    assertEquals(List.of(), revoked);
+  }
+
+  @Test
+  void aRenewalThatWasNotSeenPreventsTheTakeover() {
+    RecordKey other = new RecordKey("sessions", "n2");
+    putSession("n2", "open");
+    putLeader("n2", 3);
+    ledger.campaign(Candidacy.plain(), contender);
+    pass(4_000);
+
+    store.putWithoutHint(other, text(other).replace("sequence=1", "sequence=2"));
+    pass(4_000);
+    assertEquals(List.of(), granted);
+
+    pass(500);
+    assertEquals(1, granted.size());
+  }
+
+  @Test
+  void anOlderVersionIsIgnored() {
+    ledger.campaign(Candidacy.plain().withEligible(false), contender);
+    pass(100);
+    StoredRecord vacant = store.get(LEDGER);
+    putLeader("n2", 3);
+    pass(50);
+    int writes = store.writes.get(LEDGER);
+
+    store.stale.put(LEDGER, vacant);
+    store.hint(LEDGER, store.lastVersion() + 1);
+    pass(50);
+
+    assertEquals(writes, store.writes.get(LEDGER));
+    assertEquals(Optional.of(new FencingToken(9)), ledger.view().orElseThrow().token());
+  }
+
+  /** Leads with a lease that has 3.9 s left. */
+  private Leadership lead() {
+    ledger.campaign(Candidacy.plain(), contender);
+    pass(100);
+    assertEquals(Duration.ofMillis(3_900), granted.get(0).remaining());
+    return granted.get(0);
+  }
+
+  private void putLeader(String name, long incarnation) {
+    store.put(
+        LEDGER,
+        "primacy/1\nelection epoch=9 reborn=0ms\nholder node=%s incarnation=%d lease=4000ms\n"
+            .formatted(name, incarnation));
+  }
+
+  private void assertEnded(Leadership leadership, EndReason reason) {
+    assertFalse(leadership.isHeld());
+    assertEquals(Duration.ZERO, leadership.remaining());
+    assertEquals(List.of(reason), revoked);
+    assertEquals(reason, leadership.ending().toCompletableFuture().getNow(null));
+    assertEquals(reason, leadership.ended().toCompletableFuture().getNow(null));
+  }
+}
