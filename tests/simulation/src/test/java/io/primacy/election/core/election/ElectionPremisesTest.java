@@ -199,6 +199,31 @@ class ElectionPremisesTest {
     assertEquals(9_000, record.recreated(9_000).recreationWaitMillis());
   }
 
+  @Test
+  void theHeadStartOfAnotherCandidateDoesNotShortenThatWait() {
+    see(VACANT.withCandidate(new Candidate("n2", 3, 8_000, 9, true, 0, Map.of())).recreated(4_000));
+    assertWaitsFor(PATIENCE);
+  }
+
+  @Test
+  void aTransferNamesTheSuccessorWithItsOwnLeaseAndANewToken() {
+    Optional<SessionRecord> open = Optional.of(new SessionRecord(3, 2, "run", 1, 8_000, true));
+    other = other.after(7, open, now).after(8, open, now);
+    see(ledBy(ME, 9).withCandidate(new Candidate("n2", 3, 8_000, 0, true, 0, Map.of())));
+    state = state.withCandidacy(Optional.empty());
+    assertEquals(Optional.of(new Holder("n2", 3, 8_000, false)), written().holder());
+    assertEquals(version + 1, written().epoch());
+  }
+
+  @Test
+  void aLeaderStopsWhenItMayNoLongerLead() {
+    lead();
+    state = state.withCandidacy(Optional.of(Candidacy.plain().withEligible(false)));
+    assertEquals(new Decision.Stop(EndReason.NOT_ELIGIBLE), decide());
+    state = state.endingWith(EndReason.HANDED_OVER, Optional.empty());
+    assertEquals(new Decision.Stop(EndReason.HANDED_OVER), decide());
+  }
+
   private static ElectionRecord ledBy(Holder holder, long epoch) {
     return VACANT.with(
         draft -> {

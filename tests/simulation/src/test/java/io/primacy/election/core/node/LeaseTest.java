@@ -15,8 +15,10 @@ import io.primacy.election.spi.TimeSource;
 import io.primacy.election.tck.sim.ManualLoop;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -194,6 +196,45 @@ class LeaseTest {
     assertEquals(SECOND, lease.remainingNanos());
     clock.pass(1000);
     assertFalse(lease.holds());
+  }
+
+  @Test
+  void theUptimeOfAnotherMachineLengthensNothing() {
+    clock.reportUptime();
+    Moment here = Moment.now(clock);
+    OptionalLong longer = OptionalLong.of(here.suspended().orElseThrow() + 60 * SECOND);
+    Lease lease =
+        new Lease(clock, SECOND, new Moment(here.nanos(), here.wallMillis(), longer), () -> {});
+    clock.suspend(Duration.ofSeconds(1));
+    assertFalse(lease.holds());
+  }
+
+  @Test
+  void aReaderThatARenewalOvertakesDoesNotSeeItExpired() {
+    ArrayDeque<Runnable> otherThread = new ArrayDeque<>();
+    TimeSource interrupted =
+        new TimeSource() {
+          @Override
+          public long nanoTime() {
+            if (!otherThread.isEmpty()) {
+              otherThread.remove().run();
+            }
+            return clock.nanoTime();
+          }
+
+          @Override
+          public long wallMillis() {
+            return clock.wallMillis();
+          }
+        };
+    Lease lease = new Lease(interrupted, SECOND, Moment.now(clock), () -> {});
+    clock.pass(900);
+    otherThread.add(
+        () -> {
+          lease.extend(Moment.now(clock), SECOND);
+          clock.pass(200);
+        });
+    assertTrue(lease.holds());
   }
 
   @Test

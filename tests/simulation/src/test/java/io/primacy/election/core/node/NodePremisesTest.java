@@ -6,18 +6,24 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.Contender;
+import io.primacy.election.ElectionsConfig;
 import io.primacy.election.EndReason;
 import io.primacy.election.FencingToken;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
+import io.primacy.election.core.safety.Safety;
+import io.primacy.election.core.session.LeaseRules.Choice;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import io.primacy.election.tck.sim.TestProvider;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -201,6 +207,113 @@ class NodePremisesTest extends ManualNodeFixture {
 
     assertEquals(writes, store.writes.get(LEDGER));
     assertEquals(Optional.of(new FencingToken(9)), ledger.view().orElseThrow().token());
+  }
+
+  @Test
+  void theWorkIsToldWhenTheLeaseEndsEvenIfNothingElseHappens() {
+    Leadership leadership = lead();
+    store.silent = true;
+    loop.suspend(Duration.ofMillis(250)); // Now no retry is due at the end of the lease.
+    pass(3_650);
+    assertEnded(leadership, EndReason.LEASE_EXPIRED);
+  }
+
+  @Test
+  void theWorkLearnsOfAnOrderlyEndWhileItIsStillTheLeader() {
+    Leadership leadership = lead();
+    ledger.withdraw();
+    loop.run();
+    threads.run();
+    assertEquals(EndReason.WITHDRAWN, leadership.ending().toCompletableFuture().getNow(null));
+    assertTrue(leadership.isHeld());
+  }
+
+  @Test
+  void aStopThatWasOvertakenLeavesTheNextLeadershipAlone() {
+    lead();
+    pass(400); // The store is idle, so the stop waits for a renewal, which gets no answer.
+    store.beforeWrites.add(() -> store.ignoresWrites = true);
+    store.beforeWrites.add(() -> store.ignoresWrites = false);
+    ledger.eligible(false);
+    pass(10);
+    ledger.eligible(true);
+    ledger.raiseAbove(new FencingToken(500));
+    pass(500);
+    assertTrue(granted.get(1).isHeld());
+    assertEquals(List.of(EndReason.SUPERSEDED), revoked);
+  }
+
+  @Test
+  void aWithdrawalIsNotConfirmedWhileTheWorkRuns() {
+    lead();
+    CompletableFuture<Void> out = ledger.withdraw().toCompletableFuture();
+    List<Boolean> heldWhenOut = new ArrayList<>();
+    out.thenRun(() -> heldWhenOut.add(granted.get(0).isHeld()));
+    pass(50);
+    assertEquals(List.of(false), heldWhenOut);
+  }
+
+  @Test
+  void aShutdownThatTakesTooLongEndsTheLeadershipBeforeTheSession() {
+    Leadership leadership = lead();
+    pass(400);
+    store.ignoresWrites = true;
+    node.closeAsync(); // Allows the elections 5.25 s.
+    loop.run().block(Duration.ofSeconds(2)); // So the drain begins late, and would end after 6 s.
+    store.ignoresWrites = false;
+    loop.pass(3_240);
+    assertTrue(leadership.isHeld());
+
+    store.ignoresWrites = true; // The session may be closed without an answer.
+    loop.pass(10);
+    assertFalse(leadership.isHeld());
+  }
+
+  @Test
+  void anErrorOnTheLoopEndsEveryLeadershipBeforeAnyContenderIsCalled() {
+    Leadership first = lead();
+    node.election("orders").campaign(Candidacy.plain(), contender);
+    pass(50);
+    List<Boolean> anyHeld = new ArrayList<>();
+    granted.forEach(
+        each -> each.ended().thenRun(() -> anyHeld.add(first.isHeld() || granted.get(1).isHeld())));
+    atOnce = true;
+    store.beforeWrites.add(
+        () -> {
+          throw new InternalError("thrown by a test");
+        });
+    pass(1_000);
+    assertEquals(List.of(false, false), anyHeld);
+  }
+
+  @Test
+  void aRenewalWithAShorterLeaseKeepsTheEarlierPromise() {
+    AtomicLong wanted = new AtomicLong(4_000);
+    ElectionsConfig config =
+        ElectionsConfig.builder().node("n2").provider(new TestProvider(store)).build();
+    Node changing =
+        Node.open(
+            config,
+            loop.environment(threadsThatStay),
+            Safety.CHECKS,
+            state -> new Choice(wanted.get(), Duration.ofMillis(500).toNanos(), "a test wants it"));
+    changing.election("ledger").campaign(Candidacy.plain(), contender);
+    pass(100);
+    wanted.set(1_000);
+    pass(450);
+    String session = text(new RecordKey("sessions", "n2"));
+    assertTrue(session.contains(" lease=3500ms"), session);
+  }
+
+  @Test
+  void aNodeAsksTheStoreAtOnceIfItsClocksMayHaveStopped() {
+    loop.reportUptime();
+    Leadership leadership = lead();
+    store.put(SESSION, text(SESSION).replace("state=open", "state=closed"));
+    loop.stepWallClock(Duration.ofMinutes(1));
+    assertTrue(leadership.isHeld());
+    pass(10);
+    assertEnded(leadership, EndReason.FENCED);
   }
 
   /** Leads with a lease that has 3.9 s left. */

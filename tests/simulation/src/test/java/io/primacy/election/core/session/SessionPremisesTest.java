@@ -42,6 +42,7 @@ class SessionPremisesTest {
       new SessionLease(
           new CoreContext(store, clock, clock, TIMING, Safety.CHECKS, Runnable::run), writes);
   private Peer seen = Peer.UNSEEN;
+  private Optional<OtherProcess> other = Optional.empty();
   private long version = 20;
 
   // ---- The session of another process
@@ -110,6 +111,48 @@ class SessionPremisesTest {
     assertEquals(new Decision.Read(), decide());
     clock.pass(1);
     assertInstanceOf(Decision.Open.class, decide());
+  }
+
+  @Test
+  void aProcessThatIsKnownToBeAliveKeepsItsLeaseIfItsSessionWasDeleted() {
+    long now = clock.nanoTime();
+    other =
+        Optional.of(new OtherProcess("other", now, true, 2, foreign(5, 2, 8_000, true), now, now));
+    clock.pass(1_000);
+    see(SessionRecord.fresh(4_000));
+    clock.pass(PATIENCE - 1);
+    assertEquals(new Decision.Read(), decide());
+  }
+
+  @Test
+  void aLivingProcessHasLeftOnlyIfItClosedItsSessionItself() {
+    OtherProcess alive = new OtherProcess("other", 0, true, 2, foreign(5, 2, 8_000, true), 0, 0);
+    see(new SessionRecord(5, 2, "other", 2, 8_000, true));
+    assertFalse(alive.hasLeft(seen));
+    see(new SessionRecord(5, 2, "third", 2, 8_000, false));
+    assertFalse(alive.hasLeft(seen));
+    see(new SessionRecord(5, 2, "other", 1, 8_000, false));
+    assertFalse(alive.hasLeft(seen));
+    see(new SessionRecord(5, 2, "other", 2, 8_000, false));
+    assertTrue(alive.hasLeft(seen));
+  }
+
+  @Test
+  void aThirdProcessGetsItsOwnLease() {
+    other = Optional.of(new OtherProcess("earlier", 0, true, 2, foreign(4, 2, 1_000, true), 0, 0));
+    see(foreign(5, 2, 8_000, true));
+    other = assertInstanceOf(Finding.NoSession.class, find(seen.session().orElseThrow())).other();
+    clock.pass(PATIENCE - 1);
+    assertEquals(new Decision.Read(), decide());
+  }
+
+  @Test
+  void aLivingProcessGetsTheLeaseOfItsLatestRenewal() {
+    other = Optional.of(new OtherProcess("other", 0, true, 2, foreign(5, 2, 1_000, true), 0, 0));
+    see(foreign(5, 2, 8_000, true));
+    other = assertInstanceOf(Finding.NoSession.class, find(seen.session().orElseThrow())).other();
+    clock.pass(PATIENCE - 1);
+    assertEquals(new Decision.Read(), decide());
   }
 
   @Test
@@ -230,7 +273,7 @@ class SessionPremisesTest {
         own.remainingNanos(),
         own.lostIncarnation(),
         seen,
-        Optional.empty(),
+        other,
         false,
         false,
         false,

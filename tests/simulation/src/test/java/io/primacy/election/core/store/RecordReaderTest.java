@@ -24,6 +24,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RecordReaderTest {
@@ -125,6 +126,7 @@ class RecordReaderTest {
 
   /** Hints come from the store's threads, while the loop writes. */
   @Test
+  @Tag("no-pit")
   void noHintIsLostWhereAWriteBeginsOrEnds() throws Exception {
     AtomicLong given = new AtomicLong();
     AtomicLong followed = new AtomicLong();
