@@ -26,6 +26,7 @@ import org.jgroups.blocks.cs.Connection;
 import org.jgroups.blocks.cs.TcpConnection;
 import org.jgroups.blocks.cs.TcpServer;
 import org.jgroups.protocols.TCP;
+import org.jgroups.protocols.pbcast.GMS;
 import org.jgroups.util.AsciiString;
 import org.jgroups.util.ByteArrayDataInputStream;
 import org.jgroups.util.DefaultSocketFactory;
@@ -153,8 +154,21 @@ public final class ParallelTcp extends TCP {
    */
   @Override
   public void connectionClosed(Connection connection) {
+    finishLeaving();
     if (!srv.connectionEstablishedTo(connection.peerAddress())) {
       super.connectionClosed(connection);
+    }
+  }
+
+  /*
+   * The others disconnect a voter that has left their view, often before their response to it is
+   * sent. If a connection has closed for another reason, they notice this voter's closed ports.
+   */
+  private void finishLeaving() {
+    GMS membership = stack == null ? null : stack.findProtocol(GMS.class);
+    Address self = local_addr;
+    if (membership != null && self != null && membership.isLeaving()) {
+      membership.getImpl().handleLeaveResponse(self);
     }
   }
 

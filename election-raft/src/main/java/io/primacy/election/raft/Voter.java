@@ -47,6 +47,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
 
   private static final Logger LOG = System.getLogger(Voter.class.getName());
   private static final Duration WARNING_INTERVAL = Duration.ofHours(1);
+  private static final Duration FIRST_BARRIER_RETRY = Duration.ofMillis(50);
 
   private final String name;
   private final String node;
@@ -70,6 +71,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
   private final ClientListener clients;
   private final AddressTracker address;
   private final VoterSurvey survey;
+  private Registration barrierRetry = () -> {}; // Used on the loop only.
 
   private final Object lock = new Object();
   private final List<Consumer<Boolean>> openListeners = new ArrayList<>(); // Guarded by lock.
@@ -417,8 +419,22 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
     }
     setOpen(false);
     if (begin) {
-      barriers.send();
+      sendBarriersUntilOpen(FIRST_BARRIER_RETRY);
       writes.sendWaiting();
+    }
+  }
+
+  /*
+   * On the loop. A new leader drops a barrier that arrives before the result of the election. The
+   * pauses double, so that a slow disk gets few extra entries; then tend() takes over.
+   */
+  private void sendBarriersUntilOpen(Duration pause) {
+    barrierRetry.close();
+    if (hasLeader() && !reads.isOpen()) {
+      barriers.send();
+      if (pause.compareTo(silence.dividedBy(2)) < 0) {
+        barrierRetry = loop.schedule(pause, () -> sendBarriersUntilOpen(pause.multipliedBy(2)));
+      }
     }
   }
 

@@ -59,6 +59,12 @@ final class TestVoters extends LocalVoters<RaftBackend> {
     return started(id, (RaftBackend) open(id, settings(id), callTimeout));
   }
 
+  RaftBackend startIn(Environment environment, String id) {
+    Settings settings = context(id, settings(id), LEASE, LEASE).settings();
+    BackendContext context = new BackendContext("test", id, settings, LEASE, LEASE, environment);
+    return started(id, RaftBackend.open(context, Formats.NEWEST));
+  }
+
   /** Starts a voter that reads other formats than this version. */
   RaftBackend startReading(int newest, String id) {
     return started(id, RaftBackend.open(context(id, settings(id), LEASE, LEASE), newest));
