@@ -117,6 +117,8 @@
     <config.version>1.4.10</config.version>
     <curator.version>5.9.0</curator.version>
     <guava.version>33.8.0-jre</guava.version>
+    <!-- Only for the benchmarks. From 5.5 on, the free edition has no FencedLock. -->
+    <hazelcast.version>5.3.8</hazelcast.version>
     <hikari.version>7.1.0</hikari.version>
     <jackson.version>2.21.9</jackson.version>
     <jetty.version>12.1.15</jetty.version>

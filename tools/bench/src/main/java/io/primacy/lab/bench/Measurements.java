@@ -14,6 +14,7 @@ final class Measurements {
     return List.of(
         new PlannedHandover(),
         new CrashFailover(),
+        new QuorumElections(),
         new ShortLeases(),
         new Stability(),
         new TwoLeaders(),

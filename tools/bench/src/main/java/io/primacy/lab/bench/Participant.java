@@ -54,6 +54,13 @@ abstract class Participant implements AutoCloseable {
    */
   Participant(String name, Path folder, Class<?> program, List<String> arguments)
       throws IOException {
+    this(name, folder, List.of(), program, arguments);
+  }
+
+  /** Starts a process with additional options of the JVM. */
+  Participant(
+      String name, Path folder, List<String> options, Class<?> program, List<String> arguments)
+      throws IOException {
     this.name = name;
     this.log = folder.resolve(name + ".log");
     // Many of these processes share a few CPUs, so they run without G1's and C2's threads.
@@ -61,6 +68,7 @@ abstract class Participant implements AutoCloseable {
         JavaCommand.of(program)
             .options("-Xshare:auto", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m")
             .options(InstalledBackends.asOption())
+            .options(options)
             .arguments(arguments)
             .toProcessBuilder()
             .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))

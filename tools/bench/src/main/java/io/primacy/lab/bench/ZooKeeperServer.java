@@ -24,8 +24,17 @@ final class ZooKeeperServer implements AutoCloseable {
 
   /** Starts a server with another tick time, and waits until it is ready. */
   ZooKeeperServer(int tickMillis) throws IOException, InterruptedException {
+    this(1, tickMillis);
+  }
+
+  /** Starts several servers that replicate; returns when all are ready. */
+  static ZooKeeperServer ensemble(int size) throws IOException, InterruptedException {
+    return new ZooKeeperServer(size, SHORT_TICK);
+  }
+
+  private ZooKeeperServer(int size, int tickMillis) throws IOException, InterruptedException {
     // Measurements need the optimizing JIT compiler, which other clusters turn off.
-    servers = new ZooKeeperStore(1, tickMillis, "-XX:TieredStopAtLevel=4", "-Xmx512m");
+    servers = new ZooKeeperStore(size, tickMillis, "-XX:TieredStopAtLevel=4", "-Xmx512m");
     try {
       servers.start(cluster, START_LIMIT);
     } catch (RuntimeException | InterruptedException e) {

@@ -12,35 +12,44 @@ import java.util.Optional;
  * alternative that was measured.
  *
  * @param measurement the name of the measurement
+ * @param peer the name under which Primacy's values are stored
  */
-record Claim(String title, String measurement, String quantity) {
+record Claim(String title, String measurement, String quantity, String peer) {
 
   private static final String LATE_WRITES = "writes after another one led";
 
-  private static final Claim FAILOVER =
-      new Claim("Failover after a crash, PostgreSQL", "postgres", "kill -9");
   private static final Claim ADVISORY_FAILOVER =
-      new Claim("The same, against an advisory lock", "advisory", "Killed process: failover");
-  private static final Claim HANDOVER =
-      new Claim("Planned handover, PostgreSQL", "postgres", "close");
+      new Claim(
+          "Failover after a killed process, PostgreSQL", "advisory", "Killed process: failover");
   private static final Claim TWO_LEADERS =
       new Claim("Two leaders after a frozen one resumes, ZooKeeper", "belief", "frozen");
   private static final Claim ZOOKEEPER_FAILOVER =
       new Claim("Failover after a crash, ZooKeeper", "crash", "kill -9");
-  private static final Claim MARIADB_HANDOVER =
-      new Claim("Planned handover, MariaDB", "mysql", "close");
+  private static final Claim RAFT_FAILOVER = ofVoters("Failover after a crash", "kill -9", "Raft");
+  private static final Claim ATOMIX_FAILOVER =
+      ofVoters("Failover after a crash", "kill -9", "Atomix");
+  private static final Claim RAFT_STOP = ofVoters("Failover after SIGTERM", "SIGTERM", "Raft");
 
   /**
    * The few rows of the project's README. They show what Primacy costs as well as what it gains.
    */
   static final List<Claim> HEADLINES =
       List.of(
-          FAILOVER, ADVISORY_FAILOVER, ZOOKEEPER_FAILOVER, HANDOVER, MARIADB_HANDOVER, TWO_LEADERS);
+          ZOOKEEPER_FAILOVER,
+          RAFT_FAILOVER,
+          ATOMIX_FAILOVER,
+          RAFT_STOP,
+          TWO_LEADERS,
+          ADVISORY_FAILOVER);
 
   /** All rows in their order. */
   static final List<Claim> ALL =
       List.of(
-          FAILOVER,
+          ZOOKEEPER_FAILOVER,
+          RAFT_FAILOVER,
+          ATOMIX_FAILOVER,
+          RAFT_STOP,
+          new Claim("Failover after a crash, PostgreSQL", "postgres", "kill -9"),
           ADVISORY_FAILOVER,
           new Claim("Failover after a freeze, PostgreSQL", "advisory", "Frozen process: failover"),
           new Claim(
@@ -49,9 +58,8 @@ record Claim(String title, String measurement, String quantity) {
               "Two leaders after a frozen one resumes, PostgreSQL",
               "advisory",
               "Frozen process: two leaders"),
-          ZOOKEEPER_FAILOVER,
-          HANDOVER,
-          MARIADB_HANDOVER,
+          new Claim("Planned handover, PostgreSQL", "postgres", "close"),
+          new Claim("Planned handover, MariaDB", "mysql", "close"),
           new Claim("Planned handover, ZooKeeper", "handover", "close"),
           new Claim("The same, first one in a new JVM", "handover", "first handover"),
           TWO_LEADERS,
@@ -62,6 +70,14 @@ record Claim(String title, String measurement, String quantity) {
           new Claim("Heap per election", "elections", "heap of each of 1,000"),
           new Claim("Asking \"am I the leader?\"", "calls", "time of a call"));
 
+  Claim(String title, String measurement, String quantity) {
+    this(title, measurement, quantity, "Primacy");
+  }
+
+  private static Claim ofVoters(String title, String quantity, String backend) {
+    return new Claim(title + ", " + backend, "voters", quantity, "Primacy on " + backend);
+  }
+
   /** The cells of the row; empty if one side was not measured. */
   Optional<List<String>> row(List<Section> sections) {
     return sections.stream()
@@ -70,7 +86,9 @@ record Claim(String title, String measurement, String quantity) {
             section ->
                 section.comparisons().stream()
                     .filter(comparison -> comparison.quantity().equals(quantity))
-                    .flatMap(comparison -> row(comparison, section.result()).stream()))
+                    .flatMap(
+                        comparison ->
+                            row(comparison.beginningWith(peer), section.result()).stream()))
         .findFirst();
   }
 

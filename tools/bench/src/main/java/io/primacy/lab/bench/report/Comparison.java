@@ -3,6 +3,7 @@ package io.primacy.lab.bench.report;
 import io.primacy.lab.bench.report.Result.Figure;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -53,6 +54,13 @@ public record Comparison(String title, String quantity, long eventsPerUnit, List
   /** The values are events per second, each counted once during this time. */
   public Comparison countedFor(Duration time) {
     return new Comparison(title, quantity, time.toSeconds(), rows);
+  }
+
+  /** The same rows, compared with those of this peer. */
+  Comparison beginningWith(String peer) {
+    List<Row> all = new ArrayList<>(rows);
+    all.sort(Comparator.comparing(row -> !row.peer.equals(peer)));
+    return new Comparison(title, quantity, eventsPerUnit, all);
   }
 
   Row first() {

@@ -158,6 +158,25 @@ class ReportTest {
         .doesNotContain("6 ms");
   }
 
+  @Test
+  void eachBackendIsComparedWithTheSameAlternative() {
+    List<Figure> figures =
+        List.of(
+            new Figure("Lock", "kill -9", "ms", List.of(5.0, 6.0, 6.0, 7.0)),
+            new Figure("Primacy on Raft", "kill -9", "ms", List.of(2.0, 3.0, 3.0, 4.0)),
+            new Figure("Primacy on Atomix", "kill -9", "ms", List.of(8.0, 9.0, 9.0, 10.0)));
+    Comparison killed =
+        Comparison.of(
+            "",
+            "kill -9",
+            Row.rival("Lock", LEASE),
+            Row.ours("Primacy on Raft", LEASE),
+            Row.ours("Primacy on Atomix", LEASE));
+    assertThat(report(new Result("voters", "", "", SETTING, figures), killed).readme())
+        .contains("Raft | 2 s | 3 ms | 6 ms | Lock | Primacy |")
+        .contains("Atomix | 2 s | 9 ms | 6 ms | Lock | Lock |");
+  }
+
   private static void assertRow(String row, Result result) {
     String text = report(result, CLOSE).alternatives();
     assertThat(text).contains(row);

@@ -1,0 +1,55 @@
+package io.primacy.lab.bench.library;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/** The ways to elect a leader with three voters, so that any one machine may fail. */
+public enum QuorumLibrary {
+  HAZELCAST("FencedLock"),
+  ZOOKEEPER("Primacy on ZooKeeper"),
+  RAFT("Primacy on Raft"),
+  ATOMIX("Primacy on Atomix");
+
+  private final String title;
+
+  QuorumLibrary(String title) {
+    this.title = title;
+  }
+
+  /** The name in reports. */
+  public String title() {
+    return title;
+  }
+
+  /** Whether the voters run inside the application's processes. */
+  public boolean isEmbedded() {
+    return this != ZOOKEEPER;
+  }
+
+  /** The options of the JVM that the library asks for. */
+  public List<String> javaOptions() {
+    return this == HAZELCAST ? HazelcastMember.JAVA_OPTIONS : List.of();
+  }
+
+  /**
+   * Joins the others, and returns when all voters work.
+   *
+   * @param voters host and port of each voter
+   * @param self the index of this process, and of its voter if that is embedded
+   * @param data the voter's directory, which outlasts the process
+   */
+  public Member join(List<String> voters, int self, Duration session, Path data) throws Exception {
+    return this == HAZELCAST
+        ? new HazelcastMember(voters, self, session)
+        : new PrimacyMember(this, voters, self, session, data);
+  }
+
+  /** A client whose process may also contain a voter. */
+  @SuppressWarnings("try") // close() may be interrupted
+  public interface Member extends ElectionLibrary.Client {
+
+    /** Whether this process contains the voters' own leader. */
+    boolean leadsVoters() throws Exception;
+  }
+}
