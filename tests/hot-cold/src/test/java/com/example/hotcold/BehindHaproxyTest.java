@@ -4,9 +4,6 @@ import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.example.hotcold.ExampleCopy.Terminal;
-import io.primacy.testing.JavaCommand;
-import java.io.File;
-import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Files;
@@ -21,8 +18,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Operates the example behind a real HAProxy, with commands that read the example's files. */
 @Tag("soak")
 final class BehindHaproxyTest {
-
-  private static final Path NODE = Path.of("../../election-node/target").toAbsolutePath();
 
   @TempDir private Path directory;
 
@@ -51,15 +46,15 @@ final class BehindHaproxyTest {
           directory.resolve("conf/all.conf"),
           "include \"%s.conf\"\ninclude \"big.conf\"".formatted(backend));
       for (String each : List.of(file, "conf/all.conf")) {
-        assertThat(primacy(example, each, "status").awaitExit(0))
+        assertThat(example.primacy(each, "status").awaitExit(0))
             .contains("namespace hot-cold", "led by big");
         boolean oneServer = backend.equals("zookeeper");
-        String report = primacy(example, each, "doctor").awaitExit(oneServer ? 1 : 0);
+        String report = example.primacy(each, "doctor").awaitExit(oneServer ? 1 : 0);
         assertThat(report).contains("good election ledger");
         assertThat(report.lines().filter(line -> line.startsWith("bad")))
             .allMatch(line -> line.contains("voters: 1 configured"));
       }
-      assertThat(primacy(example, file, "drill ledger --hold 1 --reason test --yes").awaitExit(0))
+      assertThat(example.primacy(file, "drill ledger --hold 1 --reason test --yes").awaitExit(0))
           .contains("small");
       awaitAnswer(example, 8440, "200 big");
 
@@ -71,24 +66,6 @@ final class BehindHaproxyTest {
       master.kill();
       awaitAnswer(example, 8440, "200 small");
     }
-  }
-
-  private static Terminal primacy(ExampleCopy example, String file, String command)
-      throws IOException {
-    return example.start(
-        JavaCommand.of("io.primacy.election.node.Main")
-            .classPath(NODE + "/dist/lib/*")
-            .options(ExampleCopy.OPENS)
-            .options(
-                "-Dprimacy.backends="
-                    + NODE
-                    + "/dist/backends"
-                    + File.pathSeparator
-                    + NODE
-                    + "/dist-atomix")
-            .arguments(command.split(" "))
-            .arguments("--wait", "60", "--config", file)
-            .toList());
   }
 
   private static void awaitAnswer(ExampleCopy example, int port, String expected) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.tck.wire.FreePorts;
 import io.primacy.testing.JavaCommand;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ final class ExampleCopy implements AutoCloseable {
           "--add-opens=java.base/java.util=ALL-UNNAMED",
           "--add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED");
 
+  private static final Path NODE = Path.of("../../election-node/target").toAbsolutePath();
   private static final Pattern PORT = Pattern.compile("(?<=127\\.0\\.0\\.1:|clientPort=)\\d+");
 
   private final Path directory;
@@ -68,6 +70,24 @@ final class ExampleCopy implements AutoCloseable {
             List.of(JavaCommand.jdkTool("java"), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
     Stream.of(lines.get(0).replace("\"", "").split(" +")).skip(1).forEach(command::add);
     return start(command);
+  }
+
+  /** Runs an operator's command with one of the example's files. */
+  Terminal primacy(String file, String command) throws IOException {
+    return start(
+        JavaCommand.of("io.primacy.election.node.Main")
+            .classPath(NODE + "/dist/lib/*")
+            .options(OPENS)
+            .options(
+                "-Dprimacy.backends="
+                    + NODE
+                    + "/dist/backends"
+                    + File.pathSeparator
+                    + NODE
+                    + "/dist-atomix")
+            .arguments(command.split(" "))
+            .arguments("--wait", "60", "--config", file)
+            .toList());
   }
 
   /** The free port that replaces one of the example. */
