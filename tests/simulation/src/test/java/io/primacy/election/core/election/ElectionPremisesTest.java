@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Candidacy;
+import io.primacy.election.Contender;
 import io.primacy.election.EndReason;
 import io.primacy.election.Timing;
 import io.primacy.election.core.election.ElectionRules.Decision;
@@ -14,10 +15,14 @@ import io.primacy.election.core.record.ElectionRecord;
 import io.primacy.election.core.record.ElectionRecord.Candidate;
 import io.primacy.election.core.record.ElectionRecord.Holder;
 import io.primacy.election.core.record.SessionRecord;
+import io.primacy.election.core.safety.Lease;
 import io.primacy.election.core.safety.Peer;
 import io.primacy.election.core.safety.Safety;
 import io.primacy.election.core.session.Self;
+import io.primacy.election.tck.sim.ManualLoop;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -222,6 +227,17 @@ class ElectionPremisesTest {
     assertEquals(new Decision.Stop(EndReason.NOT_ELIGIBLE), decide());
     state = state.endingWith(EndReason.HANDED_OVER, Optional.empty());
     assertEquals(new Decision.Stop(EndReason.HANDED_OVER), decide());
+  }
+
+  @Test
+  void workWhoseDrainWasSkippedNeverStarts() {
+    ManualLoop clock = new ManualLoop();
+    Lease lease = new Lease(clock, TIMING.lease().toNanos(), Lease.Moment.now(clock), () -> {});
+    HeldLeadership leadership = new HeldLeadership("ledger", 9, lease, Contender.withoutWork());
+    List<Boolean> starts = new ArrayList<>();
+    assertTrue(leadership.takeGrant());
+    new ContenderCalls(Runnable::run).grant(leadership, starts::add);
+    assertEquals(List.of(), starts);
   }
 
   private static ElectionRecord ledBy(Holder holder, long epoch) {

@@ -1,14 +1,17 @@
 package io.primacy.election.core.session;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Timing;
 import io.primacy.election.core.record.ElectionRecord.Holder;
 import io.primacy.election.core.record.SessionRecord;
+import io.primacy.election.core.record.UnreadableRecordException;
 import io.primacy.election.core.safety.Lease;
 import io.primacy.election.core.safety.Lease.Moment;
 import io.primacy.election.core.safety.Peer;
@@ -100,6 +103,17 @@ class SessionPremisesTest {
     assertFalse(Safety.CHECKS.isOfDeadProcess(foreign(5, 2, 8_000, true), "mine"));
     assertFalse(Safety.CHECKS.isAliveAfter(1));
     assertTrue(Safety.CHECKS.isAliveAfter(2));
+  }
+
+  @Test
+  void aRecordIsReadAsWrittenOrNotAtAll() throws UnreadableRecordException {
+    SessionRecord open = foreign(5, 2, 8_000, true);
+    assertEquals(open, SessionRecord.decode(open.encode()));
+    String ambiguous =
+        new String(open.encode(), UTF_8)
+            + "session incarnation=5 floor=2 run=other sequence=1 lease=8000ms state=closed\n";
+    assertThrows(
+        UnreadableRecordException.class, () -> SessionRecord.decode(ambiguous.getBytes(UTF_8)));
   }
 
   // ---- Opening a session

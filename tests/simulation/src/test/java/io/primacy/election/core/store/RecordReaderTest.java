@@ -116,6 +116,28 @@ class RecordReaderTest {
   }
 
   @Test
+  void aHintThatAwaitsAReadOutlastsAWriteWithoutEffect() {
+    reader.read();
+    reader.hint(Hint.UNKNOWN);
+    loop.run();
+    reader.giveBack(reader.hold());
+    reader.release();
+    answer(0);
+    assertEquals(2, backend.unansweredReads.size());
+  }
+
+  @Test
+  void aHintThatTheLoopTookDuringAWriteOutlastsIt() {
+    reader.hint(known);
+    long before = reader.hold();
+    reader.hint(Hint.UNKNOWN);
+    loop.run();
+    reader.giveBack(before);
+    reader.release();
+    assertEquals(1, backend.unansweredReads.size());
+  }
+
+  @Test
   void aHintDuringAWriteDoesNotWakeTheLoop() {
     reader.hold();
     reader.hint(known + 1);
