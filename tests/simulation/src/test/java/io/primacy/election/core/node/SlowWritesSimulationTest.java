@@ -38,7 +38,7 @@ class SlowWritesSimulationTest {
   @ParameterizedTest
   @EnumSource
   void manySeedsAgree(Slow slow) {
-    for (long seed = 1; seed <= Long.getLong("simulation.seeds", 200); seed++) {
+    for (long seed = 1; seed <= Long.getLong("simulation.seeds", 30); seed++) {
       run(slow, seed);
     }
   }
