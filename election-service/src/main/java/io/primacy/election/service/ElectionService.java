@@ -232,7 +232,7 @@ public final class ElectionService implements AutoCloseable {
     String redacted = FailureText.redact(reason);
     affected(elections).forEach(candidacy -> candidacy.reject(check, redacted));
     healthLog.failed(check, redacted);
-    extensions.report(extension -> extension.healthChanged(check, false, reason));
+    extensions.report(extension -> extension.healthChanged(check, false, redacted));
   }
 
   private void accept(String check, Predicate<String> elections) {

@@ -320,12 +320,17 @@ public record ElectionRules(
       return holder.node().equals(me.node())
           && safety.isOfThisProcess(holder.incarnation(), me.unbrokenSince());
     }
+    // A release after failed work does not give up the election, because nobody has decided that.
+    boolean failed = state.leadership().phase() == ElectionState.LeadershipState.Phase.FAILED;
     // After a deletion, a restore or a recovery, only the history shows the last leader.
     return safety.isOfThisProcess(state.leadership().incarnation(), me.unbrokenSince())
         && record.transitions().stream()
             .filter(each -> !each.cause().word().equals(Cause.RECOVERY))
             .reduce((earlier, later) -> later)
-            .filter(last -> last.node().equals(Optional.of(me.node())))
+            .filter(
+                last ->
+                    (failed ? last.node().or(last::from) : last.node())
+                        .equals(Optional.of(me.node())))
             .filter(last -> last.token() <= state.leadership().epoch())
             .isPresent();
   }

@@ -99,7 +99,9 @@ record ElectionState(
       NONE,
       LEADING,
       /** The session is renewed once more, then user code is asked to stop. */
-      STOPPING
+      STOPPING,
+      /** Like {@link #NONE}, after a leadership that ended only because its work had failed. */
+      FAILED
     }
   }
 
@@ -152,7 +154,7 @@ record ElectionState(
   }
 
   boolean isLeader() {
-    return leadership.phase() != LeadershipState.Phase.NONE;
+    return leadership.phase() == LeadershipState.Phase.LEADING || isStopping();
   }
 
   boolean isStopping() {
@@ -239,7 +241,9 @@ record ElectionState(
   ElectionState ended(long now) {
     return with(
         draft -> {
-          draft.leadership = leadership.in(LeadershipState.Phase.NONE);
+          boolean failed = plannedEnd.equals(Optional.of(EndReason.CONTENDER_FAILED));
+          draft.leadership =
+              leadership.in(failed ? LeadershipState.Phase.FAILED : LeadershipState.Phase.NONE);
           draft.plannedEnd = Optional.empty();
           draft.leaderlessSince = OptionalLong.of(now);
         });

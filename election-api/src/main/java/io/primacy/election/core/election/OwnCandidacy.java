@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class OwnCandidacy {
 
   private Optional<Candidacy> chosen = Optional.empty();
+  private Optional<Candidacy> confirmed = Optional.empty(); // The last choice that was recorded.
   private @Nullable UnaryOperator<Candidacy> adjustment;
   private Optional<Candidacy> result = Optional.empty();
 
@@ -28,6 +29,14 @@ final class OwnCandidacy {
 
   void change(UnaryOperator<Candidacy> change) {
     choose(chosen.map(change));
+  }
+
+  boolean isUnconfirmed() {
+    return !chosen.equals(confirmed);
+  }
+
+  void confirm() {
+    confirmed = chosen;
   }
 
   void withdraw() {
@@ -50,9 +59,13 @@ final class OwnCandidacy {
     result =
         result.map(
             own -> own.withPriority(recorded.priority()).withAttributes(recorded.attributes()));
-    if (adjustment == null) { // Otherwise, the record does not show what had been chosen.
-      chosen = result;
-    }
+    // With an adjustment, the record does not show what had been chosen.
+    (adjustment == null ? result : confirmed)
+        .ifPresent(
+            old ->
+                chosen =
+                    chosen.map(
+                        own -> own.withPriority(old.priority()).withAttributes(old.attributes())));
     return !result.equals(before);
   }
 }

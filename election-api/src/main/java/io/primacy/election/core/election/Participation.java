@@ -254,6 +254,9 @@ public final class Participation
     if (record.isFollowed()) {
       publisher.update(state);
     }
+    if (candidacy.isUnconfirmed() && rules.isRecorded(state)) {
+      candidacy.confirm();
+    }
     pending.complete();
     node.settled(this);
   }
@@ -323,7 +326,7 @@ public final class Participation
     if (decision instanceof Decision.Stop stop) {
       state = state.stopping(stop.reason());
       notes.stopping(rules.now());
-      work.stopping();
+      work.stopping(rules.now());
       runner.stop(stop.reason());
       return true;
     }
@@ -430,6 +433,7 @@ public final class Participation
   private void lead(long epoch, long incarnation, long now) {
     state = state.leading(epoch, incarnation, now);
     notes.starting(epoch, now);
+    work.starting();
     publisher.update(state); // Publish first, because the contender may look at the election.
     runner.start(epoch, requireNonNull(contender, "a candidate has a contender"));
   }
@@ -442,7 +446,7 @@ public final class Participation
     if (runner.isLeader()) {
       state = state.ended(now); // First, because calling the contender can fail.
       notes.stopped(now);
-      work.stopping();
+      work.stopping(now);
       runner.end(reason);
       if (state.leadership().epoch() == backedOffEpoch) {
         // Otherwise a slow stop uses up the back-off, and this node succeeds itself.

@@ -50,6 +50,10 @@ final class WorkTracker {
     return failedEpoch;
   }
 
+  void starting() {
+    provenAt = Timer.NEVER;
+  }
+
   void started(long epoch, long now) {
     if (epoch != failedEpoch) {
       provenAt = now + PROVEN_AFTER;
@@ -57,8 +61,10 @@ final class WorkTracker {
     }
   }
 
-  void stopping() {
-    provenAt = Timer.NEVER;
+  void stopping(long now) {
+    if (!isDue(provenAt, now)) {
+      provenAt = Timer.NEVER;
+    }
   }
 
   /** Only the first report of each leadership counts. */

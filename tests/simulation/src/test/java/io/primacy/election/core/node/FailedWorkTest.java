@@ -14,6 +14,8 @@ import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -143,6 +145,52 @@ class FailedWorkTest extends ManualNodeFixture {
 
     assertThat(leads(middle)).isTrue();
     assertThat(starts).hasSize(1);
+  }
+
+  @Test
+  void workThatDiesDuringAPauseStartsAgainOnTheSameNode() {
+    node.operations()
+        .set(
+            "ledger",
+            Directive.pause(Optional.empty(), Duration.ofHours(1), ALICE, loop.wallMillis()));
+    pass(100);
+    var token = node.election("ledger").leadership().orElseThrow().token();
+    ManagedElection.of(node, "ledger").orElseThrow().fail(token, "the database restarts");
+    pass(5_000);
+
+    assertThat(node.election("ledger").leadership().orElseThrow().token()).isGreaterThan(token);
+    assertThat(starts).hasSize(1);
+  }
+
+  @Test
+  void aDeathAtTheEndOfALongLeadershipIsNotAFailedStart() {
+    pass(2 * MINUTE);
+    ManagedElection own = ManagedElection.of(node, "ledger").orElseThrow();
+    var token = node.election("ledger").leadership().orElseThrow().token();
+    node.election("ledger").eligible(false);
+    own.fail(token, "died");
+    pass(100);
+
+    assertThat(own.failure().orElseThrow().lastStartFailed()).isFalse();
+  }
+
+  @Test
+  void aRefusedChangeDoesNotReturnWithTheNextHealthCheck() {
+    ManagedElection own = ManagedElection.of(node, "ledger").orElseThrow();
+    own.adjust(chosen -> chosen);
+    store.put(LEDGER, text(LEDGER) + "remark a=b\n".repeat(5_600));
+    pass(100);
+    var refused =
+        node.election("ledger")
+            .change(PLAIN.withAttributes(Map.of("a", "x".repeat(200), "b", "x".repeat(200))));
+    pass(100);
+    assertThat(failure(refused)).contains("is full");
+
+    store.put(LEDGER, text(LEDGER).replace("remark a=b\n", ""));
+    pass(100);
+    own.adjust(chosen -> chosen);
+    pass(100);
+    assertThat(text(LEDGER)).doesNotContain("xxx");
   }
 
   private List<Duration> pauses() {
