@@ -1,6 +1,7 @@
 package io.primacy.election.spi;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -32,7 +33,15 @@ final class SlowWrites {
 
   private static final int RENEWALS_BETWEEN_SLOW_ROWS = 2;
 
+  private static final int MAX_SERVED = 64;
+
   private final long leaseNanos;
+
+  /*
+   * The last slow rows, oldest first. Waiting writes time out and queue again, so without this a busy record would get every turn.
+   */
+  private final List<String> served = new ArrayList<>();
+
   private long sessionVersion; // Of this node's session; 0 until this connection has written it.
   private long tookNanos; // The duration of the last batch that changed a record.
   private long renewalExpectedBy;
@@ -55,7 +64,9 @@ final class SlowWrites {
     if (cost == Cost.PER_ROW) {
       boolean isTurnOfRenewal = renewalsOwed > 0;
       return all.stream()
-          .min(Comparator.comparing(write -> write.grantsLease() != isTurnOfRenewal))
+          .min(
+              Comparator.comparing((QueuedWrite write) -> write.grantsLease() != isTurnOfRenewal)
+                  .thenComparingInt(write -> write.isUrgent() ? -1 : served.indexOf(write.path())))
           .stream()
           .toList();
     }
@@ -90,6 +101,10 @@ final class SlowWrites {
             .filter(QueuedWrite::grantsLease)
             .findAny()
             .map(write -> committed.get(write.path()));
+    if (committed.isEmpty() && isLong(now - began)) {
+      // A write that lost a race at its end has delayed the renewal all the same.
+      renewalsOwed = RENEWALS_BETWEEN_SLOW_ROWS;
+    }
     // Only a renewal shows that the store is fast again: a trigger may spare inserts, for example.
     if (committed.isEmpty() || (isSlow() && renewed.isEmpty() && !isLong(now - began))) {
       return;
@@ -103,6 +118,11 @@ final class SlowWrites {
     renewalsOwed = isOnlyRenewal ? Math.max(0, renewalsOwed - 1) : RENEWALS_BETWEEN_SLOW_ROWS;
     if (!isSlow()) {
       cost = Cost.UNKNOWN;
+    }
+    if (cost == Cost.PER_ROW) {
+      served.removeAll(committed.keySet());
+      served.addAll(committed.keySet());
+      served.subList(0, Math.max(0, served.size() - MAX_SERVED)).clear();
     }
   }
 

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -32,6 +33,11 @@ class SlowWritesSimulationTest {
     for (long seed = 1; seed <= 4; seed++) {
       run(slow, seed);
     }
+  }
+
+  @Test
+  void aSlowRowThatLosesARaceCostsNoLeadership() {
+    run(Slow.ROWS, 22);
   }
 
   @Tag("soak")
@@ -61,7 +67,13 @@ class SlowWritesSimulationTest {
     cluster.runFor(12 * LEASE);
 
     assertThat(cluster.checker.grants).as("leaderships, " + run).isEqualTo(ELECTIONS.size());
-    // About one per lease. With slow rows, the records do not get equal shares of them.
+    assertThat(ELECTIONS)
+        .as("each record has changed, " + run)
+        .allMatch(
+            name ->
+                leader.election(name).view().orElseThrow().candidate("n1").orElseThrow().priority()
+                    > 0);
+    // About one per lease.
     assertThat(changes).as("changes, " + run).hasValueGreaterThanOrEqualTo(10);
 
     leader.kill();
