@@ -44,6 +44,7 @@ final class SlowWrites {
 
   private long sessionVersion; // Of this node's session; 0 until this connection has written it.
   private long tookNanos; // The duration of the last batch that changed a record.
+  private int tookRows; // How many it changed.
   private long renewalExpectedBy;
   private Cost cost = Cost.UNKNOWN;
   private int renewalsOwed;
@@ -76,8 +77,19 @@ final class SlowWrites {
         (tookHalfALease() || hasSharedBatchFailed) && all.stream().anyMatch(QueuedWrite::isUrgent);
     return all.stream()
         .filter(write -> !onlySessions || write.isUrgent())
-        .limit(isSlow() && cost == Cost.UNKNOWN ? 2 : limit)
+        .limit(cost == Cost.UNKNOWN ? Math.min(limit, affordableRows(all)) : limit)
         .toList();
+  }
+
+  /* A renewal, and other rows for a quarter of the lease if each costs its share of the last batch. */
+  private long affordableRows(List<QueuedWrite> waiting) {
+    if (isSlow()) {
+      return tookRows == 1 ? 2 : 1; // Two rows tell something only in comparison with one.
+    }
+    int renewal = waiting.stream().anyMatch(QueuedWrite::grantsLease) ? 1 : 0;
+    return sessionVersion == 0
+        ? Long.MAX_VALUE
+        : renewal + tookRows * (leaseNanos / 4) / Math.max(1, tookNanos);
   }
 
   /** How much longer these writes wait for the next renewal; not positive if they can start now. */
@@ -113,6 +125,7 @@ final class SlowWrites {
       cost = now - began > tookNanos / 2 * 3 ? Cost.PER_ROW : Cost.PER_BATCH;
     }
     tookNanos = now - began;
+    tookRows = committed.size();
     sessionVersion = renewed.orElse(sessionVersion);
     boolean isOnlyRenewal = renewed.isPresent() && committed.size() == 1;
     renewalsOwed = isOnlyRenewal ? Math.max(0, renewalsOwed - 1) : RENEWALS_BETWEEN_SLOW_ROWS;

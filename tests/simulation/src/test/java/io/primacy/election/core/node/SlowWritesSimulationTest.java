@@ -40,6 +40,11 @@ class SlowWritesSimulationTest {
     run(Slow.ROWS, 22);
   }
 
+  @Test
+  void rowsThatAreSlowOnlyTogetherCostNoLeadership() {
+    run(Slow.ROWS, 57);
+  }
+
   @Tag("soak")
   @ParameterizedTest
   @EnumSource
