@@ -9,18 +9,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.apache.zookeeper.Version;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooDefs.Perms;
 import org.apache.zookeeper.data.ACL;
-import org.apache.zookeeper.version.Info;
 
 /** Runs the TCK on three servers. */
 final class ZookeeperHarness extends ServersHarness {
 
   private static final String ROOT = "/tck";
   private static final Pattern SERVER_VERSION = Pattern.compile("Zookeeper version: ([\\d.]+)");
-  private static final String CLIENT =
-      "ZooKeeper " + Info.MAJOR + "." + Info.MINOR + "." + Info.MICRO;
+  private static final String CLIENT = "ZooKeeper " + Version.getVersion().split("-", 2)[0];
 
   ZookeeperHarness() {
     super(new ZookeeperProvider(), 3);
