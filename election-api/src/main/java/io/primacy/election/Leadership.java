@@ -8,9 +8,14 @@ import java.util.concurrent.CompletionStage;
  * One leadership of this node: begins once, ends once and never resumes.
  *
  * <pre>{@code
- * while (leadership.isHeld()) {
- *   // The ledger rejects this write if it has seen a higher token.
- *   ledger.postNext(leadership.token());
+ * // On a thread that revoked waits for. During a handover, isHeld() stays true until then.
+ * Future<EndReason> ending = leadership.ending().toCompletableFuture();
+ * while (leadership.isHeld() && !ending.isDone()) {
+ *   try {
+ *     ledger.postNext(leadership.token()); // Rejected if the ledger has seen a higher token.
+ *   } catch (RuntimeException e) {
+ *     logAndBackOff(e);
+ *   }
  * }
  * }</pre>
  *

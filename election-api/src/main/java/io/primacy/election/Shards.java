@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  *
  * <pre>{@code
  * Shards flows = elections.shards("flows", 64, shard -> new FlowWorker(shard));
- * Optional<String> node = flows.owner("payment-17"); // Where to send this payment.
+ * Optional<String> node = flows.owner("payment-17"); // Can be this node: see owner.
  * }</pre>
  *
  * <p>Each shard is an election of its own, so at most one node owns it, and its fencing tokens

@@ -25,14 +25,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * primacy.election.namespace = payments
- * primacy.election.node = big
  * primacy.election.provider = zookeeper
  * primacy.election.zookeeper.connect = zk1:2181,zk2:2181,zk3:2181
  * primacy.elections[0].name = ledger
- * primacy.elections[0].priority = 10
  * primacy.elections[0].failback.hold-off = 30s
  * primacy.health.checks.disk.type = disk
  * primacy.health.checks.disk.directory = /var/lib/ledger
+ * # The other machine changes only these two.
+ * primacy.election.node = big
+ * primacy.elections[0].priority = 10
  * </pre>
  *
  * <pre>{@code

@@ -11,7 +11,7 @@
  *     ElectionService.builder(elections)
  *         .candidate("ledger", Candidacy.plain())
  *         .components("ledger", new Journal(), new Scheduler()) // Stop in the reverse order.
- *         .healthCheck(new NamedCheck("queue", Set.of(), Schedule.DEFAULT, queue::check))
+ *         .healthCheck(new NamedCheck("disk", Set.of(), Schedule.DEFAULT, disk::check))
  *         .extension(new ElectionMetrics(meterRegistry)) // Optional, requires Micrometer.
  *         .build();
  * service.start();

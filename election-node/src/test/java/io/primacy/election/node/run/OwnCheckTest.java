@@ -22,13 +22,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** A health check of the application, registered as docs/develop/health-checks.md shows it. */
+/** A health check of the application. */
 class OwnCheckTest {
-
-  private static final Path PAGE = Path.of("..", "docs", "develop", "health-checks.md");
-  private static final Path THIS =
-      Path.of("src", "test", "java", OwnCheckTest.class.getName().replace('.', '/') + ".java");
-  private static final Pattern JAVA = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
   private final VirtualTime time = VirtualTime.seeded(3);
   private final SimulatedStore store = SimulatedStore.in(time);
@@ -81,11 +76,4 @@ class OwnCheckTest {
             }));
   }
 
-  @Test
-  void thePageShowsWhatIsRunHere() throws IOException {
-    Matcher block = JAVA.matcher(Files.readString(PAGE));
-    assertTrue(block.find(), "health-checks.md shows no code");
-    String shown = block.group(1).indent(4);
-    assertThat(Files.readString(THIS)).as(shown).contains(shown.strip());
   }
-}

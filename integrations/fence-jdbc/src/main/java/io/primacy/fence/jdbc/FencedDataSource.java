@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * public void granted(Leadership leadership, FenceEntry entry) {
+ *   // Valid for this leadership only, like any session factory that is built on it.
  *   payments.start(FencedDataSource.of(pool, entry));
  * }
  * }</pre>

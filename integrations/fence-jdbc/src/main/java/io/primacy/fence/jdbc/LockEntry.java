@@ -59,7 +59,12 @@ public final class LockEntry {
    * try (LockEntry.Transaction transaction = entry.guard(connection)) {
    *   spend(connection);
    *   transaction.check();
-   *   connection.commit();
+   *   try {
+   *     connection.commit();
+   *   } catch (SQLException | RuntimeException e) {
+   *     transaction.inDoubt();
+   *     throw e;
+   *   }
    *   transaction.committed();
    * }
    * }</pre>
