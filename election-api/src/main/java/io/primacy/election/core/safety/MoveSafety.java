@@ -8,7 +8,7 @@ import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.util.Optional;
 
 /**
- * The premises of the safety argument for a move to another store, which the architecture page
+ * The premises of the safety argument for a move to another store, which docs/internals/moves.md
  * explains. As with {@link Safety}, the simulation replaces each with a wrong one and must detect
  * that.
  */
