@@ -3,7 +3,6 @@ package io.primacy.election.node.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.Elections;
@@ -13,13 +12,8 @@ import io.primacy.election.service.health.NamedCheck;
 import io.primacy.election.service.health.Schedule;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** A health check of the application. */
@@ -75,5 +69,4 @@ class OwnCheckTest {
                   : HealthCheck.Result.unhealthy("none finished for " + age.toSeconds() + " s");
             }));
   }
-
-  }
+}

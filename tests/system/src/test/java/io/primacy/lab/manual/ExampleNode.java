@@ -3,7 +3,6 @@ package io.primacy.lab.manual;
 import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.tck.sim.SimulatedStore;
-import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
@@ -52,7 +51,7 @@ public abstract class ExampleNode {
         ElectionsConfig.builder()
             .node(name)
             .provider(store)
-            .lease(Duration.ofMinutes(1))
+            .set("primacy.election.timing.lease", "1m")
             // Work that does not stop by itself must fail the test.
             .set("primacy.election.timing.drain-limit", "10m")
             .build();

@@ -52,7 +52,8 @@ class ManualExamplesTest {
     String source =
         INCLUDE
             .matcher(read(TEMPLATE))
-            .replaceAll(line -> Matcher.quoteReplacement(include(line.group(1).split(" \\| ", -1))));
+            .replaceAll(
+                line -> Matcher.quoteReplacement(include(line.group(1).split(" \\| ", -1))));
     Path file = Files.writeString(directory.resolve("Examples.java"), source);
     String classPath =
         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
@@ -105,7 +106,8 @@ class ManualExamplesTest {
 
         second.start("n2", store, database);
         var election = first.elections.election(first.election());
-        expect("a standby", () -> election.view().filter(v -> v.candidates().size() == 2).isPresent());
+        expect(
+            "a standby", () -> election.view().filter(v -> v.candidates().size() == 2).isPresent());
         assertThat(second.completed).as("the standby's work").hasValue(0);
 
         handOver(first, second);
