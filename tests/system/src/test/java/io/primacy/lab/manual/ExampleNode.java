@@ -1,5 +1,7 @@
 package io.primacy.lab.manual;
 
+import static java.util.concurrent.TimeUnit.SECONDS;
+
 import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.tck.sim.SimulatedStore;
@@ -80,7 +82,8 @@ public abstract class ExampleNode {
   final void stop() {
     if (main != null) {
       main.interrupt();
-      var unused = elections.closeAsync();
+      // No exception here, because it would hide why a test has failed.
+      elections.closeAsync().toCompletableFuture().completeOnTimeout(null, 30, SECONDS).join();
     }
   }
 }
