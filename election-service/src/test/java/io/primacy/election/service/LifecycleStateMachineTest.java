@@ -185,7 +185,7 @@ class LifecycleStateMachineTest {
 
   /*
    * What may happen next. It is not elected before what it led with was told to stop, and that is not
-   * before its end was told. Nothing starts while something is stuck, fails to start when it has, or
+   * before its end was told. Nothing starts while something is stuck, or
    * gets stuck but in a start or an end.
    */
   private static List<LifecycleStateMachine.Input> inputs(LifecycleStateMachine phase) {
@@ -199,9 +199,6 @@ class LifecycleStateMachineTest {
     }
     if (phase.stuck() > 0) {
       inputs.removeIf(LifecycleStateMachine.Input.Started.class::isInstance);
-    }
-    if (phase.started()) {
-      inputs.removeIf(LifecycleStateMachine.Input.StartFailed.class::isInstance);
     }
     if (phase.held() && !phase.ending()) {
       inputs.removeIf(LifecycleStateMachine.Input.Stopped.class::isInstance);
