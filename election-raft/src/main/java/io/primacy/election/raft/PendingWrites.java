@@ -242,6 +242,9 @@ final class PendingWrites {
    */
   static final class Barriers {
 
+    private static final int MAX_UNANSWERED = 3;
+    private static final int BACKOFF_ROUNDS = 4;
+
     private final long run;
     private final Consumer<Command> submit;
     private final EventLoop sending;
@@ -249,6 +252,8 @@ final class PendingWrites {
     private final AtomicBoolean queued = new AtomicBoolean();
     private volatile long sent; // Changed on the sending loop only.
     private volatile long firstOfLeader;
+    private long settled; // Guarded by this.
+    private int rounds; // Since the last repetition. Guarded by this.
 
     /**
      * @param run a number drawn by each run of a voter
@@ -274,6 +279,23 @@ final class PendingWrites {
       }
     }
 
+    /**
+     * Sends another barrier, but backs off while several are unanswered. Each costs every voter a
+     * sync, so on slow machines they would pile up faster than they are applied.
+     */
+    synchronized void repeat() {
+      rounds++;
+      if (sent - settled < MAX_UNANSWERED || rounds >= BACKOFF_ROUNDS) {
+        rounds = 0;
+        send();
+      }
+    }
+
+    /** Notes that no answer is expected any more for the barriers up to this one. */
+    synchronized void settled(long number) {
+      settled = Math.max(settled, number);
+    }
+
     private void sendNow() {
       queued.set(false);
       long number = sent + 1;
@@ -289,6 +311,7 @@ final class PendingWrites {
     /** Notes that later barriers go to a new leader, or to the same one in a new term. */
     void newLeader() {
       firstOfLeader = sent + 1;
+      settled(sent);
     }
 
     /** The number of a barrier of this voter; empty for other requests. */

@@ -383,6 +383,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
 
   @Override
   public void replaced() {
+    barriers.settled(barriers.sent()); // The snapshot may contain them.
     writes.replaced(records);
     watchers.hintAll();
     reads.answer();
@@ -398,7 +399,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
     }
     writes.sendWaiting();
     if (hasLeader() && (!reads.isOpen() || writes.areUnderWay())) {
-      barriers.send();
+      barriers.repeat();
     }
   }
 
@@ -446,6 +447,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
 
   /* On the loop. */
   private void barrierApplied(long number) {
+    barriers.settled(number);
     writes.sendLost(number);
     if (hasLeader() && barriers.isOfThisLeader(number) && isAdmitted() && setOpen(true)) {
       watchers.hintAll();

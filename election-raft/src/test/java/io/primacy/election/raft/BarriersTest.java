@@ -1,0 +1,47 @@
+package io.primacy.election.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.primacy.election.raft.PendingWrites.Barriers;
+import io.primacy.election.spi.Environment;
+import io.primacy.election.spi.EventLoop;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Barriers must not keep slow voters so busy that no write is answered in time. */
+final class BarriersTest {
+
+  private final EventLoop loop = Environment.system().newLoop("barriers");
+  private final Barriers barriers = new Barriers(1, command -> {}, loop);
+
+  @AfterEach
+  void close() {
+    loop.close();
+  }
+
+  @Test
+  void unansweredOnesAreRepeatedLessOften() {
+    assertThat(sentIn(3)).isEqualTo(3);
+    assertThat(sentIn(40)).isEqualTo(10);
+  }
+
+  @Test
+  void anAnswerOrANewLeaderEndsTheBackoff() {
+    sentIn(20);
+    barriers.settled(barriers.sent());
+    assertThat(sentIn(3)).isEqualTo(3);
+
+    barriers.newLeader();
+    assertThat(sentIn(3)).isEqualTo(3);
+  }
+
+  private long sentIn(int rounds) {
+    long before = barriers.sent();
+    for (int round = 0; round < rounds; round++) {
+      barriers.repeat();
+      CompletableFuture.runAsync(() -> {}, loop::execute).join();
+    }
+    return barriers.sent() - before;
+  }
+}
