@@ -60,6 +60,7 @@ final class Cluster implements AutoCloseable {
     private final AtomicLong writes = new AtomicLong();
     private CompletableFuture<Void> stall = new CompletableFuture<>();
     private volatile boolean stopped;
+    private volatile boolean resting;
 
     Run(ObservedVoter voter, Probe probe) {
       this.voter = voter;
@@ -126,7 +127,7 @@ final class Cluster implements AutoCloseable {
 
   private void keepWriting(String id, Run run) {
     while (!run.stopped) {
-      if (counter.raise(id, run.voter.backend())) {
+      if (!run.resting && counter.raise(id, run.voter.backend())) {
         run.writes.incrementAndGet();
       }
       // At fixed intervals, the same client could lose every race.
@@ -256,6 +257,9 @@ final class Cluster implements AutoCloseable {
                   goal ->
                       goal.getKey().writes.get() >= goal.getValue()
                           && goal.getKey().voter.isAdmitted());
+          // The others make way, because on a busy machine the slowest voter loses every race.
+          runs(voters)
+              .forEach(run -> run.resting = !waiting.isEmpty() && !waiting.containsKey(run));
           return waiting.isEmpty();
         },
         120_000);
