@@ -40,7 +40,7 @@ final class BarriersTest {
     long before = barriers.sent();
     for (int round = 0; round < rounds; round++) {
       barriers.repeat();
-      CompletableFuture.runAsync(() -> {}, loop::execute).join();
+      CompletableFuture.runAsync(() -> {}, loop).join();
     }
     return barriers.sent() - before;
   }
