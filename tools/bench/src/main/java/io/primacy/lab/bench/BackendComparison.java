@@ -42,8 +42,7 @@ abstract class BackendComparison extends Measurement {
       ElectionLibrary library, String election, Duration timeout, Behavior behavior)
       throws Exception;
 
-  /** The compared libraries; those on another backend are reported with its name. */
-  List<ElectionLibrary> libraries() {
+  final List<ElectionLibrary> libraries() {
     return ElectionLibraries.on(backend);
   }
 
@@ -62,23 +61,14 @@ abstract class BackendComparison extends Measurement {
         libraries().stream().map(library -> row(library, Lease.of(lease))).toArray(Row[]::new));
   }
 
-  private Row row(ElectionLibrary library, Lease lease) {
-    if (library.backend() != backend) {
-      return Row.uncompared(peer(library), lease);
-    }
+  private static Row row(ElectionLibrary library, Lease lease) {
     return library.name().startsWith("Primacy")
-        ? Row.ours(peer(library), lease)
-        : Row.rival(peer(library), lease).named(shown(library));
+        ? Row.ours(library.name(), lease)
+        : Row.rival(library.name(), lease).named(shown(library));
   }
 
   private static String shown(ElectionLibrary library) {
     return library.name().equals(SHEDLOCK) ? "a loop around " + SHEDLOCK : library.name();
-  }
-
-  private String peer(ElectionLibrary library) {
-    return library.backend() == backend
-        ? library.name()
-        : library.name() + " on " + library.backend().title();
   }
 
   /** Freezes leaders, and measures what they still do after another process leads. */
@@ -104,7 +94,7 @@ abstract class BackendComparison extends Measurement {
           for (int turn = round == 0 ? -1 : 0; turn < closes; turn++) {
             Samples kept = turn < 0 ? new Samples() : samples; // The first is a warm-up.
             for (Group group : Steps.order(closes * round + Math.max(0, turn), groups)) {
-              kept.addGap(peer(libraries.get(groups.indexOf(group))), CLOSE, group.leave());
+              kept.addGap(libraries.get(groups.indexOf(group)).name(), CLOSE, group.leave());
             }
             Pause.take(timeout.dividedBy(2)); // See PlannedHandover.STANDBY.
           }
@@ -116,7 +106,7 @@ abstract class BackendComparison extends Measurement {
           }
           List<OptionalLong> gaps = steps.together(kills);
           for (int i = 0; i < gaps.size(); i++) {
-            samples.addGap(peer(libraries.get(i)), KILLED, gaps.get(i));
+            samples.addGap(libraries.get(i).name(), KILLED, gaps.get(i));
           }
         }
       } finally {

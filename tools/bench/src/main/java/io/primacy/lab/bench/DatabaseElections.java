@@ -12,9 +12,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 
 /** Handover, failover and late writes where a database keeps the elections and the data. */
 abstract class DatabaseElections extends BackendComparison {
@@ -25,7 +23,7 @@ abstract class DatabaseElections extends BackendComparison {
   private static final int FREEZES = 5;
 
   private final Backend backend;
-  private final Map<Backend, String> urls = new EnumMap<>(Backend.class); // Set during a run.
+  private String url = ""; // Set during a run.
 
   DatabaseElections(Backend backend) {
     super("Elections on " + backend.title(), backend, SESSION);
@@ -42,7 +40,13 @@ abstract class DatabaseElections extends BackendComparison {
         100 ms; a shorter interval would trade more queries for a faster handover. ShedLock is \
         not an election library: a loop of the benchmark tries its lock every %d ms, and extends \
         it four times per lease. That interval determines its handover time and its idle load, \
-        so these rows have no result."""
+        so these rows have no result.
+
+        After a crash, expect JdbcLockRegistry to be ahead. Both renew every 500 ms, but its lock \
+        expires one lease after the holder's timestamp, so it needs synchronized clocks. Primacy's \
+        standby counts the lease from when it sees the renewal, up to 125 ms later, adds a safety \
+        margin of 40 ms, and then closes the session before it claims the election. The moment of \
+        the crash moves each value by up to 500 ms, which can hide or double that difference."""
         .formatted(LockTableLibrary.RETRY.toMillis());
   }
 
@@ -53,20 +57,19 @@ abstract class DatabaseElections extends BackendComparison {
     return all;
   }
 
-  /** Creates the tables of all libraries, and uses the database for the groups on this backend. */
-  final void use(Backend backend, String url) throws SQLException {
+  /** Creates the tables of all libraries, and uses the database for the groups. */
+  final void use(String url) throws SQLException {
     try (Connection connection = DriverManager.getConnection(url)) {
       LockTableLibrary.createTables(connection);
     }
     LateWrites.createTable(url);
-    urls.put(backend, url);
+    this.url = url;
   }
 
   @Override
   final Group group(ElectionLibrary library, String election, Duration timeout, Behavior behavior)
       throws Exception {
     Path folder = ScratchFolders.create();
-    String url = urls.getOrDefault(library.backend(), "");
     // The groups share one server, where names must be unique.
     String unique = election + "-" + library.name().replace(' ', '-');
     return new Group(
@@ -84,7 +87,6 @@ abstract class DatabaseElections extends BackendComparison {
       for (ElectionLibrary library : libraries) {
         groups.add(group(library, "frozen", SESSION, Behavior.WRITES));
       }
-      String url = urls.getOrDefault(backend, "");
       int rounds = quick ? 1 : FREEZES;
       LateWrites.freeze(groups, libraries, url, FROZEN, rounds, steps, samples, progress);
     } finally {

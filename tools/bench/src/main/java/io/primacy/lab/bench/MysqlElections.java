@@ -3,12 +3,10 @@ package io.primacy.lab.bench;
 import io.primacy.lab.bench.LibraryParticipant.Behavior;
 import io.primacy.lab.bench.library.ElectionLibrary;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
-import io.primacy.lab.bench.library.PrimacyLibrary;
 import io.primacy.lab.bench.report.Comparison;
 import io.primacy.lab.bench.report.Result.Figure;
 import io.primacy.lab.cluster.Pause;
 import io.primacy.mysql.MysqlServer;
-import io.primacy.postgres.PostgresServer;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -16,11 +14,10 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
- * The libraries that keep elections in MariaDB, and Primacy on PostgreSQL in the same run. Also
- * measures the load of idle nodes, and the cost of the fence.
+ * The libraries that keep elections in MariaDB. Also measures the load of idle nodes, and the cost
+ * of the fence.
  */
 final class MysqlElections extends DatabaseElections {
 
@@ -37,8 +34,7 @@ final class MysqlElections extends DatabaseElections {
   String about() {
     return """
         The method is the same as on PostgreSQL. MariaDB has no notifications, so Primacy polls \
-        every 100 ms. *Primacy on PostgreSQL* runs at the same time on a server \
-        of its own. *Statements* are all that the server receives in %d s, one library after the \
+        every 100 ms. *Statements* are all that the server receives in %d s, one library after the \
         other. The insert is measured as in *%s*."""
         .formatted(IDLE.toSeconds(), new FencedTransactions().title());
   }
@@ -55,23 +51,12 @@ final class MysqlElections extends DatabaseElections {
   }
 
   @Override
-  List<ElectionLibrary> libraries() {
-    return Stream.concat(
-            super.libraries().stream(), Stream.of(new PrimacyLibrary(Backend.POSTGRES)))
-        .toList();
-  }
-
-  @Override
   List<Figure> run(boolean quick, Progress progress) throws Exception {
     Samples samples = new Samples();
     try (MysqlServer server = MysqlServer.start()) {
-      use(Backend.MYSQL, server.url());
-      List<Figure> figures = new ArrayList<>();
-      try (PostgresServer other = PostgresServer.start()) {
-        use(Backend.POSTGRES, other.url());
-        figures.addAll(super.run(quick, progress));
-      }
-      for (ElectionLibrary library : super.libraries()) {
+      use(server.url());
+      List<Figure> figures = new ArrayList<>(super.run(quick, progress));
+      for (ElectionLibrary library : libraries()) {
         progress.at(0, 1, "idle, " + library.name());
         try (Group group = group(library, "idle", LEASE, Behavior.PLAIN)) {
           group.prepare();

@@ -15,7 +15,7 @@ final class PostgresElections extends DatabaseElections {
   @Override
   List<Figure> run(boolean quick, Progress progress) throws Exception {
     try (PostgresServer server = PostgresServer.start()) {
-      use(Backend.POSTGRES, server.url());
+      use(server.url());
       return super.run(quick, progress);
     }
   }

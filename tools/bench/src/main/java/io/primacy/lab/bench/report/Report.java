@@ -9,11 +9,27 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Help.Ansi;
 
 /** The results of several measurements as tables, for Markdown pages and for a terminal. */
 public final class Report {
+
+  private record Column(String title, boolean isNumber, Function<Section.Line, String> cell) {}
+
+  private static final Column LEASE = new Column("Lease", true, Section.Line::lease);
+  private static final Column VALUES =
+      new Column("Values", true, line -> Figure.format(line.figure().values().size()));
+  private static final List<Column> COLUMNS =
+      List.of(
+          new Column("Measured", false, Section.Line::title),
+          new Column("Using", false, Section.Line::name),
+          LEASE,
+          new Column("Median", true, line -> line.figure().median()),
+          new Column("Range", true, line -> range(line.figure())),
+          VALUES,
+          new Column("Result", false, Section.Line::verdict));
 
   private final List<Section> sections;
 
@@ -27,21 +43,8 @@ public final class Report {
     Map<String, Set<String>> dates = new LinkedHashMap<>();
     for (Section section : sections) {
       page.append("\n## ").append(section.title()).append("\n\n");
-      page.append(row("Measured", "Using", "Lease", "Median", "Range", "Values", "Result"));
-      page.append("|---|---|---:|---:|---:|---:|---|\n");
-      for (Section.Line line : section.lines()) {
-        Figure figure = line.figure();
-        page.append(
-            row(
-                line.title(),
-                line.name(),
-                line.lease(),
-                figure.median(),
-                range(figure),
-                Figure.format(figure.values().size()),
-                line.verdict()));
-      }
-      page.append("\n").append(section.method()).append("\n\n");
+      page.append(figures(section.lines()));
+      page.append(section.method()).append(" ");
       page.append(circumstances(section.result())).append("\n");
       Result.Setting setting = section.result().setting();
       dates.computeIfAbsent(machine(setting), machine -> new TreeSet<>()).add(setting.date());
@@ -53,6 +56,27 @@ public final class Report {
     return page.append("\n").toString();
   }
 
+  /** A table. A lease or a number of values that all rows share is stated once, below it. */
+  private static String figures(List<Section.Line> lines) {
+    List<Column> columns = new ArrayList<>(COLUMNS);
+    StringBuilder shared = new StringBuilder();
+    for (Column column : List.of(LEASE, VALUES)) {
+      if (lines.size() > 1 && lines.stream().map(column.cell).distinct().count() == 1) {
+        shared.append(column.title + ": " + column.cell.apply(lines.get(0)) + ". ");
+        columns.remove(column);
+      }
+    }
+    StringBuilder text = new StringBuilder();
+    text.append(row(columns.stream().map(Column::title).toArray(String[]::new)));
+    columns.forEach(column -> text.append(column.isNumber ? "|---:" : "|---"));
+    text.append("|\n");
+    for (Section.Line line : lines) {
+      text.append(
+          row(columns.stream().map(column -> column.cell.apply(line)).toArray(String[]::new)));
+    }
+    return text + "\n" + shared;
+  }
+
   private static String range(Figure figure) {
     return figure.values().size() == 1 ? "" : figure.range();
   }
@@ -60,9 +84,7 @@ public final class Report {
   private static String circumstances(Result result) {
     Result.Setting setting = result.setting();
     StringBuilder text =
-        new StringBuilder(
-            "Measured on %s with `./primacy bench --only %s`"
-                .formatted(setting.date(), result.name()));
+        new StringBuilder("Run: `--only %s`, %s".formatted(result.name(), setting.date()));
     if (setting.seconds() > 0) {
       text.append(" (").append(Math.max(1, Math.round(setting.seconds() / 60.0))).append(" min)");
     }

@@ -81,18 +81,17 @@ class ReportTest {
 
         ## Handover
 
-        | Measured | Using | Lease | Median | Range | Values | Result |
-        |---|---|---:|---:|---:|---:|---|
-        | Leaving | Primacy | 2 s | 6 ms | 5 to 7 | 4 |  |
-        |  | Slow | 2 s | 9 ms | 8 to 10 | 4 | worse than Primacy |
-        |  | Equal | 2 s | 5 ms | 4 to 9 | 4 | tie |
-        |  | Fast | 2 s | 3 ms | 2 to 4 | 4 | better than Primacy |
-        |  | Primacy tuned | 2 s | 1 ms | 1 | 4 | better than Primacy |
-        |  | Plain | none | 1 ms | 1 | 4 |  |
+        | Measured | Using | Lease | Median | Range | Result |
+        |---|---|---:|---:|---:|---|
+        | Leaving | Primacy | 2 s | 6 ms | 5 to 7 |  |
+        |  | Slow | 2 s | 9 ms | 8 to 10 | worse than Primacy |
+        |  | Equal | 2 s | 5 ms | 4 to 9 | tie |
+        |  | Fast | 2 s | 3 ms | 2 to 4 | better than Primacy |
+        |  | Primacy tuned | 2 s | 1 ms | 1 | better than Primacy |
+        |  | Plain | none | 1 ms | 1 |  |
 
-        Method.
-
-        Measured on 2026-01-02 with `./primacy bench --only handover` (2 min). \
+        Values: 4. Method. \
+        Run: `--only handover`, 2026-01-02 (2 min). \
         This was a quick run, which gives only a first impression.
 
         ## Machine and versions
