@@ -44,6 +44,7 @@ public final class LeadershipRunner {
   private final ContenderCalls calls;
   private @Nullable HeldLeadership held;
   private @Nullable Timer slowStart; // Set while the contender is starting.
+  private boolean startHangs;
   private @Nullable Timer drainLimit; // Set while the contender is stopping.
   private @Nullable EndReason stopReason; // The reason that the contender was given.
   private @Nullable HeldLeadership unfinished; // It has ended before the contender returned.
@@ -77,6 +78,11 @@ public final class LeadershipRunner {
     return overdue != null && overdue.hasCallsLeft();
   }
 
+  /** Whether the present start has taken so long that a warning was logged. */
+  boolean startHangs() {
+    return startHangs;
+  }
+
   void start(long epoch, Contender contender) {
     HeldLeadership leadership = new HeldLeadership(election, epoch, session.lease(), contender);
     held = leadership;
@@ -89,7 +95,7 @@ public final class LeadershipRunner {
   }
 
   private void started(HeldLeadership leadership, boolean returned) {
-    boolean wasSlow = holds(leadership) && slowStart == null;
+    boolean wasSlow = holds(leadership) && startHangs;
     if (holds(leadership)) {
       cancelSlowStart();
     }
@@ -104,6 +110,7 @@ public final class LeadershipRunner {
       return; // The timer repeats this method if the logger throws.
     }
     slowStart = null;
+    startHangs = true;
     LOG.log(
         Level.WARNING,
         ("%s leads %s, but its work is still starting after %d s, and no other node takes over meanwhile."
@@ -112,6 +119,7 @@ public final class LeadershipRunner {
   }
 
   private void cancelSlowStart() {
+    startHangs = false;
     if (slowStart != null) {
       slowStart.set(Timer.NEVER);
       slowStart = null;

@@ -294,6 +294,12 @@ public final class Participation
         .started()
         .ifPresent(
             request -> {
+              if (runner.startHangs()) { // Otherwise failback would bring the outage back.
+                work.failed(
+                    state.leadership().epoch(),
+                    "its start was still hanging when the node was asked to hand over",
+                    context.time());
+              }
               backOff.coolDown(
                   rules.now(), TimeUnit.MILLISECONDS.toNanos(request.coolDownMillis()));
               notes.coolsDown(false, context.time());

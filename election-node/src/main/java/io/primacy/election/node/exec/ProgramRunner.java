@@ -102,6 +102,7 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
 
   // All guarded by this.
   private boolean leadsWithoutProgram; // Set from a failure until the leadership has ended.
+  private boolean hadFailure; // Whether the election remembered one at the last check.
   private String failure = "";
   private Duration pause = FIRST_PAUSE;
   private long pauseEnd = System.nanoTime();
@@ -260,6 +261,12 @@ public final class ProgramRunner implements Contender, HealthCheck, NodeProcess.
   /** Fails while this node leads without a program, and during the restart delay that follows. */
   @Override
   public synchronized Result check(Duration limit) {
+    boolean hasFailure = managed.flatMap(ManagedElection::failure).isPresent();
+    if (hadFailure && !hasFailure) { // For example, because an operator has resumed this node.
+      pauseEnd = System.nanoTime();
+      resetPause();
+    }
+    hadFailure = hasFailure;
     return leadsWithoutProgram || (!failure.isEmpty() && untilPauseEnds() > 0)
         ? Result.unhealthy(failure)
         : Result.healthy("the program can be started");

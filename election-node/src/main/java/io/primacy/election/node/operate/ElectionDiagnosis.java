@@ -80,8 +80,8 @@ final class ElectionDiagnosis {
 
   private static Finding inactive(String what, ElectionSnapshot election, WorkState work) {
     String leader = election.view().leader().orElseThrow().node();
-    Duration age = Duration.between(election.since().orElse(election.readAt()), election.readAt());
-    return work == WorkState.STARTING && age.compareTo(LONG_START) > 0
+    Duration age = election.startingFor();
+    return age.compareTo(LONG_START) > 0
         ? Finding.bad(
             what, leader + " has been starting its work for " + Texts.length(age) + ". See its log")
         : Finding.note(what, leader + " leads, but its work is " + Json.word(work));

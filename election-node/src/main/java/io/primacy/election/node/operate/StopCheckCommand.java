@@ -14,6 +14,7 @@ import io.primacy.election.service.internal.ClusterSnapshot;
 import io.primacy.election.service.internal.ElectionSnapshot;
 import io.primacy.election.service.internal.SnapshotReader;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,6 +41,9 @@ public final class StopCheckCommand implements Callable<Integer> {
 
   /** The most shards that are listed by name. */
   private static final int MAX_NAMED = 10;
+
+  /** After this time, the leader itself warns that its start may hang. */
+  private static final Duration SLOW_START = Duration.ofSeconds(30);
 
   record Finding(String election, boolean harmless, String sentence) {}
 
@@ -248,6 +252,16 @@ public final class StopCheckCommand implements Callable<Integer> {
               + node
               + " is the only node whose work is not failing. "
               + String.join(" ", preview.failedWork().all()));
+    }
+    if (couldWork
+        && snapshot.startingFor().compareTo(SLOW_START) > 0
+        && preview.followersOf(node).stream()
+            .allMatch(each -> preview.isLedBy(each.node()) || unproven.contains(each))) {
+      return new Finding(
+          election,
+          false,
+          "%s: %s is the only standby, and the leader's work has been starting for %s."
+              .formatted(election, node, Texts.length(snapshot.startingFor())));
     }
     String starting =
         snapshot.work().equals(Optional.of(WorkState.STARTING))

@@ -21,6 +21,7 @@ final class NodeEnding {
   private final ElectionService service;
   private final EventSink events;
   private boolean hasBegun; // Guarded by this.
+  private volatile boolean mustStop;
 
   /** Completes when the process may exit, with whether it stays for its session. */
   private final CompletableFuture<Boolean> mayExit = new CompletableFuture<>();
@@ -49,6 +50,7 @@ final class NodeEnding {
 
   /** Closes the node, or cuts its stay short. Returns whether it has stayed. */
   boolean stop() {
+    mustStop = true;
     if (begin()) {
       try {
         events.accept(NodeEvents.closing());
@@ -85,7 +87,8 @@ final class NodeEnding {
   }
 
   private void stays() {
-    events.accept(NodeEvents.staying(LONGEST_STAY.toMillis()));
+    events.accept(
+        mustStop ? NodeEvents.sessionLeftOpen() : NodeEvents.staying(LONGEST_STAY.toMillis()));
     mayExit.complete(true);
   }
 }

@@ -8,16 +8,21 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.primacy.election.Actor;
 import io.primacy.election.Candidacy;
+import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
 import io.primacy.election.FencingToken;
 import io.primacy.election.Leadership;
+import io.primacy.election.internal.Administration;
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.console.NodeEvent;
 import io.primacy.election.node.run.AnsweringSupervisor;
 import io.primacy.election.service.health.HealthCheck;
 import io.primacy.election.service.health.HealthMonitor;
 import io.primacy.election.service.health.NamedCheck;
+import io.primacy.election.spi.Environment;
+import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
 import io.primacy.testing.NeedsLinux;
 import io.primacy.testing.Platform;
@@ -395,6 +400,41 @@ class ProgramRunnerTest {
     runner.revoked(leadership, EndReason.LEASE_EXPIRED);
 
     assertFalse(Files.exists(directory.resolve("started")));
+  }
+
+  @Test
+  void aCrashIsRememberedUntilAnOperatorEndsItAndThePause() throws Exception {
+    try (SimulatedStore store = SimulatedStore.in(Environment.system());
+        Elections node = store.elections("n1")) {
+      node.election("ledger").campaign(Candidacy.plain());
+      Leadership held = node.election("ledger").awaitLeadership(Duration.ofMinutes(2));
+      ProgramRunner runner = runner("exit 3");
+      runner.opened(node);
+      for (int crash = 0; crash < 7; crash++) { // The pause grows to a minute.
+        events.clear();
+        runner.granted(held);
+        await().until(() -> kinds().contains("program-ended"));
+        runner.revoked(held, EndReason.NOT_ELIGIBLE);
+      }
+      Administration records = Administration.of(node);
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(
+                          records
+                              .details("ledger")
+                              .toCompletableFuture()
+                              .join()
+                              .failures()
+                              .toString())
+                      .contains("exit code 3"));
+      assertFalse(runner.check(Duration.ZERO).healthy());
+
+      records.endCoolDown("ledger", "n1", new Actor("alice", "repaired"));
+
+      await().until(() -> records.managed("ledger").failure().isEmpty());
+      assertTrue(runner.check(Duration.ZERO).healthy());
+    }
   }
 
   private ProgramRunner once(String script, CountDownLatch exit) throws IOException {

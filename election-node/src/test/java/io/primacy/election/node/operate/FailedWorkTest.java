@@ -36,6 +36,7 @@ class FailedWorkTest {
   private final Elections small = store.elections("small");
   private final Elections big = store.elections("big");
   private boolean broken;
+  private Runnable whileStarting = () -> {};
 
   @AfterEach
   void close() {
@@ -142,6 +143,19 @@ class FailedWorkTest {
         .contains("BAD", ERROR);
   }
 
+  @Test
+  void theOnlyStandbyMayNotStopWhileTheLeadersStartHangs() {
+    whileStarting = () -> pass(90);
+    start(FAILBACK);
+    assertThat(stopCheck("small").harmless()).isTrue();
+
+    pass(30);
+    assertThat(stopCheck("small").harmless()).isFalse();
+
+    pass(60);
+    assertThat(stopCheck("small").harmless()).isTrue();
+  }
+
   private void start(Failback ofSmall) {
     small.election("ledger").campaign(Candidacy.plain().withFailback(ofSmall));
     pass(5);
@@ -151,6 +165,7 @@ class FailedWorkTest {
             new Contender() {
               @Override
               public void granted(Leadership leadership) {
+                whileStarting.run();
                 if (broken) {
                   throw new IllegalStateException("no such table");
                 }

@@ -10,6 +10,7 @@ import io.primacy.election.internal.ElectionDetails.CoolDown;
 import io.primacy.election.internal.WorkFailure;
 import io.primacy.election.internal.WorkState;
 import io.primacy.election.service.Succession;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +74,13 @@ public record ElectionSnapshot(
   /** Empty without a live leader, or if that does not publish it. */
   public Optional<WorkState> work() {
     return details.work().filter(any -> isLed());
+  }
+
+  /** How long the leader's work has been starting; zero if it is not. */
+  public Duration startingFor() {
+    return work().equals(Optional.of(WorkState.STARTING))
+        ? Duration.between(since().orElse(readAt), readAt)
+        : Duration.ZERO;
   }
 
   public List<String> livingCandidates() {

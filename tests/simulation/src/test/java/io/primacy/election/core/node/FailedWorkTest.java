@@ -193,6 +193,28 @@ class FailedWorkTest extends ManualNodeFixture {
     assertThat(text(LEDGER)).doesNotContain("xxx");
   }
 
+  @Test
+  void failbackDoesNotReturnToAStartThatAnOperatorHadToCancel() {
+    broken = false;
+    Administration.of(node).endCoolDown("ledger", "big", ALICE);
+    for (int i = 0; i < 2_000 && !leads(big); i++) {
+      threads.pass(10);
+      loop.pass(10);
+    }
+    for (int i = 0; i < 4_000; i++) {
+      loop.pass(10); // No contender returns.
+    }
+    assertThat(leads(big)).isTrue();
+    node.operations().stepDown("ledger", true, Duration.ZERO, ALICE);
+    for (int i = 0; i < 200; i++) {
+      loop.pass(10);
+    }
+    pass(5 * MINUTE);
+
+    assertThat(leads(node)).isTrue();
+    assertThat(text(LEDGER)).contains("still%20hanging");
+  }
+
   private List<Duration> pauses() {
     List<Duration> pauses = new ArrayList<>();
     for (int i = 1; i < starts.size(); i++) {
