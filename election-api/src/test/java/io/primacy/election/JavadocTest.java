@@ -40,6 +40,7 @@ class JavadocTest {
       import io.primacy.election.*;
       import java.time.*;
       import java.util.*;
+      import java.util.concurrent.*;
 
       class Examples {
         interface Ledger {
@@ -57,7 +58,8 @@ class JavadocTest {
         Contender contender;
         Leadership leadership;
         boolean isBigMachine;
-        java.util.concurrent.CountDownLatch shutdown;
+        CountDownLatch shutdown;
+        void logAndBackOff(Exception e) {}
       """;
 
   @Test
