@@ -5,7 +5,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.NavigableSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
  * Records whether this voter's votes count. A voter with an empty log may have lost entries that it
@@ -15,10 +16,11 @@ import java.util.concurrent.atomic.AtomicLong;
 final class Admission {
 
   private static final String FILE = "admitted";
+  private static final int MOST_VOTES = 1000;
 
   private final Path log;
   private volatile boolean admitted;
-  private final AtomicLong firstVote = new AtomicLong(Long.MAX_VALUE); // Its term, in this run.
+  private final NavigableSet<Long> votes = new ConcurrentSkipListSet<>(); // Terms, in this run.
 
   private Admission(Path log) {
     this.log = log;
@@ -34,12 +36,17 @@ final class Admission {
   }
 
   void votedIn(long term) {
-    firstVote.accumulateAndGet(term, Math::min);
+    if (!admitted && votes.add(term) && votes.size() > MOST_VOTES) {
+      votes.pollFirst();
+    }
   }
 
-  /** Whether this voter is new, and took part in the election with which a cluster began. */
+  /**
+   * Whether this voter is new, and took part in the election with which a cluster began. A vote in
+   * a lower term proves nothing, because an empty candidate's term is random.
+   */
   boolean isFounderOf(ClusterId cluster) {
-    return !admitted && cluster.isOfFounding() && firstVote.get() <= cluster.term();
+    return !admitted && cluster.isOfFounding() && votes.contains(cluster.term());
   }
 
   /** Stores the admission permanently. Idempotent. */
