@@ -89,9 +89,11 @@ final class AtomixVoter implements AutoCloseable {
     try {
       Files.createDirectories(directory.log());
       directory.restrictLog();
-      LogCheck.requireWhole(directory.log(), GROUP);
+      boolean hasOnlySnapshot = LogCheck.requireWhole(directory.log(), GROUP);
       if (LogCheck.isMissing(directory.log(), GROUP)) {
         markNew(directory.path());
+      } else if (hasOnlySnapshot) {
+        requireReadmission(directory.path()); // The snapshot still belongs to its cluster.
       }
       return directory;
     } catch (IOException e) {
@@ -110,6 +112,10 @@ final class AtomixVoter implements AutoCloseable {
    */
   private static void markNew(Path directory) throws IOException {
     Files.deleteIfExists(directory.resolve(ClusterId.NAME));
+    requireReadmission(directory);
+  }
+
+  private static void requireReadmission(Path directory) throws IOException {
     DataDirectory.replace(directory, TermFile.NAME, new byte[0]);
   }
 

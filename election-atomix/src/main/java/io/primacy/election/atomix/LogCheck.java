@@ -52,18 +52,20 @@ final class LogCheck {
 
   /**
    * @param name the library's name for this log
+   * @return whether it has a snapshot but no entry, and so may have lost acknowledged entries
    * @throws BackendException if it is damaged, or a later version has written a part of it; nothing
    *     is changed in that case
    */
-  static void requireWhole(Path log, String name) {
+  static boolean requireWhole(Path log, String name) {
     if (Files.exists(log)) {
       try {
         LogReplacement.recover(log, name);
-        new LogCheck(log, name).check();
+        return new LogCheck(log, name).check();
       } catch (IOException e) {
         throw new BackendException("The log in " + log + " cannot be read: " + e, e);
       }
     }
+    return false;
   }
 
   /** Whether a log that was checked has no file for entries, which every start creates. */
@@ -75,11 +77,10 @@ final class LogCheck {
     return files(log, path -> JournalSegmentFile.isSegmentFile(name, fileName(path)));
   }
 
-  private void check() throws IOException {
+  private boolean check() throws IOException {
     List<Segment> segments = segments();
-    if (!segments.isEmpty()) {
-      requireWhole(segments);
-    } else if (hasTerm()) {
+    boolean hasEntries = !segments.isEmpty() && requireWhole(segments) > 0;
+    if (segments.isEmpty() && hasTerm()) {
       throw damaged("this voter has taken part, but there are no entries");
     }
     if (torn != null) {
@@ -88,6 +89,18 @@ final class LogCheck {
     for (Path file : obsolete) {
       Files.delete(file);
     }
+    if (hasEntries) {
+      return false;
+    }
+    NewestSegment.forget(log);
+    if (!segments.isEmpty() && segments.get(0).first() > 1) {
+      // An earlier release died while replacing its log. If the next leader's log began before
+      // this one, the library would store its entries under the wrong indexes.
+      try (FileChannel empty = FileChannel.open(segments.get(0).file(), StandardOpenOption.WRITE)) {
+        Segments.setFirstIndex(empty, 1);
+      }
+    }
+    return !segments.isEmpty() && snapshot() > 0;
   }
 
   private boolean hasTerm() throws IOException {
@@ -96,7 +109,8 @@ final class LogCheck {
     return bytes.length >= Long.BYTES && ByteBuffer.wrap(bytes).getLong() != 0;
   }
 
-  private void requireWhole(List<Segment> segments) throws IOException {
+  /* Returns the number of entries. */
+  private long requireWhole(List<Segment> segments) throws IOException {
     if (!Files.exists(log.resolve(name + ".meta"))) {
       throw damaged("there are entries, but no file " + name + ".meta with term and vote");
     }
@@ -112,17 +126,15 @@ final class LogCheck {
       }
       next += entries(segment, segment.equals(last));
     }
+    if (NewestSegment.of(log).isLostFrom(next - 1, term)) {
+      throw damaged("the segment with entry " + next + " was on disk, but is now empty or missing");
+    }
     // The library looks for its last entry only in the last file. If it finds none, it votes for
     // any candidate.
     if (segments.size() > 1 && last.first() == next) {
       obsolete.add(last.file());
-    } else if (first > 1 && first == next) {
-      // An earlier release died while replacing its log. If the next leader's log began before
-      // this one, the library would store its entries under the wrong indexes.
-      try (FileChannel empty = FileChannel.open(last.file(), StandardOpenOption.WRITE)) {
-        Segments.setFirstIndex(empty, 1);
-      }
     }
+    return next - first;
   }
 
   private List<Segment> segments() throws IOException {
@@ -226,6 +238,10 @@ final class LogCheck {
   }
 
   private BackendException damaged(String how) {
+    return damaged(log, how);
+  }
+
+  static BackendException damaged(Path log, String how) {
     return new BackendException(
         "The log in "
             + log

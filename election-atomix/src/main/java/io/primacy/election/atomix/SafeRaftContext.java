@@ -379,10 +379,17 @@ final class SafeRaftContext extends RaftContext {
       synced = null;
       use(
           () -> {
+            boolean dropsSegment = index < Segments.firstIndex(channel());
             if (index >= getCommitIndex()) { // Otherwise the library refuses.
+              if (dropsSegment) {
+                NewestSegment.forget(getStorage().directory().toPath());
+              }
               eraseAfter(index);
             }
             super.truncate(index);
+            if (dropsSegment) {
+              syncNewSegment();
+            }
             return true;
           });
     }
@@ -414,6 +421,11 @@ final class SafeRaftContext extends RaftContext {
     private void syncNewSegment() throws IOException {
       channel().force(true);
       syncDirectory();
+      long first = Segments.firstIndex(channel());
+      if (getLastIndex() >= first) {
+        new NewestSegment(first, Segments.firstTerm(channel()))
+            .store(getStorage().directory().toPath());
+      }
     }
 
     /*

@@ -59,6 +59,12 @@ final class Segments {
     return firstIndex(read(segment, 0, FIRST_ENTRY));
   }
 
+  /** The term of the first entry, which must exist. */
+  static long firstTerm(FileChannel segment) throws IOException {
+    int length = read(segment, FIRST_ENTRY, HEAD).getInt(0);
+    return entryAt(read(segment, FIRST_ENTRY, HEAD + length), 0).term();
+  }
+
   static void setFirstIndex(FileChannel segment, long index) throws IOException {
     writeAndSync(segment, FIRST_INDEX, ByteBuffer.allocate(Long.BYTES).putLong(0, index));
   }

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -99,6 +100,48 @@ final class ReplacedLogTest {
     assertThat(append()).isEqualTo(SNAPSHOT - 10);
   }
 
+  @Test
+  void theEmptyLogOfAnEarlierReleaseNeedsReadmission() {
+    asEarlierRelease(stock -> stock.reset(SNAPSHOT));
+    LogCheck.requireWhole(log, AtomixVoter.GROUP); // A start that dies after the check.
+
+    assertThat(voters.start("n1").voter().mayVote()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLostLastSegmentIsRefused(boolean isDeleted) throws IOException {
+    voters.stop("n1");
+    Path last = Files.write(log.resolve("election-2.log"), new byte[0]);
+    if (isDeleted) {
+      Files.delete(last);
+    }
+
+    assertThatThrownBy(() -> voters.start("n1")).hasMessageContaining("now empty or missing");
+    assertThat(Files.exists(last)).isEqualTo(!isDeleted);
+  }
+
+  @Test
+  void aSegmentThatNeverReachedTheDiskIsDropped() throws IOException {
+    voters.stop("n1");
+    Files.createFile(log.resolve("election-3.log"));
+
+    assertThat(voters.start("n1").voter().mayVote()).isTrue();
+    assertThat(writer().getLastIndex()).isEqualTo(ENTRIES);
+  }
+
+  @Test
+  void aLogThatALeaderShortenedDuringARollbackIsAccepted() {
+    asEarlierRelease(
+        stock -> {
+          stock.truncate(5);
+          stock.append(new KeepAliveEntry(2, 1, new long[0], new long[0], new long[0]));
+        });
+
+    assertThat(voters.start("n1").voter().mayVote()).isTrue();
+    assertThat(writer().getLastIndex()).isEqualTo(6);
+  }
+
   /* The library erases only 160 kB. Entries of the same size then lead up to the others again. */
   @Test
   void truncatedEntriesLeaveNothingBehind() throws IOException {
@@ -146,6 +189,14 @@ final class ReplacedLogTest {
     }
 
     assertThat(synced.join()).isTrue();
+  }
+
+  private void asEarlierRelease(Consumer<RaftLogWriter> change) {
+    RaftStorage storage = voters.raft("n1").getStorage();
+    voters.stop("n1");
+    try (RaftLog stock = storage.openLog()) {
+      change.accept(stock.writer());
+    }
   }
 
   private Snapshot snapshot() {
