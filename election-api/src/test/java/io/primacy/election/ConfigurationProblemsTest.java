@@ -67,7 +67,8 @@ class ConfigurationProblemsTest extends LakeConfigurations {
             "primacy.election.timing.drain-limit = '-1s'" + duration,
             "primacy.election.timing.lease = '10'" + duration.replace("500ms", "500ms, or auto"),
             "primacy.election.timing.margin = ''" + duration,
-            "primacy.election.timing.renew-every = '1.5s'" + duration,
+            "primacy.election.timing.renew-every = '1.5s'"
+                + duration.replace("number", "whole number"),
             "primacy.election.timing.stagger = '1w'" + duration,
             "primacy.election.lake.session-timeout = 'soon'" + duration),
         problems(

@@ -40,7 +40,9 @@ final class SettingForms {
   static Duration duration(String raw) {
     Matcher matcher = NUMBER_AND_UNIT.matcher(raw);
     if (!matcher.matches()) {
-      throw new IllegalArgumentException(DURATION);
+      boolean isFraction = raw.matches("\\d*[.,]\\d.*");
+      throw new IllegalArgumentException(
+          isFraction ? DURATION.replace("number", "whole number") : DURATION);
     }
     long number = Long.parseLong(matcher.group(1));
     ChronoUnit unit =

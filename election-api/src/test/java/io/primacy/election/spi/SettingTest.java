@@ -38,8 +38,8 @@ class SettingTest {
   void aDurationOfAnotherFormIsRefused() {
     List<String> wrong =
         List.of(
-            "", "10", "s", "-1s", "+1s", "1.5s", "1 000ms", "1w", "1 month", "1us", "PT1S", "1s1s",
-            "٣s", "0x10s");
+            "", "10", "s", "-1s", "+1s", "1 000ms", "1w", "1 month", "1us", "PT1S", "1s1s", "٣s",
+            "0x10s");
     for (String raw : wrong) {
       assertEquals(
           "write a number followed by ms, s, m or h, for example 500ms", refusal(WAIT, raw));

@@ -92,7 +92,13 @@ final class ServiceConfigReader implements Section.Problems {
     UnappliedSettings.set(
         elections.orElseThrow(),
         Stream.of("health", "database", "lifecycle").filter(primacy::has).toList());
-    return new Result(elections.orElseThrow(), candidacies, checks, database, lifecycle, warnings);
+    return new Result(
+        elections.orElseThrow(),
+        candidacies,
+        checks,
+        database,
+        lifecycle,
+        warnings.stream().distinct().toList());
   }
 
   private Optional<ElectionsConfig> election(@Nullable ElectionProvider store) {
@@ -105,6 +111,7 @@ final class ServiceConfigReader implements Section.Problems {
     values.forEach((key, value) -> builder.set(key, value.toString()));
     try {
       ElectionsConfig config = (store == null ? builder : builder.provider(store)).build();
+      primacy.section("election", "").values(); // Warns about misread values.
       checkVerbatim(ELECTION, config.provider());
       config.moveFrom().ifPresent(old -> checkVerbatim(ELECTION + ".move-from", old.provider()));
       return Optional.of(config);

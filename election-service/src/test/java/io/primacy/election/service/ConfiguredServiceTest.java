@@ -166,6 +166,41 @@ final class ConfiguredServiceTest {
     assertThat(log.messages()).singleElement().asString().contains("a.user: the spaces at the end");
   }
 
+  @Test
+  void numbersGetAWarningOnlyAsArguments() {
+    Map<String, ?> checks =
+        Map.of(
+            "a", Map.of("type", "script", "command", List.of("echo", 755)),
+            "b", Map.of("type", "http", "url", "http://127.0.0.1:1", "status", List.of(200, 204)));
+
+    ServiceConfig.parse(
+        Map.of("primacy.election.node", "n1", "primacy.health.checks", checks), store);
+
+    assertThat(log.messages())
+        .singleElement()
+        .asString()
+        .contains("a.command: put each value in quotes");
+  }
+
+  @Test
+  void aValueBesideAListGetsAWarning() throws IOException {
+    parse(
+        NODE
+            + """
+        primacy.health.checks.a.type = script
+        primacy.health.checks.a.command = false
+        primacy.health.checks.a.command[0] = true
+        """);
+
+    assertThat(log.messages()).singleElement().asString().contains("a.command is set both");
+  }
+
+  @Test
+  void aDurationNeedsAWholeNumber() {
+    assertThatThrownBy(() -> parse(NODE + "primacy.lifecycle.start-limit = 1.5 minutes"))
+        .hasMessageContaining("whole number");
+  }
+
   private ServiceConfig parse(String text) throws IOException {
     Properties properties = new Properties();
     properties.load(new StringReader(text));

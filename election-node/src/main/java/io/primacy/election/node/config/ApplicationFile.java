@@ -25,8 +25,18 @@ import java.util.regex.Pattern;
 /** Reads a file for a command, which may be an application's own: HOCON or Java properties. */
 final class ApplicationFile {
 
+  /** Not in a comment, and not after the = of a setting, whose value can begin with a brace. */
   private static final Pattern HOCON_OBJECT =
-      Pattern.compile("(?m)^\\W*primacy[\\w.-]*[ =:\\[]*\\{");
+      Pattern.compile("(?m)^[^\\w#!\\n]*primacy((\\.\\w+)?[ =:\\[]*|[\\w.-]* *)\\{");
+
+  private static final Pattern OF_STARTER =
+      Pattern.compile("(?i)primacy\\.(candidate|lock[-_]?registry|test\\.isolated)");
+
+  /** Nothing in a file that is valid in both formats says whose it is. */
+  private static final String IF_PROPERTIES =
+      " That applies to a standalone node, which reads this file as HOCON. If it is an application's"
+          + " file, this command has used the wrong name: add no quotes, but add the comment line"
+          + " '! properties'.";
 
   /** The keys that only a standalone node has, except those that applications often have too. */
   private static final Pattern OF_NODE =
@@ -41,8 +51,7 @@ final class ApplicationFile {
   }
 
   CommandConfig read() {
-    if (!file.toString().toLowerCase(Locale.ROOT).endsWith(".properties")
-        || !Files.isRegularFile(file)) {
+    if (!isNamedProperties() || !Files.isRegularFile(file)) {
       return read(false, this::hocon);
     }
     try {
@@ -54,11 +63,18 @@ final class ApplicationFile {
     }
   }
 
+  private boolean isNamedProperties() {
+    return file.toString().toLowerCase(Locale.ROOT).endsWith(".properties");
+  }
+
   private CommandConfig read(boolean isFlat, NodeConfigReader.Format format) {
     NodeConfigReader reader =
         new NodeConfigReader(file, SourceFiles.of(file), () -> providers, format, isFlat);
     CommandConfig config = reader.readForCommands();
-    reader.warnings().forEach(NodeConfig::warn);
+    for (String warning : reader.warnings()) {
+      boolean isAmbiguous = isNamedProperties() && warning.contains("without quotes is the number");
+      NodeConfig.warn(isAmbiguous ? warning + IF_PROPERTIES : warning);
+    }
     return config;
   }
 
@@ -102,6 +118,9 @@ final class ApplicationFile {
       properties.putIfAbsent(
           "primacy.election.namespace", name.strip().replaceAll("[^\\w.${}-]+", "-"));
     }
+    properties
+        .keySet()
+        .removeIf(key -> OF_STARTER.matcher(ByteOrderMark.strip(key.toString())).matches());
     ConfigOrigin whole = ConfigOriginFactory.newSimple(String.valueOf(file.getFileName()));
     Map<String, ConfigOrigin> origins = new HashMap<>();
     WrittenText.ofProperties(ByteOrderMark.strip(text))
@@ -134,7 +153,11 @@ final class ApplicationFile {
         values,
         providers::available,
         (key, meant, sentence) -> {
-          if (meant.matches("primacy\\.election.*\\..+") && !values.containsKey(meant)) {
+          boolean isProfile =
+              key.contains(".primacy.") && values.containsKey("primacy.election.provider");
+          if (!isProfile
+              && meant.matches("primacy\\.election.*\\..+")
+              && !values.containsKey(meant)) {
             problems.add(key, origins.get(key), sentence);
           } else {
             problems.warn(key, origins.get(key), sentence);

@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigValue;
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.service.internal.config.SettingTree;
@@ -46,12 +47,27 @@ record ConfigFile(SourceFiles files) {
   SettingTree parseOurs(Consumer<Map<String, Object>> all) {
     return parse(
         parsed -> {
-          Config ours = ConfigFactory.parseString("primacy = ${?primacy}").resolveWith(parsed);
+          Config ours = resolveOurs(parsed);
           Map<String, Object> keys = known(parsed.root());
           keys.putAll(ours.root());
           all.accept(keys);
           return ours;
         });
+  }
+
+  private static Config resolveOurs(Config parsed) {
+    Config ours = ConfigFactory.parseString("primacy = ${?primacy}");
+    try {
+      // To look up one key of a merged object, the library resolves all of them.
+      Config lenient =
+          ours.resolveWith(parsed, ConfigResolveOptions.defaults().setAllowUnresolved(true));
+      if (lenient.isResolved()) {
+        return lenient;
+      }
+    } catch (ConfigException e) {
+      // The strict attempt names the substitution.
+    }
+    return ours.resolveWith(parsed);
   }
 
   private static Map<String, Object> known(ConfigObject object) {

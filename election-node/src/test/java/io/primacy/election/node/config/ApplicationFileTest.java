@@ -3,15 +3,23 @@ package io.primacy.election.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.primacy.election.spi.Environment;
+import io.primacy.election.spi.embedded.VoterSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 class ApplicationFileTest {
 
@@ -28,7 +36,28 @@ class ApplicationFileTest {
       primacy.elections[0].name = ledger
       """;
 
+  private static final String VOTERS =
+      """
+      primacy.election.node = a
+      primacy.election.provider = raft
+      primacy.election.raft.members = a=127.0.0.1:1,b=127.0.0.1:3
+      """;
+
+  private final Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+
   @TempDir Path directory;
+
+  @BeforeEach
+  void captureLog() {
+    log.start();
+    root.addAppender(log);
+  }
+
+  @AfterEach
+  void releaseLog() {
+    root.detachAppender(log);
+  }
 
   @Test
   void onlyTheSubstitutionsThatOurKeysNeedAreResolved() throws IOException {
@@ -72,7 +101,6 @@ class ApplicationFileTest {
         "election.namespace",
         "election.zookeeper.root",
         "prmacy.election.namespace",
-        "app.primacy.election.namespace",
         "primacy.namespace"
       })
   void aMisplacedKeyIsReportedWithItsLine(String key) {
@@ -137,6 +165,79 @@ class ApplicationFileTest {
     assertThat(CommandConfig.read(file).elections()).containsExactly("ledger");
     assertThatThrownBy(() -> read("a.properties", PROPERTIES + "home = C:\\users"))
         .hasMessageContaining("For a backslash, write two");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "# primacy { }",
+        "primacy.elections.0.attributes.a={x",
+        "primacy.candidate=true",
+        "primacy.lockRegistry=true",
+        "primacy.test.isolated=false",
+        "%dev.primacy.election.namespace=dev"
+      })
+  void validPropertiesAreAccepted(String line) throws IOException {
+    assertThat(read("a.properties", PROPERTIES + line).store().namespace()).isEqualTo("default");
+  }
+
+  @Test
+  void aProfileOnlyGetsAWarningUnlessItHoldsEverything() throws IOException {
+    read("a.conf", HOCON + "test { primacy.election.namespace = a }");
+
+    assertThat(warnings()).singleElement().asString().contains("a.conf:3: test.primacy");
+    assertThatThrownBy(() -> read("a.conf", "app {" + HOCON + "}"))
+        .hasMessageContaining("a.conf:1: app.primacy.election.node");
+  }
+
+  @Test
+  void oneKeyOfAMergedObjectNeedsNoOther() throws IOException {
+    String text =
+        "base.home = ${NOT_SET_ANYWHERE}\napp = ${base} { name = shop }\nprimacy.election.namespace = ${app.name}";
+
+    assertThat(read("a.conf", HOCON + text).store().namespace()).isEqualTo("shop");
+  }
+
+  @Test
+  void aFileThatIsValidInBothFormatsGetsAdviceForBoth() throws IOException {
+    String text =
+        """
+        primacy.election.namespace=2024.10
+        primacy.election.provider=zookeeper
+        primacy.election.zookeeper.connect=127.0.0.1
+        """;
+
+    assertThat(read("a.properties", text).store().namespace()).isEqualTo("2024.1");
+    assertThat(read("a.properties", text + "! properties").store().namespace())
+        .isEqualTo("2024.10");
+    assertThat(warnings()).singleElement().asString().contains("'! properties'");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\"/hidden\"", "${DATA}/hidden", "hidden # comment"})
+  void syntaxInADirectoryGetsAWarningWithoutTheValue(String value) throws IOException {
+    read("a.properties", VOTERS + "primacy.election.raft.log-dir=" + value);
+
+    assertThat(warnings())
+        .singleElement()
+        .asString()
+        .contains("raft.log-dir", "literally")
+        .doesNotContain("hidden");
+  }
+
+  @Test
+  void aByteOrderMarkDoesNotHideThatTwoVotersAreAllowed() throws IOException {
+    CommandConfig config =
+        read("a.properties", "\uFEFFprimacy.election.raft.allow-two-voters=true\n" + VOTERS);
+
+    assertThat(config.store().settings().get(VoterSettings.ALLOW_TWO_VOTERS)).isTrue();
+  }
+
+  private List<String> warnings() {
+    return List.copyOf(log.list).stream()
+        .filter(event -> event.getLoggerName().equals("primacy.config"))
+        .map(ILoggingEvent::getFormattedMessage)
+        .toList();
   }
 
   private CommandConfig read(String name, String text) throws IOException {

@@ -58,7 +58,7 @@ class CommonMistakesTest {
         "6 | = secret | = #ecret | comment",
         "6 | = secret | secret | no key and value",
         "8 | 10s | 10,5s | 1500ms",
-        "8 | 10s | 10.5s | write a number",
+        "8 | 10s | 10.5s | write a whole number",
         "8 | 10s | “10s” | typographic",
         "8 | 10s | '10s' | single quotes",
         "8 | 10s | 10s; | semicolon",

@@ -99,8 +99,16 @@ public final class ByteOrderMark {
     boolean isVoter =
         !value.apply(store + ".role").equalsIgnoreCase("client")
             && ("," + value.apply(store + ".members")).replace(" ", "").contains("," + id + "=");
+    boolean liftsRefusal =
+        hides.test(store + ".allow-two-voters") || hides.test(store + ".insecure");
     return (hides.test("node") && lacks.test("application"))
+        || (liftsRefusal && isHidden("true"))
         || (hides.test("raft.members") && lacks.test("raft.connect"))
         || (isVoter && (hides.test("raft.log-dir") || hides.test("atomix.data-dir")));
+  }
+
+  private boolean isHidden(String text) {
+    return hidden.values().stream()
+        .allMatch(each -> each.toString().strip().equalsIgnoreCase(text));
   }
 }

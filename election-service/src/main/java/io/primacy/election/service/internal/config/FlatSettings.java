@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -29,6 +30,8 @@ public final class FlatSettings {
   /** The objects whose keys are names, which can contain dots. */
   private static final Set<String> NAMED =
       Set.of("primacy.health.checks", "primacy.database.servers");
+
+  private static final Pattern SYNTAX = Pattern.compile("^\\s*([\"'$]|~/)|\\$\\{|\\s(#|!|//)");
 
   private final Map<String, Object> values = new TreeMap<>();
   private final SettingTree root = new SettingTree(null);
@@ -137,6 +140,17 @@ public final class FlatSettings {
           key
               + ": the spaces at the end belong to this value. Remove them if you did not mean them.");
     }
+  }
+
+  /** A warning about syntax that Java properties leave in the name of a directory. */
+  public static Optional<String> misreadDirectory(String key, String value) {
+    return (key.endsWith("-dir") || key.endsWith(".directory")) && SYNTAX.matcher(value).find()
+        ? Optional.of(
+            key
+                + ": the quotes, variable or comment in this value are taken literally, so the path"
+                + " may be relative to the working directory. Write only the path. If the directory"
+                + " already has data, stop the node and move the data first.")
+        : Optional.empty();
   }
 
   public static boolean isIn(String section, String key) {

@@ -237,9 +237,24 @@ public final class Section {
           origins.get(name),
           problems);
     }
+    if (isFlat() && hasParsedElement(name) && keepsEveryCharacter(setting, written)) {
+      String sentence = ": put each value in quotes. Without them, 0755 or 1.10 loses its zero.";
+      problems.warn(full(name), origins.get(name), full(name) + sentence);
+    }
     if (nested.contains(name)) {
       problem(name, full(name) + ": write strings in this list, not lists or objects.");
     }
+  }
+
+  /* The application's parser has discarded the text of such an element. */
+  private boolean hasParsedElement(String list) {
+    return tree(list).stream()
+        .flatMap(value -> value.elements.values().stream())
+        .anyMatch(element -> element.parsed instanceof Number);
+  }
+
+  private static boolean keepsEveryCharacter(Setting<?> setting, List<String> list) {
+    return !areEqual(setting, list, list.stream().map(each -> each + " ").toList());
   }
 
   private List<String> elements(String list) {
@@ -385,6 +400,10 @@ public final class Section {
       problems.add(fullKey, value.origin, fullKey + " is null. Give it a value or leave it out.");
     }
     origins.put(name, value.origin);
+    if (isFlat()) {
+      FlatSettings.misreadDirectory(full(name), value.asText())
+          .ifPresent(sentence -> problems.warn(full(name), value.origin, sentence));
+    }
     value.elements.forEach(
         (index, element) -> {
           values.put(name + "[" + index + "]", read(name, element));
@@ -394,6 +413,10 @@ public final class Section {
         });
     if (value.elements.isEmpty()) {
       values.put(name, value.isList ? "" : read(name, value));
+    } else if (value.written != null) {
+      String sentence =
+          " is set both as one value and as a list, which wins. Remove one of the two.";
+      problems.warn(full(name), value.origin, full(name) + sentence);
     }
   }
 

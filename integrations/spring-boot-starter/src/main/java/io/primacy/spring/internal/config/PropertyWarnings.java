@@ -2,6 +2,7 @@ package io.primacy.spring.internal.config;
 
 import io.primacy.election.Elections;
 import io.primacy.election.service.internal.config.ByteOrderMark;
+import io.primacy.election.service.internal.config.FlatSettings;
 import io.primacy.election.service.internal.config.MisplacedKeys;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -143,7 +144,7 @@ final class PropertyWarnings {
             key
                 + ": the quotes around this value belong to it, because a properties file"
                 + " needs none. Remove them if you did not mean them.")
-        : Optional.empty();
+        : FlatSettings.misreadDirectory(key, value);
   }
 
   /*
