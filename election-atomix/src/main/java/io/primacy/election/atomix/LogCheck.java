@@ -70,11 +70,7 @@ final class LogCheck {
 
   /** Whether a log that was checked has no file for entries, which every start creates. */
   static boolean isMissing(Path log, String name) throws IOException {
-    return segmentFiles(log, name).isEmpty();
-  }
-
-  static List<Path> segmentFiles(Path log, String name) throws IOException {
-    return files(log, path -> JournalSegmentFile.isSegmentFile(name, fileName(path)));
+    return Segments.files(log, name).isEmpty();
   }
 
   private boolean check() throws IOException {
@@ -139,7 +135,7 @@ final class LogCheck {
 
   private List<Segment> segments() throws IOException {
     List<Segment> found = new ArrayList<>();
-    for (Path file : segmentFiles(log, name)) {
+    for (Path file : Segments.files(log, name)) {
       ByteBuffer bytes = ByteBuffer.wrap(DataDirectory.read(file));
       if (wasNeverSynced(bytes)) {
         obsolete.add(file); // The library cannot open it.
@@ -238,16 +234,7 @@ final class LogCheck {
   }
 
   private BackendException damaged(String how) {
-    return damaged(log, how);
+    return Segments.damaged(log, how);
   }
 
-  static BackendException damaged(Path log, String how) {
-    return new BackendException(
-        "The log in "
-            + log
-            + " is damaged: "
-            + how
-            + ". Nothing was changed. While all other voters run, move this directory away and"
-            + " start this voter with an empty one; see docs/stores/atomix.md.");
-  }
 }

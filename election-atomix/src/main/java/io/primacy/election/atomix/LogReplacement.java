@@ -52,7 +52,7 @@ final class LogReplacement {
     }
     long first = Long.parseLong(old.get(0).group("first"));
     List<Path> empty = new ArrayList<>();
-    for (Path file : LogCheck.segmentFiles(log, name)) {
+    for (Path file : Segments.files(log, name)) {
       ByteBuffer segment = ByteBuffer.wrap(DataDirectory.read(file));
       if (!Segments.hasEntryAt(segment, Segments.FIRST_ENTRY)) {
         empty.add(file);

@@ -27,7 +27,7 @@ record NewestSegment(long index, long term) {
     }
     Matcher text = FORMAT.matcher(new String(DataDirectory.read(file), StandardCharsets.UTF_8));
     if (!text.matches()) {
-      throw LogCheck.damaged(log, FILE + " does not hold an index and a term");
+      throw Segments.damaged(log, FILE + " does not hold an index and a term");
     }
     return new NewestSegment(Long.parseLong(text.group(1)), Long.parseLong(text.group(2)));
   }

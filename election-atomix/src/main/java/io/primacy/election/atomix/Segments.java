@@ -1,5 +1,10 @@
 package io.primacy.election.atomix;
 
+import io.atomix.storage.journal.JournalSegmentFile;
+import java.util.List;
+import java.util.stream.Stream;
+import java.nio.file.Files;
+import io.primacy.election.spi.BackendException;
 import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
 import io.atomix.protocols.raft.storage.log.entry.RaftLogEntry;
 import io.atomix.storage.journal.JournalSegmentDescriptor;
@@ -23,6 +28,22 @@ final class Segments {
   private static final int PAGE = 4096;
 
   private Segments() {}
+
+  static List<Path> files(Path log, String name) throws IOException {
+    try (Stream<Path> all = Files.list(log)) {
+      return all.filter(Files::isRegularFile).filter(file -> JournalSegmentFile.isSegmentFile(name, String.valueOf(file.getFileName()))).toList();
+    }
+  }
+
+  static BackendException damaged(Path log, String how) {
+    return new BackendException(
+        "The log in "
+            + log
+            + " is damaged: "
+            + how
+            + ". Nothing was changed. While all other voters run, move this directory away and"
+            + " start this voter with an empty one; see docs/stores/atomix.md.");
+  }
 
   static boolean hasEntryAt(ByteBuffer segment, int at) {
     int room = Math.min(AtomixSettings.LARGEST_ENTRY, segment.limit() - at - HEAD);

@@ -1,5 +1,9 @@
 package io.primacy.election.core.admin;
 
+import io.primacy.election.core.store.CoreContext;
+import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import java.util.function.Consumer;
 import io.primacy.election.ElectionException;
 import io.primacy.election.ReapOutcome;
 import io.primacy.election.core.record.SessionRecord;
@@ -37,10 +41,15 @@ public final class DeadSessionClosing implements RecordUpdate.Change<SessionReco
   private long lastVersion; // The version at the last conflict; 0 before the first.
   private int changes;
 
-  public DeadSessionClosing(String name, String run, Safety safety) {
+  DeadSessionClosing(String name, String run, Safety safety) {
     this.name = name;
     this.run = run;
     this.safety = safety;
+  }
+
+  public static void start(String node, String run, CoreContext context, Consumer<ReapOutcome> done, Consumer<ElectionException> failed) {
+    DeadSessionClosing closing = new DeadSessionClosing(node, run, context.safety());
+    RecordUpdate.start(new RecordKey(RecordKinds.SESSIONS, node), SessionRecord.FORMAT, context, closing, found -> done.accept(closing.outcome(found)), failed);
   }
 
   @Override

@@ -387,17 +387,7 @@ public final class Operator implements Administration {
   public CompletionStage<ReapOutcome> reap(String name, String run) {
     RecordKey key = sessionKey(name);
     requireNonNull(run, "run");
-    return call(
-        (done, failed) -> {
-          DeadSessionClosing closing = new DeadSessionClosing(name, run, context.safety());
-          RecordUpdate.start(
-              key,
-              SessionRecord.FORMAT,
-              context,
-              closing,
-              found -> done.accept(closing.outcome(found)),
-              failed);
-        });
+    return call((done, failed) -> DeadSessionClosing.start(key.name(), run, context, done, failed));
   }
 
   // ---- The store

@@ -2,11 +2,7 @@ package io.primacy.election.core.node;
 
 import io.primacy.election.core.admin.DeadSessionClosing;
 import io.primacy.election.core.loop.Timer;
-import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.store.CoreContext;
-import io.primacy.election.core.store.RecordUpdate;
-import io.primacy.election.internal.RecordKinds;
-import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.time.Duration;
 
 /**
@@ -53,12 +49,11 @@ final class PatientClose {
       return;
     }
     notice.atLatest(context.now() + context.renewNanos());
-    RecordUpdate.start(
-        new RecordKey(RecordKinds.SESSIONS, node),
-        SessionRecord.FORMAT,
+    DeadSessionClosing.start(
+        node,
+        run,
         context,
-        new DeadSessionClosing(node, run, context.safety()),
-        found -> closed.run(),
+        outcome -> closed.run(),
         why ->
             context
                 .loop()

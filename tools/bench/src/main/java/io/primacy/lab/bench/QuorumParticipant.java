@@ -1,5 +1,6 @@
 package io.primacy.lab.bench;
 
+import io.primacy.lab.bench.library.QuorumMembers;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.lab.bench.library.ElectionLibrary.Candidate;
@@ -37,7 +38,7 @@ final class QuorumParticipant extends Participant {
     super(
         library + "-" + self,
         folder,
-        library.javaOptions(),
+        QuorumMembers.javaOptions(library),
         Main.class,
         List.of(
             library.name(),
@@ -108,8 +109,7 @@ final class QuorumParticipant extends Participant {
       BlockingQueue<String> commands = new LinkedBlockingQueue<>();
       readCommands(commands::add, () -> Runtime.getRuntime().halt(0));
       QuorumLibrary.Member member =
-          QuorumLibrary.valueOf(arguments[0])
-              .join(
+          QuorumMembers.join(QuorumLibrary.valueOf(arguments[0]), 
                   List.of(arguments[1].split(",", -1)),
                   Integer.parseInt(arguments[2]),
                   Duration.parse(arguments[3]),

@@ -27,24 +27,6 @@ public enum QuorumLibrary {
     return this != ZOOKEEPER;
   }
 
-  /** The options of the JVM that the library asks for. */
-  public List<String> javaOptions() {
-    return this == HAZELCAST ? HazelcastMember.JAVA_OPTIONS : List.of();
-  }
-
-  /**
-   * Joins the others, and returns when all voters work.
-   *
-   * @param voters host and port of each voter
-   * @param self the index of this process, and of its voter if that is embedded
-   * @param data the voter's directory, which outlasts the process
-   */
-  public Member join(List<String> voters, int self, Duration session, Path data) throws Exception {
-    return this == HAZELCAST
-        ? new HazelcastMember(voters, self, session)
-        : new PrimacyMember(this, voters, self, session, data);
-  }
-
   /** A client whose process may also contain a voter. */
   @SuppressWarnings("try") // close() may be interrupted
   public interface Member extends ElectionLibrary.Client {
