@@ -108,7 +108,11 @@ public interface BackendHarness {
     throw new UnsupportedOperationException(Fault.DELETE_RECORD.name());
   }
 
-  /** Stops all servers until the outage ends. They keep their committed data. */
+  /**
+   * Kills all servers like SIGKILL, and restarts them with their data when the outage ends. Do not
+   * shut them down gracefully: that lets them save writes that a crash would lose. The kit cannot
+   * tell the difference, so the report lists your implementation as taken on trust.
+   */
   default Outage stopService() throws Exception {
     throw new UnsupportedOperationException(Fault.RESTART_SERVICE.name());
   }
@@ -121,7 +125,7 @@ public interface BackendHarness {
     throw new UnsupportedOperationException(Fault.FILL_DISKS.name());
   }
 
-  /** Stops one server until the outage ends: the leader of the store, if it has one. */
+  /** Kills one server until the outage ends: the leader of the store, if it has one. */
   default Outage stopOneServer() throws Exception {
     throw new UnsupportedOperationException(Fault.STOP_ONE_SERVER.name());
   }

@@ -28,14 +28,13 @@ final class RuleSelection {
   }
 
   /**
-   * Narrows a selection to the rules that were picked in an IDE. If it has none of them, the picks
-   * win, because an IDE passes on the {@code tck.rules} of the POM.
+   * Rules and chapters that were picked in an IDE replace the selection, because an IDE passes on
+   * the {@code tck.rules} of the POM. Picking the whole kit, as every build does, keeps it.
    */
-  static Pattern narrow(Pattern selected, List<String> picked) {
-    List<String> both = picked.stream().filter(selected.asMatchPredicate()).toList();
-    return picked.isEmpty()
+  static Pattern withPicks(Pattern selected, List<String> picked) {
+    return picked.isEmpty() || picked.size() == TckRun.rules().size()
         ? selected
-        : Pattern.compile(String.join("|", both.isEmpty() ? picked : both));
+        : Pattern.compile(String.join("|", picked));
   }
 
   private static String expression(String text, List<String> ids) {

@@ -104,7 +104,7 @@ final class TckExtension
       return;
     }
     Pattern selected =
-        RuleSelection.narrow(
+        RuleSelection.withPicks(
             RuleSelection.of(context.getConfigurationParameter("tck.rules").orElse("*")),
             TckRun.picked(context.getRequiredTestClass()));
     ElectionTck kit = (ElectionTck) context.getRequiredTestInstance();
@@ -150,11 +150,7 @@ final class TckExtension
         run.harness().close();
       }
     }
-    // Some IDEs pick a rule with a filter of the build tool, which looks like an accident
-    // otherwise.
-    if (context.getConfigurationParameter("tck.rules").isPresent() || !run.hasOneVerdict()) {
-      run.requireVerdicts();
-    }
+    run.requireVerdicts();
   }
 
   @Override

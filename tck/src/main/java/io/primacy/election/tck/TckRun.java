@@ -20,7 +20,6 @@ import io.primacy.election.tck.internal.rules.Rule;
 import io.primacy.election.tck.internal.servers.ServerGroup;
 import io.primacy.election.tck.internal.timing.Leniency;
 import io.primacy.election.tck.internal.timing.LoadMeter;
-import io.primacy.election.tck.sim.VirtualTime;
 import java.lang.reflect.Method;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -65,6 +64,7 @@ final class TckRun {
   private final FaultProofs proofs = new FaultProofs();
   private final OptionalInt serverCount;
   private volatile StoreServers servers;
+  private volatile boolean isPairThatCanLag;
   private volatile @Nullable LongFaultInjector longFaults;
   private volatile Optional<List<String>> warnings = Optional.empty();
   private final Set<String> unclaimed = new HashSet<>(); // Guarded by this, like the next two.
@@ -170,6 +170,7 @@ final class TckRun {
           e);
     }
     tryOwnFaults();
+    isPairThatCanLag = servers.isPair() && canFreezePair();
     plan();
     LongFaultInjector faults = new LongFaultInjector(outsideRules("start", servers));
     longFaults = faults;
@@ -189,6 +190,13 @@ final class TckRun {
         servers = own;
       }
     }
+  }
+
+  /* A pair does not declare this fault, so it is not to blame if signals miss its servers. */
+  private boolean canFreezePair() {
+    return servers.group().isEmpty()
+        || servers.usesOwnFaults()
+        || FaultProofs.doubt(Fault.FREEZE_ONE_SERVER, outsideRules("proof", servers)).isEmpty();
   }
 
   private synchronized void plan() {
@@ -292,7 +300,7 @@ final class TckRun {
     Stream.of(rule.needs())
         .filter(fault -> !faults.contains(fault))
         // Two servers do not claim to survive a frozen one, but either of them can still lag.
-        .filter(fault -> !(rule.needsEachServer() && servers.isPair()))
+        .filter(fault -> !(rule.needsEachServer() && isPairThatCanLag))
         .forEach(fault -> missing.add("the harness cannot inject " + fault));
     if (missing.isEmpty() && rule.needsEachServer() && servers.each().size() < 2) {
       missing.add("the harness cannot inject FAULTS_OF_EACH_SERVER");
@@ -374,34 +382,14 @@ final class TckRun {
             harness.lease(),
             harness.eventually(),
             Set.copyOf(unclaimed),
-            takenOnTrust()),
+            TakenOnTrust.of(servers)),
         warnings);
-  }
-
-  private List<String> takenOnTrust() {
-    List<String> trusted = new ArrayList<>();
-    if (harness.faults().contains(Fault.STOP_ONE_SERVER)
-        && servers.group().map(ServerGroup::stopsInItsOwnWay).orElse(true)) {
-      trusted.add("The one server that the harness stops is the store's leader.");
-    }
-    if (harness.hasHybridClock()) {
-      trusted.add("Versions keep rising when a server's clock goes back.");
-    }
-    if (harness.environment() instanceof VirtualTime) {
-      trusted.add("The store behaves in real time as it does in simulated time.");
-    }
-    return trusted;
   }
 
   /** Counts a rule that has ended, and describes it. */
   synchronized String progress(Rule rule) {
     return ConsoleReport.progress(
         requireNonNull(results.get(rule.value())), ++rulesEnded, rulesToRun);
-  }
-
-  synchronized boolean hasOneVerdict() {
-    return results.values().stream().filter(result -> result.verdict() != Verdict.NOT_RUN).count()
-        == 1;
   }
 
   /** Fails the run if a selected rule has no verdict. */

@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.tck.internal.cluster.Client;
+import io.primacy.election.tck.internal.cluster.LaggingServer;
+import io.primacy.election.tck.internal.cluster.StoreServers;
+import io.primacy.election.tck.internal.cluster.TckCluster;
+import io.primacy.election.tck.internal.timing.MachineLoad;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
 import java.nio.file.Path;
@@ -11,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
@@ -155,6 +161,56 @@ class CertificateTest {
         .singleElement()
         .asString()
         .contains("Wrong password.");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"WRITE-1, untested", "READ-6, partly untested", "'READ-6,CALL-8', tested"})
+  void replicationIsTestedOnlyByRulesThatRan(String rules, String expected) {
+    KitRuns.run(new ElusiveLeader(3, 1, 1), rules, reports);
+
+    assertReport("json", "\"replication\": \"" + expected + "\"");
+  }
+
+  @Test
+  void faultsThatTheKitCannotProveAreDisclosed() {
+    KitRuns.run(
+        new SimulatedHarness(time) {
+          @Override
+          public Set<Fault> faults() {
+            return Set.of(Fault.values());
+          }
+        },
+        "WRITE-1",
+        reports);
+
+    assertReport(
+        "md",
+        "Taken on trust",
+        "stopService() kills",
+        "stopOneServer()",
+        "freezeOneServer()",
+        "powerOffOneServer()",
+        "compactLog()",
+        "resets",
+        "silences",
+        "small pieces",
+        "## Details");
+  }
+
+  @Test
+  void aStoreThatNeedNotRespondIsNotAwaitedBeyondTheLimit() throws Exception {
+    StoreServers servers = new StoreServers(new ElusiveLeader(2, 0, 0), Optional.empty(), false);
+    TckCluster cluster = new TckCluster(servers, (last, part) -> MachineLoad.NONE, "pair", 0, null);
+    Client a = cluster.client("a");
+    LaggingServer server = new LaggingServer(cluster, List.of("a"), 0, 0);
+    assertThat(server.commitsWithin(cluster.lease(), a)).isTrue();
+    cluster.cutOff("a");
+    long start = cluster.nanoTime();
+
+    assertThat(server.commitsWithin(a.callTimeout().dividedBy(2), a)).isFalse();
+
+    assertThat(Duration.ofNanos(cluster.nanoTime() - start)).isLessThan(a.callTimeout());
+    assertThat(cluster.finish(null).problems()).isEmpty();
   }
 
   private void runWithWarnings(CompletionStage<List<String>> warnings) {

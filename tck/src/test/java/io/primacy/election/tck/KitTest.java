@@ -236,7 +236,7 @@ class KitTest {
       String text = Files.readString(reports.resolve(file));
       for (String expected :
           List.of(
-              "not run. Rules with a stretched lease or time limit: 1. Repeated rules: 1.",
+              "not run. Replication is untested. Rules with a stretched lease or time limit: 1. Repeated rules: 1.",
               "0.5 s (up to 1.25 s while the machine was busy)",
               "Lease stretched by a factor of 2.5.",
               "Time limits stretched by a factor of 2.5.",
@@ -252,7 +252,8 @@ class KitTest {
 
     String json = Files.readString(reports.resolve("simulated.json"));
     assertThat(json).contains("\"stretched\": 0,\n  \"repeated\": 0,");
-    assertThat(Files.readString(reports.resolve("simulated.md"))).contains(" not run.\n");
+    assertThat(Files.readString(reports.resolve("simulated.md")))
+        .contains(" not run. Replication is untested.\n");
   }
 
   @Test

@@ -63,14 +63,26 @@ class PickedRulesTest {
   }
 
   @Test
-  void aFilterCanPickOneRule() {
-    requirePartial(1, filtered(RULE));
+  void aPickedChapterRunsCompletelyIfThePomSelectsOneOfItsRules() {
+    requirePartial(
+        7,
+        request(selectNestedClass(List.of(Kit.class), ElectionTck.Versions.class))
+            .configurationParameter("tck.rules", "VERSION-1"));
+  }
+
+  @Test
+  void theWholeKitRunsWhatThePomSelects() {
+    requirePartial(
+        1, request(selectClass(Kit.class)).configurationParameter("tck.rules", "READ-1"));
   }
 
   @Test
   void aBuildThatSkipsSelectedRulesFails() {
     for (var request :
-        List.of(filtered("Versions"), filtered(RULE).configurationParameter("tck.rules", "*"))) {
+        List.of(
+            filtered("Versions"),
+            filtered(RULE),
+            filtered(RULE).configurationParameter("tck.rules", "*"))) {
       assertThat(run(request).getFailures())
           .singleElement()
           .satisfies(

@@ -27,6 +27,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Starts, stops and disturbs small servers, which write to a file when a client connects. */
 @Tag("service")
@@ -36,6 +37,7 @@ class ServersHarnessTest {
   private static final class Harness extends ServersHarness {
 
     private final boolean isBroken;
+    private boolean namesTheSecond;
 
     Harness(boolean isBroken) {
       super(SimulatedStore.in(VirtualTime.seeded(1)), 3);
@@ -49,6 +51,11 @@ class ServersHarnessTest {
           : JavaCommand.of(Program.class)
               .arguments(Integer.toString(server.port()), file(server.number()).toString())
               .toList();
+    }
+
+    @Override
+    protected Server leader() throws Exception {
+      return namesTheSecond ? servers().get(1) : super.leader();
     }
 
     Path file(int number) {
@@ -162,6 +169,60 @@ class ServersHarnessTest {
 
     assertThat(cluster.finish(null).problems()).isEmpty();
     assertThat(stopped).containsExactly(1, 2, 3);
+  }
+
+  @Test
+  void theNamedLeaderIsStoppedFirstAndThenTheOthers() throws Exception {
+    harness.namesTheSecond = true;
+    harness.start();
+    StoreServers servers =
+        new StoreServers(harness, Optional.of(ServersHarness.groupOf(harness)), false);
+    TckCluster cluster =
+        new TckCluster(servers, (last, part) -> MachineLoad.NONE, "turns", 0, null);
+    List<Integer> remaining = new ArrayList<>(List.of(2, 1, 3));
+
+    ServerLoss.ofEveryServer(
+        cluster,
+        loss -> {
+          Outage outage = loss.begin();
+          assertFalse(harness.isReady(remaining.remove(0)));
+          outage.end();
+        });
+
+    assertThat(cluster.finish(null).problems()).isEmpty();
+    assertThat(remaining).isEmpty();
+    assertThat(TakenOnTrust.of(servers)).singleElement().asString().startsWith("leader()");
+  }
+
+  @Test
+  void aPairThatSignalsDoNotReachClaimsNoLag(@TempDir Path reports) {
+    VirtualTime time = VirtualTime.seeded(1);
+    KitRuns.run(
+        new ServersHarness(SimulatedStore.in(time), 2) {
+          @Override
+          protected List<String> command(Server server) {
+            return List.of("sleep", "300");
+          }
+
+          @Override
+          protected boolean isReady(Server server) {
+            return true;
+          }
+
+          @Override
+          public VirtualTime environment() {
+            return time;
+          }
+
+          @Override
+          public void deleteRecord(String namespace, RecordKey key) {}
+        },
+        "READ-6",
+        reports);
+
+    assertThat(reports.resolve("simulated.md"))
+        .content()
+        .contains("0 passed, 0 failed, 1 not claimed", "Replication is untested.");
   }
 
   @Test

@@ -167,16 +167,40 @@ public final class Client {
             limit,
             () -> "a write to " + key + " is committed",
             () -> {
-              WriteOutcome outcome = write(key, expected, value);
-              if (outcome instanceof WriteOutcome.Committed done) {
-                version.set(done.version());
-              } else if (outcome instanceof WriteOutcome.Conflict conflict
-                  && value.equals(text(conflict.current()))) {
-                version.set(conflict.current().map(StoredRecord::version).orElse(0L));
+              version.set(confirmedVersion(write(key, expected, value), value));
+              return version.get() != 0;
+            });
+    return committed ? OptionalLong.of(version.get()) : OptionalLong.empty();
+  }
+
+  /** For a store that need not respond: a call that outlasts the limit is not held against it. */
+  OptionalLong tryToCommit(Duration limit, RecordKey key, long expected, String value) {
+    AtomicReference<CompletableFuture<WriteOutcome>> latest =
+        new AtomicReference<>(sendWrite(key, expected, value).toCompletableFuture());
+    AtomicLong version = new AtomicLong();
+    boolean committed =
+        rule.holdsWithin(
+            limit,
+            () -> {
+              CompletableFuture<WriteOutcome> write = requireNonNull(latest.get());
+              if (write.isDone()) {
+                version.set(confirmedVersion(rule.result("a write to " + key, write), value));
+                if (version.get() == 0) {
+                  latest.set(sendWrite(key, expected, value).toCompletableFuture());
+                }
               }
               return version.get() != 0;
             });
     return committed ? OptionalLong.of(version.get()) : OptionalLong.empty();
+  }
+
+  /* 0 unless the outcome shows that the value is stored. */
+  private static long confirmedVersion(WriteOutcome outcome, String value) {
+    if (outcome instanceof WriteOutcome.Conflict conflict
+        && value.equals(text(conflict.current()))) {
+      return conflict.current().map(StoredRecord::version).orElse(0L);
+    }
+    return outcome instanceof WriteOutcome.Committed done ? done.version() : 0;
   }
 
   /**

@@ -5,7 +5,6 @@ import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.tck.Outage;
 import io.primacy.election.tck.ServerFaults;
-import io.primacy.election.tck.internal.timing.Limit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -94,7 +93,7 @@ public final class LaggingServer {
 
   /** Whether the store accepts a write. It need not, so a late one proves nothing either way. */
   public boolean commitsWithin(Duration limit, Client writer) {
-    return writer.commitWithin(new Limit(limit, limit), key("probe"), 0, "available").isPresent();
+    return writer.tryToCommit(limit, key("probe"), 0, "available").isPresent();
   }
 
   private Outage refuse(ServerFaults server, String letter, String which) throws Exception {
@@ -113,10 +112,9 @@ public final class LaggingServer {
 
   /** The same for a store that may stop confirming writes. Returns the last confirmed version. */
   public long fillBuffersWhilePossible(Client writer, RecordKey key, long present) {
-    Limit limit = new Limit(cluster.lease(), cluster.lease());
     long version = present;
     for (int write = 0; write < FILLER_WRITES; write++) {
-      OptionalLong next = writer.commitWithin(limit, key, version, noise());
+      OptionalLong next = writer.tryToCommit(cluster.lease(), key, version, noise());
       if (next.isEmpty()) {
         break;
       }

@@ -27,13 +27,23 @@ public final class ServerLoss {
   }
 
   public static void inTurns(TckCluster cluster, Fault fault, Scenario scenario) throws Exception {
-    List<StoreServers.Strike> strikes = cluster.servers().strikes(fault);
+    inTurns(cluster, fault, cluster.servers().strikes(fault), scenario);
+  }
+
+  private static void inTurns(
+      TckCluster cluster, Fault fault, List<StoreServers.Strike> strikes, Scenario scenario)
+      throws Exception {
     for (int turn = 0; turn < strikes.size(); turn++) {
       if (turn > 0) { // A server may accept connections before it has rejoined the others.
         cluster.pass(cluster.lease());
       }
       scenario.run(new ServerLoss(cluster, fault, strikes.get(turn), turn));
     }
+  }
+
+  /** Also stops the servers that the harness takes for followers. */
+  public static void ofEveryServer(TckCluster cluster, Scenario scenario) throws Exception {
+    inTurns(cluster, Fault.STOP_ONE_SERVER, cluster.servers().stopsOfEveryServer(), scenario);
   }
 
   /** Distinguishes the records and values of the turns. */

@@ -96,4 +96,16 @@ public record StoreServers(
     }
     return strikes;
   }
+
+  /** Stops the named leader and then the others, because the harness may name the wrong one. */
+  List<Strike> stopsOfEveryServer() throws Exception {
+    List<Strike> strikes = new ArrayList<>(strikes(Fault.STOP_ONE_SERVER));
+    // Signals may not reach servers that the vendor stops in another way.
+    if (group.isPresent() && group.get().size() > 2 && !group.get().stopsInItsOwnWay()) {
+      for (int index : group.get().namedFollowers()) {
+        strikes.add(new Strike("server " + (index + 1), () -> group.get().killAt(index)));
+      }
+    }
+    return strikes;
+  }
 }

@@ -132,7 +132,7 @@ public final class ReportFiles {
     fields.put("about", new TreeMap<>(report.about()));
     report.setup().servers().ifPresent(count -> fields.put("servers", count));
     fields.put("leaseMillis", report.setup().lease().toMillis());
-    fields.put("replication", report.setup().replication());
+    fields.put("replication", report.replication());
     fields.put("guaranteesNotClaimed", report.guaranteesNotClaimed());
     report.warnings().ifPresent(warnings -> fields.put("warnings", warnings));
     fields.put("neverTested", TestedSetup.NEVER_TESTED);
@@ -282,7 +282,7 @@ public final class ReportFiles {
   /* Green would tell a buyer to stop reading. */
   private static String headlineClass(TckReport report) {
     boolean isLimited =
-        !report.setup().replication().equals("tested")
+        !report.replication().equals("tested")
             || !report.capabilities().contains("SURVIVES_FULL_RESTART")
             || !report.warnings().orElse(List.of()).isEmpty();
     return styleClass(report.status())

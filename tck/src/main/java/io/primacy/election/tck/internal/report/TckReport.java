@@ -187,9 +187,7 @@ public record TckReport(
             inconclusive > 0 ? inconclusive + " inconclusive, " : "",
             count(Verdict.NOT_CLAIMED),
             count(Verdict.NOT_RUN),
-            setup.replication().equals("tested")
-                ? ""
-                : " Replication is " + setup.replication() + ".",
+            replication().equals("tested") ? "" : " Replication is " + replication() + ".",
             isLenient() ? leniency : "");
   }
 
@@ -214,6 +212,10 @@ public record TckReport(
     return limits.isEmpty()
         ? "Certified: the store follows every rule of the specification."
         : "Certified with limits: " + String.join(", and ", limits) + ".";
+  }
+
+  String replication() {
+    return setup.replication(results);
   }
 
   List<String> guaranteesNotClaimed() {

@@ -1,5 +1,7 @@
 package io.primacy.election.tck.internal.report;
 
+import io.primacy.election.tck.internal.report.TckReport.Result;
+import io.primacy.election.tck.internal.report.TckReport.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,11 +63,17 @@ public record TestedSetup(
           Map.entry("FAULT-5", "data that arrives in small pieces"));
 
   /** Whether replication is {@code tested}, {@code partly untested} or {@code untested}. */
-  String replication() {
-    if (servers.orElse(2) < 2 || unclaimed.containsAll(List.of(FAILOVER, LAG))) {
+  String replication(List<Result> results) {
+    long decided =
+        results.stream()
+            .filter(result -> List.of(FAILOVER, LAG).contains(result.id()))
+            .map(Result::verdict)
+            .filter(verdict -> verdict == Verdict.PASSED || verdict == Verdict.FAILED)
+            .count();
+    if (servers.orElse(2) < 2 || decided == 0) {
       return "untested";
     }
-    return unclaimed.contains(FAILOVER) || unclaimed.contains(LAG) ? "partly untested" : "tested";
+    return decided == 1 ? "partly untested" : "tested";
   }
 
   List<String> guaranteesNotClaimed(List<String> capabilities) {

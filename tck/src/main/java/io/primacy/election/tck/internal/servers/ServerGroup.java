@@ -18,6 +18,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Injects faults into the servers of a store, and into each node's connections to them. Processes
@@ -47,6 +49,7 @@ public final class ServerGroup<S> {
   private final Callable<S> leader;
   private final AtomicLong guesses = new AtomicLong();
   private volatile int aim;
+  private volatile boolean hasNamedALeader;
   private final Map<String, NodeNetwork> networks = new ConcurrentHashMap<>();
   private final Set<S> frozen = ConcurrentHashMap.newKeySet();
 
@@ -82,7 +85,28 @@ public final class ServerGroup<S> {
   public Optional<S> namedLeader() throws Exception {
     long before = guesses.get();
     S found = leader.call();
-    return guesses.get() == before ? Optional.ofNullable(found) : Optional.empty();
+    if (guesses.get() != before || found == null) {
+      return Optional.empty();
+    }
+    hasNamedALeader = true;
+    return Optional.of(found);
+  }
+
+  /** Whether a rule has relied on the vendor's word for which server leads. */
+  public boolean hasNamedALeader() {
+    return hasNamedALeader;
+  }
+
+  /** The indexes of all servers but the named leader; empty if none is named. */
+  public List<Integer> namedFollowers() throws Exception {
+    return namedLeader()
+        .map(servers::indexOf)
+        .map(named -> IntStream.range(0, size()).filter(i -> i != named).boxed().toList())
+        .orElse(List.of());
+  }
+
+  public Outage killAt(int index) {
+    return kill(servers.get(index));
   }
 
   /** Injects a fault through the harness, so that the vendor's overrides apply. */
@@ -132,13 +156,20 @@ public final class ServerGroup<S> {
     if (isOverridden("compactLog")) {
       faults.add(Fault.COMPACT_LOG);
     }
-    if (isOverridden("refuseWrites", String.class)) {
+    if (isOverridden("refuseWrites")) {
       faults.add(Fault.REFUSE_WRITES);
     }
     return faults;
   }
 
-  private boolean isOverridden(String method, Class<?>... parameters) {
+  /** Whether the vendor has implemented this method of {@link BackendHarness}. */
+  public boolean isOverridden(String method) {
+    Class<?>[] parameters =
+        Stream.of(BackendHarness.class.getMethods())
+            .filter(each -> each.getName().equals(method))
+            .findFirst()
+            .orElseThrow()
+            .getParameterTypes();
     try {
       Class<?> declaring = harness.getClass().getMethod(method, parameters).getDeclaringClass();
       return !declaring.isAssignableFrom(baseClass);

@@ -166,7 +166,7 @@ public class CallRules {
   @Timeout(value = Rule.MINUTES_FOR_TURNS, unit = TimeUnit.MINUTES)
   final void writesAndReadsContinueAfterTheLossOfOneServer(TckCluster cluster) throws Exception {
     // Two passes, because stopping the leader may move its role to a server that has had its turn.
-    ServerLoss.inTurns(cluster, Fault.STOP_ONE_SERVER, loss -> requireNoLostWrites(cluster, loss));
+    ServerLoss.ofEveryServer(cluster, loss -> requireNoLostWrites(cluster, loss));
     if (cluster.harness().faults().contains(Fault.FREEZE_ONE_SERVER)) {
       ServerLoss.inTurns(
           cluster, Fault.FREEZE_ONE_SERVER, loss -> requireNoOldReads(cluster, loss));

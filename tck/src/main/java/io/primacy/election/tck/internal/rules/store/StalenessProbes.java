@@ -91,9 +91,12 @@ final class StalenessProbes {
   }
 
   void awaitAnswers() {
-    cluster.until(
-        "all calls to the server that lags complete",
-        () -> !wrong.isEmpty() || open.stream().allMatch(CompletableFuture::isDone));
+    BooleanSupplier isDecided =
+        () -> !wrong.isEmpty() || open.stream().allMatch(CompletableFuture::isDone);
+    // The server need not respond, so a call is not late before its timeout, which may be
+    // stretched.
+    cluster.holdsWithin(clients.get(0).callTimeout(), isDecided);
+    cluster.until("all calls to the server that lags complete", isDecided);
     requireNoWrongAnswer();
   }
 

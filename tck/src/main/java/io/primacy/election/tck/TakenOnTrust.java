@@ -1,0 +1,62 @@
+package io.primacy.election.tck;
+
+import io.primacy.election.tck.internal.cluster.StoreServers;
+import io.primacy.election.tck.internal.servers.ServerGroup;
+import io.primacy.election.tck.sim.VirtualTime;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What the kit accepts from a harness without proof. A correct store may hide these faults from its
+ * clients, so no call can show that they happened.
+ */
+final class TakenOnTrust {
+  private record Claim(Fault fault, String method, String sentence) {}
+
+  private static final List<Claim> OF_VENDORS_FAULTS =
+      List.of(
+          new Claim(
+              Fault.RESTART_SERVICE,
+              "stopService",
+              "stopService() kills the servers. A graceful shutdown would hide writes that a crash loses."),
+          new Claim(
+              Fault.STOP_ONE_SERVER, "stopOneServer", "stopOneServer() kills the store's leader."),
+          new Claim(
+              Fault.FREEZE_ONE_SERVER,
+              "freezeOneServer",
+              "freezeOneServer() suspends the store's leader."),
+          new Claim(
+              Fault.POWER_OFF_ONE_SERVER,
+              "powerOffOneServer",
+              "powerOffOneServer() makes the store's leader unreachable."),
+          new Claim(Fault.COMPACT_LOG, "compactLog", "compactLog() compacts the log."),
+          new Claim(Fault.RESET_CONNECTIONS, "disturb", "disturb() resets connections."),
+          new Claim(Fault.SILENCE_CONNECTIONS, "disturb", "disturb() silences connections."),
+          new Claim(Fault.DRIP, "disturb", "disturb() delivers data in small pieces."));
+
+  private TakenOnTrust() {}
+
+  static List<String> of(StoreServers servers) {
+    BackendHarness harness = servers.harness();
+    List<String> trusted = new ArrayList<>();
+    if (servers.group().filter(ServerGroup::hasNamedALeader).isPresent()) {
+      trusted.add("leader() names the store's leader. Most rules strike only that server.");
+    }
+    for (Claim claim : OF_VENDORS_FAULTS) {
+      if (harness.faults().contains(claim.fault())
+          && servers.group().map(group -> group.isOverridden(claim.method())).orElse(true)) {
+        trusted.add(claim.sentence());
+      }
+    }
+    if (servers.group().isEmpty() && !servers.each().isEmpty()) {
+      trusted.add("faultsOfEachServer() suspends each server.");
+    }
+    if (harness.hasHybridClock()) {
+      trusted.add("Versions keep rising when a server's clock goes back.");
+    }
+    if (harness.environment() instanceof VirtualTime) {
+      trusted.add("The store behaves in real time as it does in simulated time.");
+    }
+    return trusted;
+  }
+}
