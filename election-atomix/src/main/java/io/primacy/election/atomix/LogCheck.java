@@ -8,7 +8,6 @@ import io.atomix.protocols.raft.storage.snapshot.SnapshotDescriptor;
 import io.atomix.storage.buffer.Buffer;
 import io.atomix.storage.buffer.HeapBuffer;
 import io.atomix.storage.journal.JournalSegmentDescriptor;
-import io.atomix.storage.journal.JournalSegmentFile;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.embedded.DataDirectory;
 import java.io.IOException;
@@ -236,5 +235,4 @@ final class LogCheck {
   private BackendException damaged(String how) {
     return Segments.damaged(log, how);
   }
-
 }

@@ -1,18 +1,18 @@
 package io.primacy.election.atomix;
 
-import io.atomix.storage.journal.JournalSegmentFile;
-import java.util.List;
-import java.util.stream.Stream;
-import java.nio.file.Files;
-import io.primacy.election.spi.BackendException;
 import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
 import io.atomix.protocols.raft.storage.log.entry.RaftLogEntry;
 import io.atomix.storage.journal.JournalSegmentDescriptor;
+import io.atomix.storage.journal.JournalSegmentFile;
+import io.primacy.election.spi.BackendException;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /**
@@ -31,7 +31,10 @@ final class Segments {
 
   static List<Path> files(Path log, String name) throws IOException {
     try (Stream<Path> all = Files.list(log)) {
-      return all.filter(Files::isRegularFile).filter(file -> JournalSegmentFile.isSegmentFile(name, String.valueOf(file.getFileName()))).toList();
+      return all.filter(Files::isRegularFile)
+          .filter(
+              file -> JournalSegmentFile.isSegmentFile(name, String.valueOf(file.getFileName())))
+          .toList();
     }
   }
 

@@ -1,16 +1,16 @@
 package io.primacy.election.core.admin;
 
-import io.primacy.election.core.store.CoreContext;
-import io.primacy.election.internal.RecordKinds;
-import io.primacy.election.spi.ElectionBackend.RecordKey;
-import java.util.function.Consumer;
 import io.primacy.election.ElectionException;
 import io.primacy.election.ReapOutcome;
 import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.safety.Safety;
+import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.RecordUpdate;
 import io.primacy.election.core.store.RecordUpdate.Found;
+import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Closes the session of a process that is dead.
@@ -47,9 +47,20 @@ public final class DeadSessionClosing implements RecordUpdate.Change<SessionReco
     this.safety = safety;
   }
 
-  public static void start(String node, String run, CoreContext context, Consumer<ReapOutcome> done, Consumer<ElectionException> failed) {
+  public static void start(
+      String node,
+      String run,
+      CoreContext context,
+      Consumer<ReapOutcome> done,
+      Consumer<ElectionException> failed) {
     DeadSessionClosing closing = new DeadSessionClosing(node, run, context.safety());
-    RecordUpdate.start(new RecordKey(RecordKinds.SESSIONS, node), SessionRecord.FORMAT, context, closing, found -> done.accept(closing.outcome(found)), failed);
+    RecordUpdate.start(
+        new RecordKey(RecordKinds.SESSIONS, node),
+        SessionRecord.FORMAT,
+        context,
+        closing,
+        found -> done.accept(closing.outcome(found)),
+        failed);
   }
 
   @Override

@@ -1,11 +1,11 @@
 package io.primacy.lab.bench;
 
-import io.primacy.lab.bench.library.QuorumMembers;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.lab.bench.library.ElectionLibrary.Candidate;
 import io.primacy.lab.bench.library.ElectionLibrary.LeaderTask;
 import io.primacy.lab.bench.library.QuorumLibrary;
+import io.primacy.lab.bench.library.QuorumMembers;
 import io.primacy.lab.cluster.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -109,11 +109,12 @@ final class QuorumParticipant extends Participant {
       BlockingQueue<String> commands = new LinkedBlockingQueue<>();
       readCommands(commands::add, () -> Runtime.getRuntime().halt(0));
       QuorumLibrary.Member member =
-          QuorumMembers.join(QuorumLibrary.valueOf(arguments[0]), 
-                  List.of(arguments[1].split(",", -1)),
-                  Integer.parseInt(arguments[2]),
-                  Duration.parse(arguments[3]),
-                  Path.of(arguments[4]));
+          QuorumMembers.join(
+              QuorumLibrary.valueOf(arguments[0]),
+              List.of(arguments[1].split(",", -1)),
+              Integer.parseInt(arguments[2]),
+              Duration.parse(arguments[3]),
+              Path.of(arguments[4]));
       Program close = member::close;
       Runtime.getRuntime().addShutdownHook(Threads.create("closes", () -> runAndExit(close)));
       Candidate candidate = null;

@@ -1,9 +1,5 @@
 package io.primacy.lab.bench.library;
 
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
-
 /** The ways to elect a leader with three voters, so that any one machine may fail. */
 public enum QuorumLibrary {
   HAZELCAST("FencedLock"),
