@@ -110,7 +110,7 @@ final class TappedVoter implements ObservedVoter, Tap {
   @Override
   public void append(Path log, TornWrite write) throws IOException {
     Optional<Path> last =
-        LogCheck.segmentFiles(log, AtomixVoter.GROUP).stream()
+        Segments.files(log, AtomixVoter.GROUP).stream()
             .max(
                 Comparator.comparingLong(
                     file -> Long.parseLong(file.getFileName().toString().replaceAll("\\D", ""))));
