@@ -42,11 +42,11 @@ abstract class DatabaseElections extends BackendComparison {
         it four times per lease. That interval determines its handover time and its idle load, \
         so these rows have no result.
 
-        After a crash, expect JdbcLockRegistry to be ahead. Both renew every 500 ms, but its lock \
+        After a crash, JdbcLockRegistry has a head start. Both renew every 500 ms, but its lock \
         expires one lease after the holder's timestamp, so it needs synchronized clocks. Primacy's \
         standby counts the lease from when it sees the renewal, up to 125 ms later, adds a safety \
         margin of 40 ms, and then closes the session before it claims the election. The moment of \
-        the crash moves each value by up to 500 ms, which can hide or double that difference."""
+        the crash moves each value by up to 500 ms, so a run can show a tie or a loss."""
         .formatted(LockTableLibrary.RETRY.toMillis());
   }
 
