@@ -4,6 +4,7 @@ import io.primacy.election.Actor;
 import io.primacy.election.Directives.Directive;
 import io.primacy.election.Directives.Directive.Kind;
 import io.primacy.election.Operations;
+import io.primacy.election.internal.Administration;
 import io.primacy.election.tck.sim.SeededScheduler;
 import java.time.Duration;
 import java.util.List;
@@ -88,7 +89,10 @@ final class RandomOperator {
     operations.clear(election, kind, Optional.of(node), OPERATOR).exceptionally(checker::tolerate);
   }
 
-  /** Removes all directives, so that only the candidacies decide who leads after the faults. */
+  /**
+   * Removes all directives and failures, so that only the candidacies decide who leads after the
+   * faults.
+   */
   void clear() {
     nodes.stream()
         .filter(SimulatedNode::isUp)
@@ -105,6 +109,13 @@ final class RandomOperator {
               operations
                   .clear(election, kind, Optional.of(node.name), OPERATOR)
                   .exceptionally(checker::failOn));
+    }
+    for (SimulatedNode node : nodes) {
+      if (node.isUp() && Administration.of(node.process).managed(election).failure().isPresent()) {
+        Administration.of(client.process)
+            .endCoolDown(election, node.name, OPERATOR)
+            .exceptionally(checker::failOn);
+      }
     }
   }
 }

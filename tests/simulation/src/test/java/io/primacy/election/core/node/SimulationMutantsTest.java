@@ -48,42 +48,41 @@ class SimulationMutantsTest {
 
   private static final List<Mutant> MUTANTS =
       List.of(
-          mutant("a missing session counts as gone", 9, new Mutations.AbsentIsGone(), "S2"),
+          mutant("a missing session counts as gone", 10, new Mutations.AbsentIsGone(), "S2"),
           mutant("an earlier incarnation counts as gone", 10, new Mutations.EarlierIsGone(), "S2"),
           mutant("an open session counts as gone", 1, new Mutations.OpenIsGone(), "S2"),
-          mutant(
-              "the lease counts from the answer", 1243, new Mutations.LeaseFromTheAnswer(), "S2"),
-          mutant("the challenger waits 0.85 leases", 15, new Mutations.Impatient(), "S2"),
-          mutant("the challenger trusts the clocks", 2032, new Mutations.TrustsClocks(), "S2"),
-          mutant("the challenger waits its own lease", 22, new Mutations.OwnLeaseForAll(), "S2"),
-          ofChangingLeases("a lease is shortened at once", 90, new Mutations.ShortensAtOnce()),
+          mutant("the lease counts from the answer", 158, new Mutations.LeaseFromTheAnswer(), "S2"),
+          mutant("the challenger waits 0.85 leases", 1, new Mutations.Impatient(), "S2"),
+          mutant("the challenger trusts the clocks", 982, new Mutations.TrustsClocks(), "S2"),
+          mutant("the challenger waits its own lease", 27, new Mutations.OwnLeaseForAll(), "S2"),
+          ofChangingLeases("a lease is shortened at once", 46, new Mutations.ShortensAtOnce()),
           ofChangingLeases(
-              "a renewal counts for the longest lease", 2, new Mutations.LongestLeaseCounts()),
+              "a renewal counts for the longest lease", 12, new Mutations.LongestLeaseCounts()),
           ofChangingLeases(
-              "a renewal counts for the latest lease", 67, new Mutations.LatestLeaseCounts()),
+              "a renewal counts for the latest lease", 585, new Mutations.LatestLeaseCounts()),
           ofChangingLeases(
               "the election record contains the present lease",
-              45,
+              32,
               new Mutations.RecordsPresentLease()),
           mutant("nobody ever fences", 2, new Mutations.NeverFences(), "L1", "L2", "L9"),
           mutant(
               "a token is given out twice", 2, new Mutations.TokenReused(), "S1", "S3", "S4", "L1"),
           mutant(
               "tokens restart with the record",
-              706,
+              1039,
               new Mutations.TokenRestarts(),
               "S3",
               "S4",
               "S1"),
           ofOldRecords(
-              "tokens follow an old record", 9, new Mutations.TokenTrustsTheContent(), "S21"),
+              "tokens follow an old record", 2, new Mutations.TokenTrustsTheContent(), "S21"),
           ofOldRecords(
               "incarnations follow an old record",
-              121,
+              38,
               new Mutations.IncarnationTrustsTheContent(),
               "S1",
               "S3"),
-          mutant("an epoch is used again", 180, new Mutations.SpentIsForgotten(), "S1", "S4"),
+          mutant("an epoch is used again", 89, new Mutations.SpentIsForgotten(), "S1", "S4"),
           mutant("the floor of a resource is ignored", 1, new Mutations.NoFloor(), "S20", "L14"),
           mutant(
               "a node leads with a token below the floor",
@@ -93,26 +92,26 @@ class SimulationMutantsTest {
               "L14"),
           mutant("a pause is ignored", 152, new Mutations.NoPause(), "S16"),
           mutant(
-              "a restarted leader ignores a pause", 301, new Mutations.AnyProcessResumes(), "S16"),
+              "a restarted leader ignores a pause", 32, new Mutations.AnyProcessResumes(), "S16"),
           mutant("a drained node leads", 15, new Mutations.NoDrain(), "S17"),
-          mutant("a leader never fails back", 16, new Mutations.NoGivingWay(), "L12"),
-          mutant("a leader fails back at once", 67, new Mutations.NoHoldOff(), "S18"),
-          mutant("a dead process counts as alive", 44, new Mutations.DeadIsAlive(), "S19"),
+          mutant("a leader never fails back", 5, new Mutations.NoGivingWay(), "L12"),
+          mutant("a leader fails back at once", 75, new Mutations.NoHoldOff(), "S18"),
+          mutant("a dead process counts as alive", 62, new Mutations.DeadIsAlive(), "S19"),
           mutant(
-              "a supervisor closes another run's session", 292, new Mutations.AnyRunIsDead(), "S2"),
+              "a supervisor closes another run's session", 440, new Mutations.AnyRunIsDead(), "S2"),
           mutant(
               "a supervisor closes a session before the death is certain",
-              1,
+              6,
               Mutations.of(Defect.SUPERVISOR_CLOSES_TOO_EARLY),
               "S2"),
           mutant(
               "a supervisor never closes a session",
-              1,
+              16,
               Mutations.of(Defect.SUPERVISOR_NEVER_CLOSES),
               "L13"),
           mutant(
               "the clocks hide a suspension",
-              2,
+              52,
               Mutations.of(Defect.CLOCKS_HIDE_SUSPENSIONS),
               "S2"),
           mutant(
@@ -130,7 +129,7 @@ class SimulationMutantsTest {
               "L7"),
           mutant(
               "the store forgets a hint",
-              2,
+              1,
               Mutations.of(Defect.STORE_LOSES_HINTS),
               "L1",
               "L2",
