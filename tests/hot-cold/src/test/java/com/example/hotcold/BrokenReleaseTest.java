@@ -81,7 +81,16 @@ final class BrokenReleaseTest {
             source.replace("long entry = ", "long entry = Long.parseLong(\"1,50\") + "));
     assertThat(
             ToolProvider.getSystemJavaCompiler()
-                .run(null, null, null, "-proc:none", "-cp", JAR, changed.toString()))
+                .run(
+                    null,
+                    null,
+                    null,
+                    "-proc:none",
+                    "-d",
+                    classes.toString(),
+                    "-cp",
+                    JAR,
+                    changed.toString()))
         .isZero();
     return classes;
   }
