@@ -215,7 +215,12 @@ public record TckReport(
   }
 
   String replication() {
-    return setup.replication(results);
+    return setup.replication(
+        results.stream()
+            .filter(
+                result -> result.verdict() == Verdict.PASSED || result.verdict() == Verdict.FAILED)
+            .map(Result::id)
+            .toList());
   }
 
   List<String> guaranteesNotClaimed() {

@@ -1,7 +1,5 @@
 package io.primacy.election.tck.internal.report;
 
-import io.primacy.election.tck.internal.report.TckReport.Result;
-import io.primacy.election.tck.internal.report.TckReport.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,13 +61,8 @@ public record TestedSetup(
           Map.entry("FAULT-5", "data that arrives in small pieces"));
 
   /** Whether replication is {@code tested}, {@code partly untested} or {@code untested}. */
-  String replication(List<Result> results) {
-    long decided =
-        results.stream()
-            .filter(result -> List.of(FAILOVER, LAG).contains(result.id()))
-            .map(Result::verdict)
-            .filter(verdict -> verdict == Verdict.PASSED || verdict == Verdict.FAILED)
-            .count();
+  String replication(List<String> decidedRules) {
+    long decided = decidedRules.stream().filter(List.of(FAILOVER, LAG)::contains).count();
     if (servers.orElse(2) < 2 || decided == 0) {
       return "untested";
     }
