@@ -27,7 +27,7 @@ final class QuorumElections extends Measurement {
   private static final int REPETITIONS = 10;
 
   /* No repetition begins later. Most of the time goes into replacing Hazelcast's members. */
-  private static final Duration TIME = Duration.ofMinutes(5);
+  private static final Duration TIME = Duration.ofMinutes(9);
 
   private record Gap(QuorumLibrary library, String quantity, OptionalLong nanos) {
 
