@@ -1050,7 +1050,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- Builds a release: docs/internals/releases.md describes the command. -->
+    <!-- Builds a release: docs/internals/recipes.md describes the command. -->
     <profile>
       <id>release</id>
       <properties>

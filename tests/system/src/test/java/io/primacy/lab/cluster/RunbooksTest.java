@@ -118,6 +118,7 @@ class RunbooksTest {
     List<String> removal = commands("Remove Primacy");
     executeForBothNodes(removal.get(0));
     execute(removal.get(1));
+    execute(removal.get(2));
     assertFalse(Files.exists(root.resolve("etc/primacy")));
     assertEquals("0", sql("SELECT count(*) FROM pg_namespace WHERE nspname = 'primacy'"));
     assertEquals("0", sql("SELECT count(*) FROM pg_roles WHERE rolname = 'node'"));
