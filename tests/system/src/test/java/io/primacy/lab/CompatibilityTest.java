@@ -31,6 +31,8 @@ class CompatibilityTest {
 
   private static final Pattern RULE_OF_SPEC = Pattern.compile("(?m)^\\*\\*([A-Z]+-\\d+): ");
   private static final Pattern RULE = Pattern.compile("[A-Z]+-\\d+");
+  private static final Pattern ROW_OF_README =
+      Pattern.compile("\\| `(\\w+)` \\| (all )?(\\d+) \\|");
   private static final Pattern ROW =
       Pattern.compile("(?m)^\\| (\\S+) \\|[^|]*\\| passed: \\d+ of \\d+ \\|[^|]*\\|([^|]*)\\|$");
 
@@ -56,6 +58,27 @@ class CompatibilityTest {
         String backend = name.replace("election-", "");
         assertThat(stores).contains(backend);
       }
+    }
+  }
+
+  @Test
+  void theReadmeCountsThePassedRulesAsThePageDoes() throws IOException {
+    List<MatchResult> rows =
+        ROW_OF_README.matcher(Files.readString(ROOT.resolve("README.md"))).results().toList();
+    List<String> page = Files.readAllLines(PAGE);
+
+    assertThat(rows.stream().map(row -> ROOT.resolve("election-" + row.group(1))))
+        .containsExactlyInAnyOrderElementsOf(
+            children(ROOT).stream()
+                .filter(module -> Files.exists(module.resolve(SERVICE)))
+                .toList());
+    for (MatchResult row : rows) {
+      String total = row.group(2) == null ? "" : row.group(3) + " |";
+      assertThat(page)
+          .filteredOn(line -> line.startsWith("| " + row.group(1) + " |"))
+          .singleElement()
+          .asString()
+          .contains("| passed: " + row.group(3) + " of " + total);
     }
   }
 
