@@ -1,4 +1,4 @@
-# Two instances of the application in README.md, with the actuator. One of them leads, and the other one stands by.
+# Two instances of a Spring Boot application, with the actuator. One of them leads, and the other one stands by.
 #
 #   kubectl create secret generic payments-database --from-literal=password=...
 #   kubectl apply -f payments.yaml

@@ -18,7 +18,8 @@ data:
       }
       elections = [ { name = payments } ]
 
-      # The pod leads only while its program accepts connections, so finish the work before closing the port.
+      # The pod leads only while its program accepts connections. So the program must listen on a standby too,
+      # and finish its work before it closes the port.
       health.checks.program { type = tcp, address = "127.0.0.1:8080", every = 2s, timeout = 1s }
 
       # The kubelet's probes come from outside the pod.
@@ -44,6 +45,13 @@ spec:
       serviceAccountName: payments
       # The program and then the sidecar must stop within this time.
       terminationGracePeriodSeconds: 60
+      # The loss of one machine must not stop both instances.
+      topologySpreadConstraints:
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: { app.kubernetes.io/name: payments }
       initContainers:
         # With this restartPolicy, the sidecar starts before the program, and stops after it.
         - name: primacy

@@ -16,6 +16,7 @@ class Takeover {
 
   @EventListener
   void granted(LeadershipEvent.Granted event) {
+    // If you add a second election, check event.leadership().election() here.
     ledger.openJournal(event.leadership().token().value());
   }
 }
