@@ -47,7 +47,7 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- A test reads the class files of these two. They are declared only so that Maven builds them first, and are
+    <!-- Tests load these two in class loaders. They are declared only so that Maven builds them first, and are
          not on the class path. -->
     <dependency>
       <groupId>io.primacy</groupId>
@@ -95,6 +95,28 @@
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
       <scope>test</scope>
+    </dependency>
+    <!-- ZooKeeper's server needs these two. -->
+    <dependency>
+      <groupId>io.dropwizard.metrics</groupId>
+      <artifactId>metrics-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.xerial.snappy</groupId>
+      <artifactId>snappy-java</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-spring</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.springframework</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.springframework.integration</groupId>

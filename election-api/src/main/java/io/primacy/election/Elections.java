@@ -17,7 +17,8 @@ import java.util.function.Function;
  * <pre>{@code
  * ElectionsConfig config =
  *     ElectionsConfig.builder()
- *         .node("n1")
+ *         .namespace("payments")
+ *         .node("n1") // Different on each machine.
  *         .provider("zookeeper")
  *         .set("primacy.election.zookeeper.connect", "zk1:2181,zk2:2181,zk3:2181")
  *         .build();

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * ElectionsConfig config =
  *     ElectionsConfig.parse(
  *         Map.of(
- *             "primacy.election.node", "n1",
+ *             "primacy.election.namespace", "payments",
+ *             "primacy.election.node", "n1", // Different on each machine.
  *             "primacy.election.provider", "zookeeper", // Found by ServiceLoader.
  *             "primacy.election.zookeeper.connect", "zk1:2181,zk2:2181,zk3:2181",
  *             "primacy.election.timing.lease", "10s"));

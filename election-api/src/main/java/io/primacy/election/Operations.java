@@ -18,7 +18,7 @@ import java.util.function.IntConsumer;
  * elections
  *     .operations()
  *     .handOver("ledger", "n2", new Actor("alice", "patching n1"))
- *     .thenAccept(System.out::println);
+ *     .whenComplete((outcome, error) -> System.out.println(error == null ? outcome : error));
  * }</pre>
  *
  * <p>All methods can be called from all threads and none waits. Stages complete on a thread for

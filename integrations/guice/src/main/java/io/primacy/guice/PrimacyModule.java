@@ -29,7 +29,8 @@ import java.util.Optional;
  * Injector injector = Guice.createInjector(new PrimacyModule(properties), new LedgerModule());
  * try (PrimacyService primacy = injector.getInstance(PrimacyService.class)) {
  *   primacy.start();
- *   ...
+ *   // Runs until the process is stopped, or the elections fail for good.
+ *   throw injector.getInstance(Elections.class).failed().toCompletableFuture().join();
  * }
  * }</pre>
  *

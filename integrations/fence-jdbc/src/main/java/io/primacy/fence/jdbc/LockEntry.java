@@ -66,6 +66,11 @@ public final class LockEntry {
    *     throw e;
    *   }
    *   transaction.committed();
+   * } catch (SQLException | StaleTokenException e) {
+   *   if (!connection.isClosed()) {
+   *     connection.rollback(); // If guard itself has thrown, nothing else does.
+   *   }
+   *   throw e;
    * }
    * }</pre>
    *

@@ -5,6 +5,10 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.tck.sim.SimulatedStore;
+import java.io.IOException;
+import java.io.StringReader;
+import java.util.Map;
+import java.util.Properties;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
@@ -12,22 +16,43 @@ import javax.sql.DataSource;
 /** The application around an example. Public, because examples have their own class loader. */
 public abstract class ExampleNode {
 
+  protected String name;
   protected SimulatedStore store;
-  protected Elections elections;
   protected DataSource database;
+  protected String zookeeper;
+  protected volatile Elections elections;
 
   final AtomicInteger completed = new AtomicInteger();
   final AtomicBoolean failsNext = new AtomicBoolean();
+  final RuntimeException injected = new IllegalStateException("injected failure");
+  volatile boolean isWorking;
 
-  private final RuntimeException injected = new IllegalStateException("injected failure");
+  private ExampleNode other;
   private volatile Throwable unexpected;
   private Thread main;
 
   /** The application's main method, which may block until it is interrupted. */
   protected abstract void run() throws Exception;
 
+  /** Sets {@link #elections}, unless {@link #run} does. */
+  protected void open() {
+    ElectionsConfig.Builder config = ElectionsConfig.builder().provider(store);
+    settings().forEach(config::set);
+    elections = Elections.open(config.build(), store.machine(name));
+  }
+
+  protected void close() {}
+
   protected String election() {
     return "ledger";
+  }
+
+  protected boolean hasJoined() throws Exception {
+    return elections.election(election()).view().flatMap(view -> view.candidate(name)).isPresent();
+  }
+
+  protected boolean leads() {
+    return elections.election(election()).leadership().isPresent();
   }
 
   protected void giveWay() {
@@ -38,52 +63,84 @@ public abstract class ExampleNode {
     elections.election(election()).eligible(true).toCompletableFuture().join();
   }
 
-  /** Stands for whatever only the leader may do. */
-  protected final void work() {
+  protected final Map<String, String> settings() {
+    return Map.of(
+        "primacy.election.node", name,
+        "primacy.election.timing.lease", "1m",
+        // Also the first back-off after a failure.
+        "primacy.election.timing.renew-every", "500ms",
+        // Work that does not stop by itself must fail the test.
+        "primacy.election.timing.drain-limit", "10m");
+  }
+
+  /** The first properties on a page, for this node. */
+  protected final Properties propertiesOf(String page) throws IOException {
+    String rest = Snippet.read(Snippet.ROOT.resolve(page)).split("```properties\n", -1)[1];
+    Properties properties = new Properties();
+    properties.load(new StringReader(rest.substring(0, rest.indexOf("```"))));
+    properties.putAll(settings());
+    return properties;
+  }
+
+  /** Stands for one action that only the leader may take. */
+  public final void work() {
     if (failsNext.getAndSet(false)) {
       throw injected;
     }
     completed.incrementAndGet();
   }
 
-  final void start(String name, SimulatedStore shared, DataSource source) {
+  /** Stands for work that lasts until {@link #stopWork}. */
+  public final void startWork() {
+    require(!isWorking && !other.isWorking, "The earlier work has not stopped");
+    work();
+    isWorking = true;
+  }
+
+  public final void stopWork() {
+    isWorking = false;
+  }
+
+  /** Fails the test from any thread, whatever the example catches. */
+  public final void require(boolean condition, String problem) {
+    if (!condition) {
+      unexpected = new AssertionError(problem);
+    }
+  }
+
+  final void start(String node, SimulatedStore shared, ExampleNode peer) {
+    name = node;
     store = shared;
-    database = source;
-    ElectionsConfig config =
-        ElectionsConfig.builder()
-            .node(name)
-            .provider(store)
-            .set("primacy.election.timing.lease", "1m")
-            // Work that does not stop by itself must fail the test.
-            .set("primacy.election.timing.drain-limit", "10m")
-            .build();
-    elections = Elections.open(config, store.machine(name));
-    main = new Thread(this::runAndRecord, name);
+    other = peer;
+    main = new Thread(this::runAndRecord, getClass().getSimpleName() + "-" + name);
+    main.setContextClassLoader(getClass().getClassLoader());
     main.setDaemon(true);
     main.start();
   }
 
   private void runAndRecord() {
     try {
+      open();
       run();
-    } catch (Exception | AssertionError e) {
-      if (!injected.equals(e)) {
-        unexpected = e;
-      }
+    } catch (Throwable e) {
+      unexpected = e;
     }
   }
 
   final void requireNoOtherFailure() {
     if (unexpected != null) {
-      throw new AssertionError("The example failed", unexpected);
+      throw new AssertionError("The example failed: " + unexpected, unexpected);
     }
   }
 
   final void stop() {
     if (main != null) {
       main.interrupt();
+    }
+    if (elections != null) {
       // No exception here, because it would hide why a test has failed.
       elections.closeAsync().toCompletableFuture().completeOnTimeout(null, 30, SECONDS).join();
     }
+    close();
   }
 }

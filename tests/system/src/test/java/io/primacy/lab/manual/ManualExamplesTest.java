@@ -1,170 +1,101 @@
 package io.primacy.lab.manual;
 
-import static io.primacy.testing.Await.await;
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import io.primacy.election.FencingToken;
-import io.primacy.election.spi.Environment;
-import io.primacy.election.tck.sim.SimulatedStore;
-import io.primacy.fence.jdbc.JdbcFence;
-import io.primacy.postgres.PostgresServer;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.URL;
+import io.primacy.testing.OwnThread;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.util.concurrent.Callable;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import javax.sql.DataSource;
-import javax.tools.ToolProvider;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Runs the manual's own text through a standby, a handover, a second leadership and one exception.
- * The template supplies what the examples leave to the application.
- */
-@Timeout(300)
+/** Runs the text of the manual's and the Javadoc's examples through a {@link Scenario}. */
 class ManualExamplesTest {
 
-  private static final Path ROOT = Path.of("..", "..");
-  private static final Path TEMPLATE = Path.of("src/test/resources/manual/Examples.template");
-  private static final Pattern INCLUDE = Pattern.compile("(?m)^ *#include (.*)$");
-  private static final Pattern BLOCK =
-      Pattern.compile("(?s)(?:```\\w+|<pre>\\{@code)\n(.*?)(?:```|}</pre>)");
+  private final List<AutoCloseable> resources = new ArrayList<>();
 
-  private static URLClassLoader examples;
+  @TempDir private Path directory;
+  private ExampleServers servers;
 
-  private ExampleNode first;
-  private ExampleNode second;
-
-  @BeforeAll
-  static void compile(@TempDir Path directory) throws IOException {
-    String source =
-        INCLUDE
-            .matcher(read(TEMPLATE))
-            .replaceAll(
-                line -> Matcher.quoteReplacement(include(line.group(1).split(" \\| ", -1))));
-    Path file = Files.writeString(directory.resolve("Examples.java"), source);
-    String classPath =
-        System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
-    int result =
-        ToolProvider.getSystemJavaCompiler()
-            .run(null, null, null, "-proc:none", "-cp", classPath, file.toString());
-    assertThat(result).as("the compiler's exit code").isZero();
-    examples =
-        new URLClassLoader(
-            new URL[] {directory.toUri().toURL()}, ExampleNode.class.getClassLoader());
-  }
-
-  @AfterAll
-  static void unload() throws IOException {
-    if (examples != null) {
-      examples.close();
+  @AfterEach
+  void close() throws Exception {
+    for (AutoCloseable resource : resources) {
+      resource.close();
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"Readme", "PlainJava", "Components", "Check", "Javadoc", "Migration"})
-  void anExampleSurvives(String name) throws Exception {
-    survive(name, null);
-  }
-
-  /** The fences remember higher tokens than the store has, as after the loss of a store. */
   @Test
-  @Tag("service")
-  void theFencedExamplesSurviveOnANewStore() throws Exception {
-    try (PostgresServer server = PostgresServer.start();
-        Connection connection = server.dataSource().getConnection()) {
-      DataSource database = server.dataSource();
-      JdbcFence.migrate(connection);
-      JdbcFence.of(database, "ledger").enter(new FencingToken(1L << 40), "former");
-      JdbcFence.of(database, "customers.0").enter(new FencingToken(1L << 40), "former");
-
-      survive("Fencing", database);
-      survive("Sharding", database);
-    }
-  }
-
-  private void survive(String name, DataSource database) throws Exception {
-    var example = examples.loadClass("Examples$" + name).asSubclass(ExampleNode.class);
-    first = example.getConstructor().newInstance();
-    second = example.getConstructor().newInstance();
-    try (SimulatedStore store = SimulatedStore.in(Environment.system())) {
-      try {
-        first.start("n1", store, database);
-        expect("the first leader works", () -> first.completed.get() > 0);
-
-        second.start("n2", store, database);
-        var election = first.elections.election(first.election());
-        expect(
-            "a standby", () -> election.view().filter(v -> v.candidates().size() == 2).isPresent());
-        assertThat(second.completed).as("the standby's work").hasValue(0);
-
-        handOver(first, second);
-        handOver(second, first);
-
-        int before = second.completed.get();
-        second.failsNext.set(true);
-        first.giveWay();
-        expect("the work throws", () -> !second.failsNext.get());
-        int total = before + first.completed.get();
-        first.standBy();
-        expect("the work continues", () -> first.completed.get() + second.completed.get() > total);
-      } finally {
-        first.stop();
-        second.stop();
+  void everyExampleIsRunOrListedWithAReason() throws Exception {
+    List<Snippet> known =
+        new ArrayList<>(Stream.of(Template.values()).flatMap(Template::snippets).toList());
+    for (String line : Files.readAllLines(Template.FOLDER.resolve("not-run.txt"))) {
+      if (!line.startsWith("#")) {
+        String[] fields = line.split(" \\| ", -1);
+        assertThat(fields).as("FILE | TEXT | REASON").hasSize(3).noneMatch(String::isBlank);
+        known.addAll(
+            fields[1].equals("*")
+                ? Snippet.in(Snippet.ROOT.resolve(fields[0]))
+                : List.of(Snippet.find(fields[0], fields[1])));
       }
     }
+    List<Snippet> all = Snippet.in(Snippet.ROOT);
+
+    assertThat(all).containsAll(known);
+    assertThat(all.stream().filter(snippet -> !known.contains(snippet)))
+        .as("Add these examples to a template in %s, or to not-run.txt", Template.FOLDER)
+        .isEmpty();
   }
 
-  private void handOver(ExampleNode from, ExampleNode to) {
-    int before = to.completed.get();
-    from.giveWay();
-    expect(to.elections.node() + " takes over", () -> to.completed.get() > before);
-    from.standBy();
+  @TestFactory
+  List<DynamicTest> anExampleSurvives() throws Exception {
+    return start(Template.PLAIN);
   }
 
-  private void expect(String what, Callable<Boolean> condition) {
-    await(first.getClass().getSimpleName() + ": " + what)
-        .until(
-            () -> {
-              first.requireNoOtherFailure();
-              second.requireNoOtherFailure();
-              return condition.call();
-            });
+  @TestFactory
+  @Tag("service")
+  List<DynamicTest> anExampleWithServersSurvives() throws Exception {
+    servers = new ExampleServers(directory.toFile());
+    resources.add(servers);
+    List<DynamicTest> tests = start(Template.SERVERS);
+    tests.addAll(start(Template.SPRING));
+    return tests;
   }
 
-  private static String include(String[] fields) {
-    String block =
-        BLOCK
-            .matcher(read(ROOT.resolve(fields[0])))
-            .results()
-            .map(found -> found.group(1).replaceAll("(?m)^ \\*|^import .*", ""))
-            .filter(text -> text.contains(fields[1]))
-            .findFirst()
-            .orElseThrow(() -> new AssertionError(fields[0] + " does not show " + fields[1]));
-    for (int i = 2; i < fields.length; i += 2) {
-      assertThat(block).contains(fields[i]);
-      block = block.replace(fields[i], fields[i + 1]);
+  /* All at once, because they mostly wait. */
+  private List<DynamicTest> start(Template template) throws Exception {
+    URLClassLoader loader =
+        template.compile(Files.createDirectory(directory.resolve(template.className)));
+    resources.add(loader);
+    List<DynamicTest> tests = new ArrayList<>();
+    for (Class<?> example : loader.loadClass(template.className).getClasses()) {
+      var constructor = example.asSubclass(ExampleNode.class).getConstructor();
+      Scenario scenario = new Scenario(constructor.newInstance(), constructor.newInstance());
+      if (servers != null) {
+        servers.connect(scenario);
+      }
+      FutureTask<Void> result =
+          new FutureTask<>(
+              () -> {
+                scenario.run();
+                return null;
+              });
+      OwnThread.start(result);
+      tests.add(
+          dynamicTest(
+              example.getName(),
+              () -> assertThat(result).as(example.getName()).succeedsWithin(5, MINUTES)));
     }
-    return block;
-  }
-
-  private static String read(Path file) {
-    try {
-      return Files.readString(file);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    assertThat(tests).isNotEmpty();
+    return tests;
   }
 }
