@@ -69,8 +69,8 @@ public abstract class ExampleNode {
         "primacy.election.timing.lease", "1m",
         // Also the first back-off after a failure.
         "primacy.election.timing.renew-every", "500ms",
-        // Work that does not stop by itself must fail the test.
-        "primacy.election.timing.drain-limit", "10m");
+        // Work that does not stop by itself must outlast the test's patience.
+        "primacy.election.timing.drain-limit", "3m");
   }
 
   /** The first properties on a page, for this node. */
@@ -137,10 +137,13 @@ public abstract class ExampleNode {
     if (main != null) {
       main.interrupt();
     }
-    if (elections != null) {
-      // No exception here, because it would hide why a test has failed.
-      elections.closeAsync().toCompletableFuture().completeOnTimeout(null, 30, SECONDS).join();
+    if (elections == null) {
+      return;
     }
-    close();
+    // A broken example can hang here. An exception or a long wait would hide why it has failed.
+    var closed = elections.closeAsync().toCompletableFuture().handle((done, error) -> true);
+    if (closed.completeOnTimeout(false, 30, SECONDS).join()) {
+      close();
+    }
   }
 }

@@ -5,6 +5,7 @@ import io.primacy.fence.jdbc.JdbcFence;
 import io.primacy.postgres.PostgresServer;
 import java.io.File;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.sql.Connection;
 import java.sql.Statement;
@@ -20,7 +21,9 @@ final class ExampleServers implements AutoCloseable {
   private final PostgresServer postgres;
 
   ExampleServers(File directory) throws IOException, InterruptedException {
-    zookeeper = ServerCnxnFactory.createFactory(new InetSocketAddress("127.0.0.1", 0), 10);
+    zookeeper =
+        ServerCnxnFactory.createFactory(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 10);
     zookeeper.startup(new ZooKeeperServer(directory, directory, 3_000));
     postgres = PostgresServer.start();
   }

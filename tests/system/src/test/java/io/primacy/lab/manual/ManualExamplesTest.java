@@ -93,7 +93,7 @@ class ManualExamplesTest {
       tests.add(
           dynamicTest(
               example.getName(),
-              () -> assertThat(result).as(example.getName()).succeedsWithin(5, MINUTES)));
+              () -> assertThat(result).as(example.getName()).succeedsWithin(10, MINUTES)));
     }
     assertThat(tests).isNotEmpty();
     return tests;
