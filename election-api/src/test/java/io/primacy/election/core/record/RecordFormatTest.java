@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What records look like, and that nothing in them is lost. */
@@ -114,6 +115,7 @@ class RecordFormatTest {
   }
 
   @Test
+  @Tag("no-pit")
   void aWrittenRecordIsReadUnchanged() throws UnreadableRecordException {
     Random random = new Random(7);
     for (int i = 0; i < 2_000; i++) {

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a session slot looks like, and that nothing in it is lost. */
@@ -98,6 +99,7 @@ class SessionRecordTest {
   }
 
   @Test
+  @Tag("no-pit")
   void aWrittenRecordIsReadUnchanged() throws UnreadableRecordException {
     Random random = new Random(7);
     for (int i = 0; i < 2_000; i++) {

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.logging.Level;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class StoreClientTest {
@@ -70,6 +71,7 @@ class StoreClientTest {
   }
 
   @Test
+  @Tag("no-pit")
   void anAnsweredCallKeepsNoValue() {
     WeakReference<Object> carried = readCarryingSomething();
     for (int i = 0; i < 100 && carried.get() != null; i++) {
@@ -147,6 +149,7 @@ class StoreClientTest {
   }
 
   @Test
+  @Tag("no-pit")
   void aFailedReadIsLoggedOncePerRecordAndCauseAndAgainAfterAnHour() {
     try (LogCapture log = LogCapture.of(Level.ALL, StoreFailures.class)) {
       for (int version = 1; version <= 3; version++) {
@@ -277,6 +280,7 @@ class StoreClientTest {
   }
 
   @Test
+  @Tag("no-pit")
   void callsFailWhenTooManyWait() {
     for (int i = 0; i < StoreCalls.MAX_IN_FLIGHT + StoreCalls.MAX_WAITING + 1; i++) {
       int number = i;
