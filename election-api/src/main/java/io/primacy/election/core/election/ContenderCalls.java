@@ -29,7 +29,8 @@ final class ContenderCalls {
   void grant(HeldLeadership leadership, Consumer<Boolean> result) {
     serial.execute(
         () -> {
-          if (leadership.isOver() || !leadership.takeGrant()) {
+          // Asks the lease too, because after a freeze this thread can run before the event loop.
+          if (!leadership.isHeld() || !leadership.takeGrant()) {
             return;
           }
           granted = true;

@@ -70,10 +70,6 @@ public final class HeldLeadership implements Leadership {
     over = true;
   }
 
-  boolean isOver() {
-    return over;
-  }
-
   /** Returns true only once: either to call {@code granted}, or to prevent that call. */
   boolean takeGrant() {
     return isGrantPending.getAndSet(false);

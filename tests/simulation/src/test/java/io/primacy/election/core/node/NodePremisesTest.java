@@ -177,6 +177,48 @@ class NodePremisesTest extends ManualNodeFixture {
   }
 
   @Test
+  void workDoesNotStartAfterTheLeaseEvenIfTheLoopHangs() {
+    ledger.campaign(Candidacy.plain(), contender);
+    loop.pass(100);
+    Leadership expired = ledger.leadership().orElseThrow();
+    loop.block(Duration.ofMillis(3_900));
+    threads.run();
+    assertEquals(List.of(), granted);
+
+    pass(500);
+    assertEquals(EndReason.LEASE_EXPIRED, expired.ended().toCompletableFuture().getNow(null));
+    assertEquals(List.of(), revoked);
+    assertTrue(granted.get(0).isHeld());
+  }
+
+  @Test
+  void aClaimThatWasNotSeenPreventsAnother() {
+    ledger.campaign(Candidacy.plain().withEligible(false), contender);
+    pass(100);
+    putSession("n2", "open");
+    store.beforeWrites.add(() -> putLeader("n2", 3));
+    ledger.eligible(true);
+    pass(200);
+    assertEquals(List.of(), granted);
+    assertTrue(text(LEDGER).contains("holder node=n2"), text(LEDGER));
+  }
+
+  @Test
+  void aSuccessorWaitsUntilTheOldWorkHasStopped() {
+    Leadership leadership = lead();
+    LeaderElection successor = open("n2").election("ledger");
+    successor.campaign(Candidacy.plain(), nobody);
+    loop.pass(1_100);
+    ledger.withdraw();
+    loop.pass(3_000);
+    assertEquals(Optional.empty(), successor.leadership());
+
+    pass(50);
+    assertEnded(leadership, EndReason.WITHDRAWN);
+    assertTrue(successor.leadership().orElseThrow().token().value() > leadership.token().value());
+  }
+
+  @Test
   void aRenewalThatWasNotSeenPreventsTheTakeover() {
     RecordKey other = new RecordKey("sessions", "n2");
     putSession("n2", "open");
