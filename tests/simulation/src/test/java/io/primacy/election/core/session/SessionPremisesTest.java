@@ -22,6 +22,7 @@ import io.primacy.election.core.session.SessionRules.Finding;
 import io.primacy.election.core.session.SessionRules.OpenSession;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.StoreClient;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.tck.sim.ManualLoop;
 import io.primacy.election.tck.sim.ManualStore;
 import java.time.Duration;
@@ -66,6 +67,23 @@ class SessionPremisesTest {
     see(foreign(4, 2, 1_000, false));
     assertMayLeadFor(PATIENCE);
     assertEquals(new Status.Expired(version, foreign(5, 2, 1_000, false)), status());
+  }
+
+  @Test
+  void eachVersionGetsItsOwnLease() {
+    see(foreign(5, 2, 1_000, true));
+    assertMayLeadFor(1_000 + 10 + 40);
+    assertInstanceOf(Status.Expired.class, status());
+    see(foreign(5, 2, 8_000, true));
+    assertMayLeadFor(PATIENCE);
+  }
+
+  @Test
+  void aScanTellsARenewalFromTheWriteBefore() {
+    StoredRecord before = new StoredRecord(7, new byte[] {1});
+    assertTrue(Safety.CHECKS.isSameWrite(before, new StoredRecord(7, new byte[] {1})));
+    assertFalse(Safety.CHECKS.isSameWrite(before, new StoredRecord(8, new byte[] {1})));
+    assertFalse(Safety.CHECKS.isSameWrite(before, new StoredRecord(7, new byte[] {2})));
   }
 
   @Test

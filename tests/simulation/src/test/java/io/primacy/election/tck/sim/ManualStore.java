@@ -8,6 +8,7 @@ import io.primacy.election.core.record.StoreState;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.Registration;
+import io.primacy.election.spi.StoreRecovery;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -82,6 +83,7 @@ public final class ManualStore implements ElectionBackend {
 
   public Supplier<CompletionStage<List<String>>> warnings = () -> completedFuture(List.of());
   public Set<String> applicationSchemas = Set.of();
+  public Optional<StoreRecovery> recovery = Optional.empty();
 
   private final RecordTable<RecordKey> records = new RecordTable<>();
   private final Map<RecordKey, List<Hint>> watches = new ConcurrentHashMap<>();
@@ -236,6 +238,11 @@ public final class ManualStore implements ElectionBackend {
   @Override
   public Set<String> applicationSchemas() {
     return applicationSchemas;
+  }
+
+  @Override
+  public Optional<StoreRecovery> recovery() {
+    return recovery;
   }
 
   /** Always throws, so that every test also shows that a node closes in spite of that. */
