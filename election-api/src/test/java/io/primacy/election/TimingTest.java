@@ -85,6 +85,14 @@ class TimingTest {
   }
 
   @Test
+  void anAdaptiveLeaseIsWholeMillisecondsAndNoLongerThanTheRecordedOne() {
+    Duration longest = Duration.ofSeconds(4);
+    assertEquals(List.of(), Timing.shortestLeaseProblems(longest, longest));
+    assertEquals(1, Timing.shortestLeaseProblems(longest.plusMillis(1), longest).size());
+    assertEquals(1, Timing.shortestLeaseProblems(longest.minusNanos(1), longest).size());
+  }
+
+  @Test
   void aDriftThatIsNoFractionIsRefused() {
     for (double drift : new double[] {-0.01, Double.NaN, Double.POSITIVE_INFINITY}) {
       Duration second = Duration.ofSeconds(1);

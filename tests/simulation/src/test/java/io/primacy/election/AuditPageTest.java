@@ -19,7 +19,9 @@ class AuditPageTest {
   private static final List<String> PACKAGES =
       List.of(
           "",
+          "core.admin.",
           "core.election.",
+          "core.loop.",
           "core.move.",
           "core.node.",
           "core.record.",

@@ -8,9 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.Contender;
+import io.primacy.election.ElectionsConfig;
 import io.primacy.election.EndReason;
+import io.primacy.election.FencingToken;
+import io.primacy.election.LeaderElection;
 import io.primacy.election.Timing;
 import io.primacy.election.core.election.ElectionRules.Decision;
+import io.primacy.election.core.node.Node;
 import io.primacy.election.core.record.ElectionRecord;
 import io.primacy.election.core.record.ElectionRecord.Candidate;
 import io.primacy.election.core.record.ElectionRecord.Holder;
@@ -20,6 +24,8 @@ import io.primacy.election.core.safety.Peer;
 import io.primacy.election.core.safety.Safety;
 import io.primacy.election.core.session.Self;
 import io.primacy.election.tck.sim.ManualLoop;
+import io.primacy.election.tck.sim.ManualStore;
+import io.primacy.election.tck.sim.TestProvider;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -238,6 +244,28 @@ class ElectionPremisesTest {
     assertTrue(leadership.takeGrant());
     new ContenderCalls(Runnable::run).grant(leadership, starts::add);
     assertEquals(List.of(), starts);
+  }
+
+  @Test
+  void workThatStartsJustAsItsStuckNodeGivesUpIsDrained() {
+    ManualLoop loop = new ManualLoop();
+    ElectionsConfig config =
+        ElectionsConfig.builder()
+            .node("n1")
+            .timing(TIMING)
+            .provider(new TestProvider(new ManualStore()))
+            .build();
+    LeaderElection ledger = Node.open(config, loop.environment(neverRun -> {})).election("ledger");
+    ledger.campaign(Candidacy.plain(), Contender.withoutWork());
+    loop.pass(100);
+    ledger.raiseAbove(new FencingToken(500));
+    loop.run();
+    HeldLeadership later = (HeldLeadership) ledger.leadership().orElseThrow();
+    assertTrue(later.takeGrant()); // As the contender's thread does if it wins the race.
+    loop.pass(TIMING.lease().plus(TIMING.drainLimit()).minusMillis(1));
+    assertTrue(later.isHeld());
+    loop.pass(300);
+    assertFalse(later.isHeld());
   }
 
   private static ElectionRecord ledBy(Holder holder, long epoch) {

@@ -23,6 +23,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What user code is told, and how. */
@@ -158,6 +159,7 @@ class UserCodeTest {
   }
 
   @Test
+  @Tag("no-pit")
   void tasksOfOneSerialRunInOrderAndNeverTwoAtATime() throws InterruptedException {
     ExecutorService pool = Executors.newFixedThreadPool(4);
     Serial serial = new Serial(pool);

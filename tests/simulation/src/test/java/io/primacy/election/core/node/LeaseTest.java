@@ -210,6 +210,17 @@ class LeaseTest {
   }
 
   @Test
+  void theWallClockCountsUnlessTheUptimeIsKnownBeforeAndAfter() {
+    Moment known = new Moment(clock.nanoTime(), clock.wallMillis(), OptionalLong.of(0));
+    Lease knownBefore = new Lease(clock, SECOND, known, () -> {});
+    Lease knownAfter = lease();
+    clock.suspend(Duration.ofSeconds(1));
+    assertFalse(knownBefore.holds());
+    clock.reportUptime();
+    assertFalse(knownAfter.holds());
+  }
+
+  @Test
   void aReaderThatARenewalOvertakesDoesNotSeeItExpired() {
     ArrayDeque<Runnable> otherThread = new ArrayDeque<>();
     TimeSource interrupted =

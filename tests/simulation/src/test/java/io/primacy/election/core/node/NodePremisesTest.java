@@ -9,8 +9,10 @@ import io.primacy.election.Contender;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.EndReason;
 import io.primacy.election.FencingToken;
+import io.primacy.election.HeldLock;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
+import io.primacy.election.core.record.Line;
 import io.primacy.election.core.safety.Safety;
 import io.primacy.election.core.session.LeaseRules.Choice;
 import io.primacy.election.spi.BackendException;
@@ -22,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -90,6 +93,61 @@ class NodePremisesTest extends ManualNodeFixture {
     store.put(SESSION, text(SESSION).replace("state=open", "state=closed"));
     pass(1_000);
     assertEnded(leadership, EndReason.FENCED);
+  }
+
+  @Test
+  void anOldCopyDoesNotReopenAClosedSession() {
+    Leadership leadership = lead();
+    String copy = text(SESSION);
+    pass(1_000);
+    store.put(SESSION, text(SESSION).replace("state=open", "state=closed"));
+    store.put(SESSION, copy);
+    pass(1_000);
+    assertEnded(leadership, EndReason.FENCED);
+  }
+
+  @Test
+  void aSessionContainsTheTimeFromWhichARecoveryComputesItsFloor() {
+    long sent = loop.wallMillis();
+    lead();
+    assertTrue(text(SESSION).contains(" at=" + sent), text(SESSION));
+  }
+
+  @Test
+  void noSessionFollowsTheLargestIncarnation() {
+    putSession("n1", "closed");
+    store.put(SESSION, text(SESSION).replace("incarnation=3", "incarnation=" + Line.LARGEST_COUNT));
+    ledger.campaign(Candidacy.plain(), contender);
+    pass(200);
+    assertEquals(List.of(), granted);
+    assertFalse(store.writes.containsKey(SESSION));
+  }
+
+  @Test
+  void noLeaderFollowsTheLargestToken() {
+    store.put(LEDGER, "primacy/1\nelection epoch=" + (Line.LARGEST_COUNT - 1) + " reborn=0ms\n");
+    ledger.campaign(Candidacy.plain(), contender);
+    pass(200);
+    assertEquals(List.of(), granted);
+  }
+
+  @Test
+  void aClaimWithAnUnknownOutcomeCannotTakeEffectAfterAWithdrawal() {
+    node.election("orders").campaign(Candidacy.plain(), nobody);
+    store.put(LEDGER, "primacy/1\nelection epoch=9 reborn=0ms\n");
+    long expectedByClaim = store.get(LEDGER).version();
+    pass(50);
+    store.writeFailure = new BackendException("thrown by a test");
+    ledger.campaign(Candidacy.plain(), contender);
+    pass(50);
+    CompletableFuture<Void> out = ledger.withdraw().toCompletableFuture();
+    pass(50);
+    assertFalse(out.isDone());
+
+    store.writeFailure = null;
+    pass(200);
+    assertTrue(out.isDone());
+    assertTrue(store.get(LEDGER).version() > expectedByClaim);
   }
 
   @Test
@@ -163,6 +221,16 @@ class NodePremisesTest extends ManualNodeFixture {
     loop.pass(3_000);
 
     assertTrue(later.isHeld());
+  }
+
+  @Test
+  void aDrainAlsoWaitsForTheWorkOfAnEarlierLeadership() {
+    lead();
+    ledger.raiseAbove(new FencingToken(500));
+    loop.run();
+    ledger.withdraw();
+    loop.pass(3_000);
+    assertTrue(text(LEDGER).contains("holder node=n1"), text(LEDGER));
   }
 
   @Test
@@ -309,6 +377,34 @@ class NodePremisesTest extends ManualNodeFixture {
     store.ignoresWrites = true; // The session may be closed without an answer.
     loop.pass(10);
     assertFalse(leadership.isHeld());
+  }
+
+  @Test
+  void aShutdownWaitsForALockAndEndsItBeforeTheSession() {
+    CompletableFuture<Optional<HeldLock>> request =
+        node.locks("coins")
+            .tryLockAsync(Set.of("42"), "a test", Duration.ofSeconds(1))
+            .toCompletableFuture();
+    pass(100);
+    HeldLock lock = request.getNow(Optional.empty()).orElseThrow();
+    node.closeAsync();
+    loop.pass(5_240);
+    assertTrue(lock.isHeld());
+    store.ignoresWrites = true; // The session may be closed without an answer.
+    loop.pass(10);
+    assertFalse(lock.isHeld());
+  }
+
+  @Test
+  void aSupervisorClosesOnlyTheSessionOfItsOwnProcess() {
+    RecordKey other = new RecordKey("sessions", "n2");
+    putSession("n2", "open");
+    node.operations().reap("n2", "earlier");
+    pass(50);
+    assertTrue(text(other).contains("state=open"), text(other));
+    node.operations().reap("n2", "n2");
+    pass(50);
+    assertTrue(text(other).contains("state=closed"), text(other));
   }
 
   @Test

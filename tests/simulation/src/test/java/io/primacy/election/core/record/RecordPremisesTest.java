@@ -93,6 +93,11 @@ class RecordPremisesTest {
   }
 
   @Test
+  void closingASessionNeverLowersItsIncarnation() {
+    assertEquals(5, SESSION.closedFor(4).incarnation());
+  }
+
+  @Test
   void aFenceCoversNoIncarnationBeforeTheOneThatItNames() {
     assertEquals(new SessionRecord(5, 2, "run", 9, 8_000, false), SESSION.closedByOperator(0));
     assertEquals(new SessionRecord(5, 1, "run", 9, 8_000, false), SESSION.closedByOperator(1));

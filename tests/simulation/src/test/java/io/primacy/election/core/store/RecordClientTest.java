@@ -13,6 +13,7 @@ import io.primacy.election.core.safety.Safety;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.Hint;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.tck.sim.ManualLoop;
 import io.primacy.election.tck.sim.ManualStore;
 import java.time.Duration;
@@ -161,6 +162,36 @@ class RecordClientTest {
     int before = store.reads.get(KEY);
     loop.pass(Duration.ofMinutes(1));
     assertEquals(before, store.reads.get(KEY));
+  }
+
+  @Test
+  void aLateAnswerDoesNotBringBackADeletedRecord() {
+    renewWithoutAnswer();
+    store.delete(KEY);
+    loop.run();
+    confirmRenewal();
+    assertEquals(Optional.empty(), last());
+  }
+
+  /* A node that has taken another name would mistake it for the session of that name. */
+  @Test
+  void aLateAnswerIsIgnoredAfterClosing() {
+    renewWithoutAnswer();
+    record.close();
+    confirmRenewal();
+    assertEquals(Optional.of("mine"), last());
+  }
+
+  private void renewWithoutAnswer() {
+    followAndWrite("mine");
+    store.ignoresWrites = true;
+    record.renew(new Attempt(1, 1), store.lastVersion(), "renewed");
+    loop.pass(1);
+  }
+
+  private void confirmRenewal() {
+    store.unansweredWrites.get(0).complete(new WriteOutcome.Committed(store.lastVersion() + 1));
+    loop.run();
   }
 
   private String decode(byte[] bytes) throws UnreadableRecordException {
