@@ -61,6 +61,26 @@ class StorePremisesTest {
     assertEquals(new WriteOutcome.Conflict(other(BASE + own)), write(own));
   }
 
+  /* Otherwise, a fence would keep the tokens of the old and the new leader in different rows. */
+  @Test
+  void aMoveDoesNotChangeTheNamespaceThatFencesUse() {
+    assertEquals("space", backend.originalNamespace());
+    put(
+        StoreState.reserved("second", StoreState.inUse("first", "earlier"), "the first store")
+            .home(BASE));
+    read();
+    assertEquals("earlier", backend.originalNamespace());
+  }
+
+  @Test
+  void aPlaceholderIsReplacedOnlyIfNobodyElseHasReplacedIt() {
+    store.put(LEDGER, text(MoveMark.placeholder("1").encode()));
+    assertThat(read()).isCompletedWithValue(Optional.empty());
+    store.beforeWrites.add(() -> {}); // The first attempt finds the placeholder.
+    store.beforeWrites.add(() -> store.put(LEDGER, "other"));
+    assertEquals(new WriteOutcome.Conflict(other(store.lastVersion() + 1)), write(0));
+  }
+
   @Test
   void hintsNameTheVersionsThatTheCoreSees() {
     List<Long> hints = new ArrayList<>();
