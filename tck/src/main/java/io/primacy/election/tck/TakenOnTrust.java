@@ -48,9 +48,6 @@ final class TakenOnTrust {
         trusted.add(claim.sentence());
       }
     }
-    if (servers.group().isEmpty() && !servers.each().isEmpty()) {
-      trusted.add("faultsOfEachServer() suspends each server.");
-    }
     if (harness.hasHybridClock()) {
       trusted.add("Versions keep rising when a server's clock goes back.");
     }

@@ -194,8 +194,7 @@ final class TckRun {
 
   /* A pair does not declare this fault, so it is not to blame if signals miss its servers. */
   private boolean canFreezePair() {
-    return servers.group().isEmpty()
-        || servers.usesOwnFaults()
+    return servers.usesOwnFaults()
         || FaultProofs.doubt(Fault.FREEZE_ONE_SERVER, outsideRules("proof", servers)).isEmpty();
   }
 

@@ -69,6 +69,13 @@ class CertificateTest {
     assertReport("md", " 0 passed", "| " + verdict + " |");
   }
 
+  @Test
+  void serversThatAnswerWhileAllAreFrozenHaveNotLagged() {
+    KitRuns.run(new ElusiveLeader(3, /* leader= */ -1, /* named= */ -1), "READ-6", reports);
+
+    assertReport("md", " 0 passed", "Replication is untested.", "| INCONCLUSIVE |");
+  }
+
   /* Whenever its leader is frozen, this store moves the role to a server that has had its turn. */
   @ParameterizedTest
   @CsvSource({"3, 2, -1", "5, 3, -1", "3, 2, 1"})
@@ -236,6 +243,7 @@ class CertificateTest {
     private final int servers;
     private final int named;
     private int leader;
+    private int refusals;
 
     ElusiveLeader(int servers, int leader, int named) {
       super(time);
@@ -254,7 +262,7 @@ class CertificateTest {
         @Override
         public Outage freeze() {
           frozen.add(index);
-          if (frozen.size() == servers) {
+          if (frozen.size() == servers && refusals > 0) {
             lagged.add(frozen.get(0));
           }
           if (index == leader) {
@@ -268,7 +276,8 @@ class CertificateTest {
 
         @Override
         public Outage refuse(String node) {
-          return () -> {};
+          refusals++;
+          return () -> refusals--;
         }
 
         @Override

@@ -95,8 +95,13 @@ class SimulatedHarness implements BackendHarness {
         new ServerFaults() {
           @Override
           public Outage freeze() {
-            frozen.incrementAndGet();
-            return () -> isOneResumed = frozen.decrementAndGet() == 2;
+            if (frozen.incrementAndGet() == 3) {
+              store.holdRequests();
+            }
+            return () -> {
+              isOneResumed = frozen.decrementAndGet() == 2;
+              store.releaseRequests();
+            };
           }
 
           @Override

@@ -55,9 +55,7 @@ public final class FaultProofs {
       case CUT_OFF_FOR_LONG -> Optional.of(Fault.CUT_OFF_CLIENT);
       case RESET_CONNECTIONS, SILENCE_CONNECTIONS, DRIP ->
           Optional.of(Fault.LOSE_REQUESTS).filter(supported::contains);
-      case FREEZE_ONE_SERVER ->
-          Optional.of(fault)
-              .filter(any -> servers.group().isPresent() && !servers.each().isEmpty());
+      case FREEZE_ONE_SERVER -> Optional.of(fault).filter(any -> !servers.each().isEmpty());
       // Their rules check these themselves.
       case STOP_ONE_SERVER, POWER_OFF_ONE_SERVER, FILL_DISKS, COUNT_REQUESTS -> Optional.empty();
       case COMPACT_LOG -> Optional.empty(); // No client can see it.
