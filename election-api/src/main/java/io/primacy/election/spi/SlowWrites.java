@@ -18,9 +18,9 @@ import java.util.Set;
  * write slips in between, two renewals span three batches, which is the whole lease if a batch
  * takes a third. So other writes wait a moment, and share the batch of the renewal.
  *
- * <p>Sharing does not help if each row is slow, for example because of a trigger. A first batch of
- * two rows reveals that. Writes then go one at a time, with two renewals after every other write:
- * the first has waited behind that write, and only the second leaves time for another one.
+ * <p>Sharing does not help if each row is slow, for example because of a trigger. A batch of two
+ * rows reveals that. Writes then go one at a time, with two renewals after every other write: the
+ * first has waited behind that write, and only the second leaves time for another one.
  */
 final class SlowWrites {
 
@@ -35,6 +35,8 @@ final class SlowWrites {
 
   private static final int MAX_SERVED = 64;
 
+  private static final int MAX_DOUBTS = 4;
+
   private final long leaseNanos;
 
   /*
@@ -47,6 +49,7 @@ final class SlowWrites {
   private int tookRows; // How many it changed.
   private long renewalExpectedBy;
   private Cost cost = Cost.UNKNOWN;
+  private int doubts; // How much more often two rows were slower than one than they were not.
   private int renewalsOwed;
   private boolean hasSharedBatchFailed;
 
@@ -62,6 +65,10 @@ final class SlowWrites {
             .filter(write -> paths.add(write.path()))
             .sorted(Comparator.comparing(write -> !write.isUrgent()))
             .toList();
+    List<QueuedWrite> repeated = all.stream().filter(this::repeatsStoredRenewal).limit(1).toList();
+    if (isSlow() && !repeated.isEmpty()) {
+      return repeated;
+    }
     if (cost == Cost.PER_ROW) {
       boolean isTurnOfRenewal = renewalsOwed > 0;
       return all.stream()
@@ -95,9 +102,8 @@ final class SlowWrites {
   /** How much longer these writes wait for the next renewal; not positive if they can start now. */
   long delayNanos(Collection<QueuedWrite> waiting, long now) {
     boolean awaitsRenewal =
-        cost == Cost.PER_ROW
-            ? renewalsOwed > 0 && waiting.stream().noneMatch(QueuedWrite::grantsLease)
-            : isSlow() && waiting.stream().noneMatch(this::endsWaitForRenewal);
+        (cost == Cost.PER_ROW ? renewalsOwed > 0 : isSlow())
+            && waiting.stream().noneMatch(QueuedWrite::grantsLease);
     return awaitsRenewal && !waiting.isEmpty() ? renewalExpectedBy - now : 0;
   }
 
@@ -122,7 +128,7 @@ final class SlowWrites {
       return;
     }
     if (isSlow() && cost == Cost.UNKNOWN && committed.size() > 1 && isOneStatement(batch)) {
-      cost = now - began > tookNanos / 2 * 3 ? Cost.PER_ROW : Cost.PER_BATCH;
+      compareWithOneRow(now - began);
     }
     tookNanos = now - began;
     tookRows = committed.size();
@@ -131,11 +137,26 @@ final class SlowWrites {
     renewalsOwed = isOnlyRenewal ? Math.max(0, renewalsOwed - 1) : RENEWALS_BETWEEN_SLOW_ROWS;
     if (!isSlow()) {
       cost = Cost.UNKNOWN;
+      doubts = 0;
     }
     if (cost == Cost.PER_ROW) {
       served.removeAll(committed.keySet());
       served.addAll(committed.keySet());
       served.subList(0, Math.max(0, served.size() - MAX_SERVED)).clear();
+    }
+  }
+
+  /*
+   * Commits vary, and single rows would never correct a wrong conclusion. So the comparison is
+   * repeated for as long as the lease can afford two rows.
+   */
+  private void compareWithOneRow(long twoRowsNanos) {
+    boolean isSlower = twoRowsNanos > tookNanos / 2 * 3;
+    doubts = Math.min(MAX_DOUBTS, doubts + (isSlower ? 1 : -1));
+    if (doubts < 0) {
+      cost = Cost.PER_BATCH;
+    } else if (isSlower && twoRowsNanos > leaseNanos / 8 * 3) {
+      cost = Cost.PER_ROW;
     }
   }
 
@@ -171,10 +192,10 @@ final class SlowWrites {
 
   /*
    * A repeated attempt that expects an older version will only conflict. But if the first attempt
-   * has timed out, the node needs that conflict before it can send the next renewal.
+   * has timed out, the node needs that conflict to learn that its lease is extended. Alone, it needs no commit.
    */
-  private boolean endsWaitForRenewal(QueuedWrite write) {
-    return write.grantsLease() && (write.expectedVersion() == sessionVersion || tookHalfALease());
+  private boolean repeatsStoredRenewal(QueuedWrite write) {
+    return write.grantsLease() && write.expectedVersion() < sessionVersion;
   }
 
   private boolean tookHalfALease() {

@@ -75,6 +75,25 @@ class SlowWritesTest {
   }
 
   @Test
+  void aRepeatedRenewalGetsItsConflictWithoutWaitingForACommit() {
+    slow.batchEnded(List.of(RENEWAL), Map.of(RENEWAL.path(), 8L), 0, 2_800);
+
+    assertEquals(0, slow.delayNanos(List.of(CLAIM, RENEWAL), 2_800));
+    assertEquals(List.of(RENEWAL), next(CLAIM, RENEWAL));
+  }
+
+  @Test
+  void oneSlowerCommitIsOutvotedByTwoLaterOnes() {
+    for (long twoRows : List.of(3_200L, 2_000L, 2_000L)) {
+      commit(2_000, RENEWAL);
+      assertEquals(List.of(RENEWAL, CLAIM), next(CLAIM, JOB, RENEWAL));
+      commit(twoRows, RENEWAL, CLAIM);
+    }
+
+    assertEquals(List.of(RENEWAL, CLAIM, JOB), next(CLAIM, JOB, RENEWAL));
+  }
+
+  @Test
   void slowRowsGoAloneWithTwoRenewalsBetweenThem() {
     commit(3_000, RENEWAL);
     commit(6_000, RENEWAL, CLAIM);

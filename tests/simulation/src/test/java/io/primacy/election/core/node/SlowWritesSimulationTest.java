@@ -54,6 +54,34 @@ class SlowWritesSimulationTest {
     }
   }
 
+  @Test
+  void commitsOfVaryingDurationCostNoLeadership() {
+    for (long seed = 1; seed <= Long.getLong("simulation.seeds", 20); seed++) {
+      SimulatedCluster cluster = new SimulatedCluster(seed);
+      cluster.batchesWrites = true;
+      SimulatedNode leader = join(cluster, "n1");
+      join(cluster, "n2");
+      varyCommits(cluster, 1);
+      AtomicInteger changes = new AtomicInteger();
+      ELECTIONS.forEach(election -> keepChanging(leader, election, changes));
+
+      varyCommits(cluster, 12);
+
+      assertThat(cluster.checker.grants)
+          .as("leaderships, seed " + seed)
+          .isEqualTo(ELECTIONS.size());
+      // One record at a time would allow only about one change per lease.
+      assertThat(changes).as("changes, seed " + seed).hasValueGreaterThanOrEqualTo(24);
+    }
+  }
+
+  private static void varyCommits(SimulatedCluster cluster, int leases) {
+    for (int step = 0; step < 8 * leases; step++) {
+      cluster.store.faults.batchTime = cluster.scheduler.random.nextLong(LEASE / 8, LEASE / 3);
+      cluster.runFor(LEASE / 8);
+    }
+  }
+
   private static void run(Slow slow, long seed) {
     SimulatedCluster cluster = new SimulatedCluster(seed);
     cluster.batchesWrites = true;
