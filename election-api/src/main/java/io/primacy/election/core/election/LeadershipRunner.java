@@ -240,7 +240,8 @@ public final class LeadershipRunner {
       case WITHDRAWN -> "it was withdrawn";
       case HANDED_OVER -> "it is handing over";
       case CLOSED -> "it is shutting down";
-      case NOT_ELIGIBLE -> "it is no longer eligible, for example because of a health check";
+      case NOT_ELIGIBLE ->
+          "it is no longer eligible, for example because of a health check or a shutdown";
       case DRAINED -> "an operator drained it";
       case CONTENDER_FAILED -> "its work failed";
       case LEASE_EXPIRED -> "it could not renew its session";

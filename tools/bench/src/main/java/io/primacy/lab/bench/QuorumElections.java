@@ -48,7 +48,7 @@ final class QuorumElections extends Measurement {
         until the new leader's first action. Each ended process is restarted, so the JVMs are \
         young. FencedLock is Hazelcast's, whose free edition **keeps no log on disk**, while the \
         others sync each write. It unlocks on SIGTERM, and its Raft election timeout and heartbeat \
-        are lowered to 500 ms, the failure timeout of Primacy on Raft. Replacing its members is \
+        are lowered to 500 ms; it tolerates five missed heartbeats. Replacing its members is \
         slow, so there are few values.""";
   }
 

@@ -80,7 +80,8 @@ final class HazelcastMember implements QuorumLibrary.Member {
     network.getJoin().getMulticastConfig().setEnabled(false);
     network.getJoin().getAutoDetectionConfig().setEnabled(false);
     network.getJoin().getTcpIpConfig().setEnabled(true).setMembers(voters);
-    // The defaults suit a session of five minutes. These match the failure timeout of our Raft.
+    // The defaults suit a session of five minutes. A killed leader is noticed by its closed
+    // connection, so a faster heartbeat does not shorten the failover.
     long silence = session.dividedBy(4).toMillis();
     config
         .getCPSubsystemConfig()
