@@ -195,7 +195,7 @@ final class TckRun {
   /* A pair does not declare this fault, so it is not to blame if signals miss its servers. */
   private boolean canFreezePair() {
     return servers.usesOwnFaults()
-        || FaultProofs.doubt(Fault.FREEZE_ONE_SERVER, outsideRules("proof", servers)).isEmpty();
+        || !FaultProofs.isImpossible(Fault.FREEZE_ONE_SERVER, outsideRules("proof", servers));
   }
 
   private synchronized void plan() {

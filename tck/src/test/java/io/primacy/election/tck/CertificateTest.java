@@ -11,9 +11,11 @@ import io.primacy.election.tck.internal.cluster.TckCluster;
 import io.primacy.election.tck.internal.timing.MachineLoad;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -74,6 +76,16 @@ class CertificateTest {
     KitRuns.run(new ElusiveLeader(3, /* leader= */ -1, /* named= */ -1), "READ-6", reports);
 
     assertReport("md", " 0 passed", "Replication is untested.", "| INCONCLUSIVE |");
+  }
+
+  @Test
+  void aPairDoesNotEscapeTheRuleBecauseOneFreezeHasFailed() {
+    ElusiveLeader pair = new ElusiveLeader(2, 0, 0);
+    pair.failingFreezes = 1;
+
+    KitRuns.run(pair, "READ-6", reports);
+
+    assertReport("md", " 1 passed, 0 failed, 0 not claimed");
   }
 
   /* Whenever its leader is frozen, this store moves the role to a server that has had its turn. */
@@ -244,12 +256,20 @@ class CertificateTest {
     private final int named;
     private int leader;
     private int refusals;
+    private int failingFreezes;
 
     ElusiveLeader(int servers, int leader, int named) {
       super(time);
       this.servers = servers;
       this.leader = leader;
       this.named = named;
+    }
+
+    @Override
+    public Set<Fault> faults() {
+      return servers > 2
+          ? super.faults()
+          : EnumSet.complementOf(EnumSet.of(Fault.FREEZE_ONE_SERVER));
     }
 
     @Override
@@ -260,7 +280,10 @@ class CertificateTest {
     private ServerFaults server(Integer index) {
       return new ServerFaults() {
         @Override
-        public Outage freeze() {
+        public Outage freeze() throws IOException {
+          if (failingFreezes-- > 0) {
+            throw new IOException("No such process");
+          }
           frozen.add(index);
           if (frozen.size() == servers && refusals > 0) {
             lagged.add(frozen.get(0));

@@ -11,6 +11,7 @@ import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.tck.internal.cluster.ServerLoss;
 import io.primacy.election.tck.internal.cluster.StoreServers;
 import io.primacy.election.tck.internal.cluster.TckCluster;
+import io.primacy.election.tck.internal.servers.ServerProcess;
 import io.primacy.election.tck.internal.timing.MachineLoad;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
@@ -223,6 +224,22 @@ class ServersHarnessTest {
     assertThat(reports.resolve("simulated.md"))
         .content()
         .contains("0 passed, 0 failed, 1 not claimed", "Replication is untested.");
+  }
+
+  @Test
+  void aServerWhoseChildrenKeepExitingCanBeFrozen() throws Exception {
+    ServerProcess server =
+        new ServerProcess("forking", 1, () -> List.of("sh", "-c", "while sleep 0.001; do :; done"));
+    server.start();
+    try {
+      for (int i = 0; i < 20; i++) {
+        server.pause();
+        server.resume();
+      }
+      assertTrue(server.isRunning());
+    } finally {
+      server.remove();
+    }
   }
 
   @Test

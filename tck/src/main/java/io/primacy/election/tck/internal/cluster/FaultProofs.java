@@ -5,6 +5,8 @@ import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.tck.Fault;
 import io.primacy.election.tck.Outage;
 import io.primacy.election.tck.ServerFaults;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +21,8 @@ import java.util.function.Supplier;
  * Each fault is tried apart from the rules, whose scenarios an additional write would change.
  */
 public final class FaultProofs {
+
+  private static final Logger LOG = System.getLogger(FaultProofs.class.getName());
 
   private static final RecordKey KEY = new RecordKey("tck", "proof");
   private static final RecordKey AFTERWARDS = new RecordKey("tck", "proof-afterwards");
@@ -65,6 +69,29 @@ public final class FaultProofs {
   /** Tries a fault and closes the cluster. Empty if the fault has held up a write. */
   public static Optional<String> doubt(Fault fault, TckCluster cluster) {
     try {
+      return commitsDespite(fault, cluster)
+          ? Optional.of("a write was committed as usual")
+          : Optional.empty();
+    } catch (Exception | AssertionError e) {
+      return Optional.of("trying it failed. " + TckCluster.describe(e));
+    }
+  }
+
+  /**
+   * Whether a trial shows that the fault cannot be injected. One that merely fails must not spare
+   * the store a rule. Closes the cluster.
+   */
+  public static boolean isImpossible(Fault fault, TckCluster cluster) {
+    try {
+      return commitsDespite(fault, cluster);
+    } catch (Exception | AssertionError e) {
+      LOG.log(Level.INFO, "Trying " + fault + " failed", e);
+      return e instanceof UnsupportedOperationException;
+    }
+  }
+
+  private static boolean commitsDespite(Fault fault, TckCluster cluster) throws Exception {
+    try {
       Client a = cluster.client("a");
       long version = a.commitWhenPossible(KEY, 0, "before the fault");
       Outage outage = inject(fault, cluster);
@@ -73,9 +100,7 @@ public final class FaultProofs {
       if (fault == Fault.RESTART_SERVICE || fault == Fault.FREEZE_ONE_SERVER) {
         cluster.client("b").commitWhenPossible(AFTERWARDS, 0, "ready for the next rule");
       }
-      return isCommitted ? Optional.of("a write was committed as usual") : Optional.empty();
-    } catch (Exception | AssertionError e) {
-      return Optional.of("trying it failed. " + TckCluster.describe(e));
+      return isCommitted;
     } finally {
       cluster.finish(null);
     }

@@ -145,20 +145,27 @@ public final class ServerProcess implements ManagedServer {
   }
 
   private void signal(String signal) throws IOException {
-    for (ProcessHandle one : withChildren(running())) {
-      run("kill", "-" + signal, Long.toString(one.pid()));
-    }
+    runForEachProcess(pid -> List.of("kill", "-" + signal, Long.toString(pid)));
   }
 
-  /*
-   * Some processes may exit meanwhile, because they cannot write.
-   */
   public void rejectWrites() throws IOException {
+    runForEachProcess(
+        pid -> {
+          List<String> command = asUserOf(pid);
+          command.addAll(List.of("prlimit", "--pid=" + pid, "--fsize=0:"));
+          return command;
+        });
+  }
+
+  private interface Command {
+    List<String> forProcess(long pid) throws IOException;
+  }
+
+  /* Some processes may exit meanwhile: they have done their job, or cannot write. */
+  private void runForEachProcess(Command command) throws IOException {
     for (ProcessHandle one : withChildren(running())) {
       try {
-        List<String> command = asUserOf(one.pid());
-        command.addAll(List.of("prlimit", "--pid=" + one.pid(), "--fsize=0:"));
-        run(command.toArray(String[]::new));
+        run(command.forProcess(one.pid()).toArray(String[]::new));
       } catch (IOException e) {
         if (one.isAlive()) {
           throw e;
