@@ -174,14 +174,21 @@ public class LockingRules {
   @Rule("LOCK-4")
   final void waitersGetAKeyInTheOrderOfTheirClaims(TckCluster cluster) {
     TestNode a = cluster.startNode("a");
-    HeldLock held = lock(cluster, a, KEY);
     List<TestNode> waiters = List.of(cluster.startNode("c"), cluster.startNode("b"));
+    for (int round = 0; round < 3; round++) { // One can have the right order by chance.
+      requireOrder(cluster, a, waiters, KEY + round);
+    }
+  }
+
+  private static void requireOrder(
+      TckCluster cluster, TestNode a, List<TestNode> waiters, String key) {
+    HeldLock held = lock(cluster, a, key);
     List<CompletableFuture<Optional<HeldLock>>> requests = new ArrayList<>();
     for (TestNode waiter : waiters) {
-      requests.add(request(waiter, FOREVER, KEY));
-      cluster.until(waiter + " is listed as a waiter", () -> isWaiting(cluster, a, waiter));
+      requests.add(request(waiter, FOREVER, key));
+      cluster.until(waiter + " is listed as a waiter", () -> isWaiting(cluster, a, waiter, key));
     }
-    requests.add(request(a, FOREVER, KEY));
+    requests.add(request(a, FOREVER, key));
 
     held.close();
     for (int i = 0; i < requests.size(); i++) {
@@ -193,11 +200,13 @@ public class LockingRules {
     }
   }
 
-  private static boolean isWaiting(TckCluster cluster, TestNode reader, TestNode waiter) {
+  private static boolean isWaiting(
+      TckCluster cluster, TestNode reader, TestNode waiter, String key) {
     LockSetView view =
         cluster.result(reader + " reads the locks", reader.elections().operations().locks(SET));
     return view.keys().stream()
-        .flatMap(key -> key.waiters().stream())
+        .filter(each -> each.key().equals(key))
+        .flatMap(each -> each.waiters().stream())
         .anyMatch(claim -> claim.node().equals(waiter.name()));
   }
 
