@@ -3,6 +3,7 @@ package io.primacy.election.spi;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -36,17 +37,22 @@ final class SlowWrites {
   private static final int MAX_SERVED = 64;
 
   private static final int MAX_DOUBTS = 4;
+  private static final int SINGLE_ROW_SAMPLES = 4;
 
   private final long leaseNanos;
 
   /*
-   * The last slow rows, oldest first. Waiting writes time out and queue again, so without this a busy record would get every turn.
+   * The last slow rows, oldest first. Waiting writes time out and queue again, so without this a
+   * busy record would get every turn.
    */
   private final List<String> served = new ArrayList<>();
+
+  private final List<Long> singleRowNanos = new ArrayList<>(); // The last batches of one row.
 
   private long sessionVersion; // Of this node's session; 0 until this connection has written it.
   private long tookNanos; // The duration of the last batch that changed a record.
   private int tookRows; // How many it changed.
+  private long rowNanos; // How much longer it would have taken with one more.
   private long renewalExpectedBy;
   private Cost cost = Cost.UNKNOWN;
   private int doubts; // How much more often two rows were slower than one than they were not.
@@ -88,15 +94,13 @@ final class SlowWrites {
         .toList();
   }
 
-  /* A renewal, and other rows for a quarter of the lease if each costs its share of the last batch. */
+  /* A renewal, and other rows for a quarter of the lease. */
   private long affordableRows(List<QueuedWrite> waiting) {
     if (isSlow()) {
       return tookRows == 1 ? 2 : 1; // Two rows tell something only in comparison with one.
     }
     int renewal = waiting.stream().anyMatch(QueuedWrite::grantsLease) ? 1 : 0;
-    return sessionVersion == 0
-        ? Long.MAX_VALUE
-        : renewal + tookRows * (leaseNanos / 4) / Math.max(1, tookNanos);
+    return sessionVersion == 0 ? Long.MAX_VALUE : renewal + leaseNanos / 4 / Math.max(1, rowNanos);
   }
 
   /** How much longer these writes wait for the next renewal; not positive if they can start now. */
@@ -132,6 +136,7 @@ final class SlowWrites {
     }
     tookNanos = now - began;
     tookRows = committed.size();
+    estimateRowTime(batch);
     sessionVersion = renewed.orElse(sessionVersion);
     boolean isOnlyRenewal = renewed.isPresent() && committed.size() == 1;
     renewalsOwed = isOnlyRenewal ? Math.max(0, renewalsOwed - 1) : RENEWALS_BETWEEN_SLOW_ROWS;
@@ -142,8 +147,28 @@ final class SlowWrites {
     if (cost == Cost.PER_ROW) {
       served.removeAll(committed.keySet());
       served.addAll(committed.keySet());
-      served.subList(0, Math.max(0, served.size() - MAX_SERVED)).clear();
+      keepLast(served, MAX_SERVED);
     }
+  }
+
+  /*
+   * The commit takes its time only once, so further rows cost what the batch took longer than a
+   * single row. That is the fastest of several, because one slow commit would make rows look free.
+   */
+  private void estimateRowTime(Collection<QueuedWrite> batch) {
+    rowNanos = tookNanos / tookRows;
+    if (tookRows == 1) {
+      singleRowNanos.add(tookNanos);
+      keepLast(singleRowNanos, SINGLE_ROW_SAMPLES);
+    } else if (singleRowNanos.size() == SINGLE_ROW_SAMPLES && isOneStatement(batch)) {
+      // A batch that is much faster than those shows only that they are out of date.
+      long difference = Math.abs(tookNanos - Collections.min(singleRowNanos));
+      rowNanos = Math.min(rowNanos, difference / (tookRows - 1));
+    }
+  }
+
+  private static void keepLast(List<?> list, int count) {
+    list.subList(0, Math.max(0, list.size() - count)).clear();
   }
 
   /*
@@ -192,7 +217,8 @@ final class SlowWrites {
 
   /*
    * A repeated attempt that expects an older version will only conflict. But if the first attempt
-   * has timed out, the node needs that conflict to learn that its lease is extended. Alone, it needs no commit.
+   * has timed out, the node needs that conflict to learn that its lease is extended. Alone, it
+   * needs no commit.
    */
   private boolean repeatsStoredRenewal(QueuedWrite write) {
     return write.grantsLease() && write.expectedVersion() < sessionVersion;

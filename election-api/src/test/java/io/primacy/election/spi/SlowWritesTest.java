@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -72,6 +73,48 @@ class SlowWritesTest {
 
     commit(3_300, RENEWAL, CLAIM);
     assertEquals(List.of(RENEWAL, CLAIM, JOB), next(CLAIM, JOB, RENEWAL));
+  }
+
+  @Test
+  void theTimeOfACommitDoesNotCountAgainstEachOfItsRows() {
+    renewals(1_100, 1_100, 1_100, 1_100);
+    assertEquals(2, sizeOfNextBatch());
+
+    commit(1_140, CLAIM, JOB);
+
+    assertEquals(2_400 / 40, sizeOfNextBatch());
+  }
+
+  @Test
+  void oneSlowRenewalDoesNotMakeRowsLookCheap() {
+    renewals(400, 400, 400, 800);
+    commit(800, CLAIM, JOB);
+
+    assertEquals(2_400 / 400, sizeOfNextBatch());
+  }
+
+  @Test
+  void theFirstRenewalOfAConnectionDoesNotMakeRowsLookCheap() {
+    renewals(800);
+    commit(800, CLAIM, JOB);
+
+    assertEquals(2_400 / 400, sizeOfNextBatch());
+  }
+
+  @Test
+  void rowsThatHaveBecomeFasterAreNotTakenForFree() {
+    renewals(1_100, 1_100, 1_100, 1_100);
+    commit(400, CLAIM, JOB);
+
+    assertEquals(2_400 / 200, sizeOfNextBatch());
+  }
+
+  @Test
+  void aCheapInsertDoesNotMakeUpdatesLookCheap() {
+    renewals(800, 800, 800, 800);
+    commit(800, RENEWAL, NEW_JOB);
+
+    assertEquals(2_400 / 400, sizeOfNextBatch());
   }
 
   @Test
@@ -159,6 +202,18 @@ class SlowWritesTest {
     slow.batchFailed(List.of(RENEWAL), 7_200, 8_200); // The first batch still locks the row.
     assertEquals(1_200, slow.delayNanos(List.of(JOB), 8_200));
     assertEquals(0, slow.delayNanos(List.of(JOB, RENEWAL), 8_500));
+  }
+
+  private void renewals(long... nanos) {
+    LongStream.of(nanos).forEach(each -> commit(each, RENEWAL));
+  }
+
+  private int sizeOfNextBatch() {
+    List<QueuedWrite> many =
+        LongStream.range(0, 100)
+            .mapToObj(i -> new QueuedWrite("space/jobs/" + i, 1, new byte[0], WritePurpose.OTHER))
+            .toList();
+    return slow.nextBatch(many, 100).size();
   }
 
   private List<QueuedWrite> next(QueuedWrite... waiting) {

@@ -7,10 +7,13 @@ import io.primacy.election.Timing;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks the limits that the manual gives for a slow SQL store, with real nodes whose renewals
@@ -21,6 +24,7 @@ class SlowWritesSimulationTest {
   private static final Timing TIMING = Timing.ofLease(Duration.ofSeconds(10));
   private static final long LEASE = TIMING.lease().toNanos();
   private static final List<String> ELECTIONS = List.of("ledger", "orders", "reports");
+  private static final List<String> MANY = IntStream.range(0, 50).mapToObj(i -> "s" + i).toList();
 
   enum Slow {
     BATCHES,
@@ -75,6 +79,53 @@ class SlowWritesSimulationTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {400, 800, 1_100})
+  void manyElectionsFailOverWithinThreeCommitsOfEachOther(int commitMillis) {
+    for (long seed = 1; seed <= 3; seed++) {
+      SimulatedCluster cluster = new SimulatedCluster(seed);
+      SimulatedNode leader = joinMany(cluster, "n1");
+      SimulatedNode standby = joinMany(cluster, "n2");
+      cluster.store.faults.batchTime = Duration.ofMillis(commitMillis).toNanos();
+      cluster.runFor(2 * LEASE);
+
+      leader.kill();
+      for (int step = 0; step < 200 && cluster.checker.grants == MANY.size(); step++) {
+        cluster.runFor(LEASE / 100);
+      }
+      cluster.runFor(3 * cluster.store.faults.batchTime);
+
+      assertThat(MANY)
+          .as("seed " + seed)
+          .allMatch(name -> standby.election(name).leadership().isPresent());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 100", "0, 550", "500, 200", "900, 100"})
+  void takingOverManySlowRowsCostsNoSession(int commitMillis, int rowMillis) {
+    for (long seed = 1; seed <= Long.getLong("simulation.seeds", 2); seed++) {
+      SimulatedCluster cluster = new SimulatedCluster(seed);
+      SimulatedNode leader = joinMany(cluster, "n1");
+      SimulatedNode standby = joinMany(cluster, "n2");
+      long session = standby.process.session().incarnation();
+      cluster.store.faults.batchTime = Duration.ofMillis(commitMillis).toNanos();
+      cluster.store.faults.rowTime = Duration.ofMillis(rowMillis).toNanos();
+      cluster.runFor(2 * LEASE);
+
+      leader.kill();
+      cluster.runFor(10 * LEASE);
+
+      assertThat(standby.process.session().incarnation()).as("seed " + seed).isEqualTo(session);
+      assertThat(cluster.checker.grants).as("seed " + seed).isEqualTo(2 * MANY.size());
+    }
+  }
+
+  private static SimulatedNode joinMany(SimulatedCluster cluster, String name) {
+    cluster.batchesWrites = true;
+    return join(cluster, name, MANY);
+  }
+
   private static void varyCommits(SimulatedCluster cluster, int leases) {
     for (int step = 0; step < 8 * leases; step++) {
       cluster.store.faults.batchTime = cluster.scheduler.random.nextLong(LEASE / 8, LEASE / 3);
@@ -119,8 +170,12 @@ class SlowWritesSimulationTest {
   }
 
   private static SimulatedNode join(SimulatedCluster cluster, String name) {
+    return join(cluster, name, ELECTIONS);
+  }
+
+  private static SimulatedNode join(SimulatedCluster cluster, String name, List<String> elections) {
     SimulatedNode node = cluster.start(name, TIMING, 1);
-    ELECTIONS.forEach(election -> node.campaign(election, Candidacy.plain()));
+    elections.forEach(election -> node.campaign(election, Candidacy.plain()));
     cluster.runFor(LEASE + cluster.scheduler.random.nextLong(LEASE));
     return node;
   }
