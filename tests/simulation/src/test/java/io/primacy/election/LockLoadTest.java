@@ -2,7 +2,9 @@ package io.primacy.election;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
+import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
@@ -21,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -200,6 +203,28 @@ class LockLoadTest {
     if (writeMillis <= 20) {
       assertThat(released).isPositive();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {600, 1_100})
+  void aRequestThatIsTooLargeForASlowStoreSaysWhatHelps(int writeMillis) {
+    writeTime = ofMillis(writeMillis);
+    time.advance(LEASE);
+
+    assertThatThrownBy(() -> lockFortyKeys(ofSeconds(5)))
+        .cause()
+        .isInstanceOf(ElectionException.class)
+        .hasMessageContaining("It is so slow that this node")
+        .hasMessageContaining("Allow a longer wait, ask for fewer keys");
+
+    assertThat(lockFortyKeys(Duration.ofMinutes(3))).isPresent();
+  }
+
+  private Optional<HeldLock> lockFortyKeys(Duration wait) {
+    Set<String> keys = IntStream.range(0, 40).mapToObj(i -> "coin-" + i).collect(toSet());
+    var request = node.locks("coins").tryLockAsync(keys, "flow", wait).toCompletableFuture();
+    assertThat(time.runUntil(request::isDone, wait.plus(LEASE))).isTrue();
+    return request.join();
   }
 
   @Test

@@ -134,7 +134,7 @@ final class GrantedLock implements HeldLock {
     Timer limit =
         context.timer(
             () -> {
-              ElectionException why = LockMessages.notConfirmed("the release of a lock", scope);
+              ElectionException why = LockMessages.releaseNotConfirmed(scope);
               delivery.execute(() -> result.complete(Optional.of(why)));
             });
     limit.set(context.now() + scope.storeLimitNanos());

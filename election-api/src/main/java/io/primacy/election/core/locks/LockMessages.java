@@ -25,12 +25,24 @@ final class LockMessages {
                 bucket, scope.context().advice().complete(DamagedRecordException.remedy(bucket))));
   }
 
-  static ElectionException notConfirmed(String what, LockScope scope) {
+  static ElectionException requestNotConfirmed(String set, LockScope scope) {
+    String advice =
+        isOnlySlow(scope)
+            ? " Allow a longer wait, ask for fewer keys, or lengthen primacy.election.timing.lease."
+            : "";
     return new ElectionException(
-        "The store did not confirm %s in time.%s"
-            .formatted(
-                what,
-                cause(scope).map(why -> " " + RecordUpdate.withoutFullStop(why) + ".").orElse("")));
+        notConfirmed("a request for a lock of '" + set + "'", scope) + advice);
+  }
+
+  static ElectionException releaseNotConfirmed(LockScope scope) {
+    return new ElectionException(notConfirmed("the release of a lock", scope));
+  }
+
+  private static String notConfirmed(String what, LockScope scope) {
+    return "The store did not confirm %s in time.%s"
+        .formatted(
+            what,
+            cause(scope).map(why -> " " + RecordUpdate.withoutFullStop(why) + ".").orElse(""));
   }
 
   private static Optional<String> cause(LockScope scope) {
@@ -41,6 +53,16 @@ final class LockMessages {
     if (scope.window().yieldsToRenewals()) {
       return Optional.of("It is so slow that this node only renews its session");
     }
+    return isOnlySlow(scope)
+        ? Optional.of("It is so slow that this node holds back writes to keep its session")
+        : failure(scope);
+  }
+
+  private static boolean isOnlySlow(LockScope scope) {
+    return scope.window().holdsBackWrites() && failure(scope).isEmpty();
+  }
+
+  private static Optional<String> failure(LockScope scope) {
     return scope
         .session()
         .problem()

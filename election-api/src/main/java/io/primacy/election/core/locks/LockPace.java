@@ -16,7 +16,7 @@ record LockPace(Timing timing, long leaseNanos) {
   static final int FIRST_WINDOW = 1;
 
   /** Enough to write all buckets of a set in one round trip. */
-  private static final int LARGEST_WINDOW = 64;
+  static final int LARGEST_WINDOW = 64;
 
   private static final int CLAIMS_PER_WEIGHT = 25;
 

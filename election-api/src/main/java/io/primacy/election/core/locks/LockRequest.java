@@ -222,8 +222,7 @@ final class LockRequest {
     } else if (waitReason == WaitReason.QUEUE) {
       refuse();
     } else {
-      failIfWaiting(
-          LockMessages.notConfirmed("a request for a lock of '" + set.name() + "'", scope));
+      failIfWaiting(LockMessages.requestNotConfirmed(set.name(), scope));
     }
   }
 

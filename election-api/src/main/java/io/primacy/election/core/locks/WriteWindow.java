@@ -65,6 +65,11 @@ final class WriteWindow {
     return allowance() == 0;
   }
 
+  /** Whether writes are waiting because the store is too slow for more of them at once. */
+  boolean holdsBackWrites() {
+    return !waiting.isEmpty() && allowance() < LockPace.LARGEST_WINDOW;
+  }
+
   /** Without a session, the writers that are admitted find that they have nothing to write. */
   private int allowance() {
     return host.ownSession().map(OwnSession::lease).map(this::allowance).orElse(size);
