@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.primacy.election.Actor;
 import io.primacy.election.Candidacy;
 import io.primacy.election.Contender;
+import io.primacy.election.ElectionException;
 import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.EndReason;
@@ -59,9 +60,13 @@ final class Cluster implements AutoCloseable {
       return leaderships.stream().filter(Leadership::isHeld).findAny();
     }
 
-    /** Waits until the node reports a recovery with this text, and returns the whole report. */
+    /**
+     * Waits until the node reports a recovery with this text, and returns the whole report. The
+     * question fails for as long as the node is between two servers.
+     */
     String awaitReport(String text) throws Exception {
       return await(name + " reports " + text)
+          .ignoreExceptionsMatching(e -> e.getCause() instanceof ElectionException)
           .until(
               () -> get(elections.operations().pendingRecovery()).orElse("no recovery"),
               report -> report.contains(text));
