@@ -90,7 +90,7 @@
     <tests.processes>1</tests.processes>
     <!-- Which tests run in which phase, see CONTRIBUTING.md. The profiles 'service', 'soak' and 'one-test' change it. -->
     <tests.unit.phase>test</tests.unit.phase>
-    <tests.not.in.unit.phase>smoke | slow | service | soak | containers</tests.not.in.unit.phase>
+    <tests.not.in.unit.phase>smoke | slow | service | soak | containers | alone</tests.not.in.unit.phase>
     <tests.smoke.phase>integration-test</tests.smoke.phase>
     <tests.service.phase>none</tests.service.phase>
     <tests.in.service.phase>(slow | service) &amp; !soak</tests.in.service.phase>

@@ -25,7 +25,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The command {@code demo} as a process. */
+/**
+ * The command {@code demo} as a process. The demo allows one failover only half a second, so no
+ * other test may compete with it for the processors.
+ */
+@Tag("alone")
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class DemoTest {
 
@@ -35,20 +39,17 @@ class DemoTest {
   @TempDir Path directory;
 
   @Test
-  @Tag("service")
   void allChecksPassAndNoFileRemains() throws Exception {
     requireThatAllChecksPass("zookeeper");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"postgres", "mysql", "kubernetes", "raft", "atomix"})
-  @Tag("soak")
   void allChecksPassOnTheOtherBackends(String backend) throws Exception {
     requireThatAllChecksPass(backend);
   }
 
   @Test
-  @Tag("soak")
   void theDemoShowsAMove() throws Exception {
     Process demo = start("zookeeper", "--json", "--move-to", "postgres");
     List<JsonNode> lines = new ArrayList<>();
@@ -56,7 +57,7 @@ class DemoTest {
 
     assertTrue(demo.waitFor(LONGEST_SECONDS, TimeUnit.SECONDS));
     JsonNode result = lines.get(lines.size() - 1);
-    assertEquals(0, demo.exitValue(), result::toPrettyString);
+    assertEquals(0, demo.exitValue(), () -> explain(result));
     assertEquals(Scenario.OF_A_MOVE.size(), result.path("acts").size());
     assertNoFileRemains();
   }
@@ -69,7 +70,7 @@ class DemoTest {
 
     assertTrue(demo.waitFor(LONGEST_SECONDS, TimeUnit.SECONDS));
     JsonNode result = lines.get(lines.size() - 1);
-    assertEquals(0, demo.exitValue(), result::toPrettyString);
+    assertEquals(0, demo.exitValue(), () -> explain(result));
     assertEquals("result", result.path("event").asText());
     assertEquals(Scenario.FAULTS.size(), result.path("acts").size());
     for (JsonNode scenario : result.path("acts")) {
@@ -87,7 +88,6 @@ class DemoTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"zookeeper", "postgres", "mysql", "kubernetes", "raft", "atomix"})
-  @Tag("soak")
   void noProcessAndNoFileRemainAfterSigterm(String backend) throws Exception {
     Process demo = start(backend, "--json");
     var reader = demo.inputReader();
@@ -111,7 +111,6 @@ class DemoTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"zookeeper", "postgres", "mysql", "kubernetes"})
-  @Tag("soak")
   void noProcessRemainsAfterSigkill(String backend) throws Exception {
     Process demo = start(backend, "--json");
     var reader = demo.inputReader();
@@ -127,6 +126,15 @@ class DemoTest {
     for (ProcessHandle child : children) {
       child.onExit().get(120, TimeUnit.SECONDS);
     }
+  }
+
+  /** The failed checks come first, because the summary of a test run shows only one line. */
+  private static String explain(JsonNode result) {
+    List<JsonNode> failed =
+        result.findParents("claim").stream()
+            .filter(check -> !check.path("held").asBoolean())
+            .toList();
+    return "Failed checks: " + failed + "\n" + result.toPrettyString();
   }
 
   private void assertNoFileRemains() throws IOException {
