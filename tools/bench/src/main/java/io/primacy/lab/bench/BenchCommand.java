@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Compare Primacy with other election libraries: on the same service, with the same session"
           + " timeout, on this machine, in turns. Only figures of the same run are comparable.",
-      "Writes JSON files and a page with all figures. A complete run takes about 55 minutes, in"
+      "Writes JSON files and a page with all figures. A complete run takes about an hour, in"
           + " which no other program should use the processors. The measurement stability takes two"
           + " more hours, and runs only with --only stability."
     },
