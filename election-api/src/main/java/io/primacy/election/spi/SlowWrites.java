@@ -3,7 +3,6 @@ package io.primacy.election.spi;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -37,7 +36,7 @@ final class SlowWrites {
   private static final int MAX_SERVED = 64;
 
   private static final int MAX_DOUBTS = 4;
-  private static final int SINGLE_ROW_SAMPLES = 4;
+  private static final long MAX_GROWTH = 3;
 
   private final long leaseNanos;
 
@@ -47,12 +46,11 @@ final class SlowWrites {
    */
   private final List<String> served = new ArrayList<>();
 
-  private final List<Long> singleRowNanos = new ArrayList<>(); // The last batches of one row.
-
   private long sessionVersion; // Of this node's session; 0 until this connection has written it.
   private long tookNanos; // The duration of the last batch that changed a record.
   private int tookRows; // How many it changed.
-  private long rowNanos; // How much longer it would have taken with one more.
+  private long oneRowNanos; // The duration of the last batch that changed a single record.
+  private long sharedRows = 2; // The size limit of a batch while the cost is per batch.
   private long renewalExpectedBy;
   private Cost cost = Cost.UNKNOWN;
   private int doubts; // How much more often two rows were slower than one than they were not.
@@ -90,17 +88,19 @@ final class SlowWrites {
         (tookHalfALease() || hasSharedBatchFailed) && all.stream().anyMatch(QueuedWrite::isUrgent);
     return all.stream()
         .filter(write -> !onlySessions || write.isUrgent())
-        .limit(cost == Cost.UNKNOWN ? Math.min(limit, affordableRows(all)) : limit)
+        .limit(Math.min(limit, cost == Cost.UNKNOWN ? affordableRows(all) : sharedRows))
         .toList();
   }
 
-  /* A renewal, and other rows for a quarter of the lease. */
+  /* A renewal, and other rows for a quarter of the lease if each costs its share of the last batch. */
   private long affordableRows(List<QueuedWrite> waiting) {
     if (isSlow()) {
       return tookRows == 1 ? 2 : 1; // Two rows tell something only in comparison with one.
     }
     int renewal = waiting.stream().anyMatch(QueuedWrite::grantsLease) ? 1 : 0;
-    return sessionVersion == 0 ? Long.MAX_VALUE : renewal + leaseNanos / 4 / Math.max(1, rowNanos);
+    return sessionVersion == 0
+        ? Long.MAX_VALUE
+        : renewal + tookRows * (leaseNanos / 4) / Math.max(1, tookNanos);
   }
 
   /** How much longer these writes wait for the next renewal; not positive if they can start now. */
@@ -134,41 +134,27 @@ final class SlowWrites {
     if (isSlow() && cost == Cost.UNKNOWN && committed.size() > 1 && isOneStatement(batch)) {
       compareWithOneRow(now - began);
     }
+    long previousNanos = tookNanos;
     tookNanos = now - began;
     tookRows = committed.size();
-    estimateRowTime(batch);
     sessionVersion = renewed.orElse(sessionVersion);
     boolean isOnlyRenewal = renewed.isPresent() && committed.size() == 1;
     renewalsOwed = isOnlyRenewal ? Math.max(0, renewalsOwed - 1) : RENEWALS_BETWEEN_SLOW_ROWS;
     if (!isSlow()) {
       cost = Cost.UNKNOWN;
       doubts = 0;
+      sharedRows = 2;
+    }
+    if (tookRows == 1) {
+      oneRowNanos = tookNanos;
+    } else if (cost == Cost.PER_BATCH) {
+      resizeSharedBatches(previousNanos);
     }
     if (cost == Cost.PER_ROW) {
       served.removeAll(committed.keySet());
       served.addAll(committed.keySet());
-      keepLast(served, MAX_SERVED);
+      served.subList(0, Math.max(0, served.size() - MAX_SERVED)).clear();
     }
-  }
-
-  /*
-   * The commit takes its time only once, so further rows cost what the batch took longer than a
-   * single row. That is the fastest of several, because one slow commit would make rows look free.
-   */
-  private void estimateRowTime(Collection<QueuedWrite> batch) {
-    rowNanos = tookNanos / tookRows;
-    if (tookRows == 1) {
-      singleRowNanos.add(tookNanos);
-      keepLast(singleRowNanos, SINGLE_ROW_SAMPLES);
-    } else if (singleRowNanos.size() == SINGLE_ROW_SAMPLES && isOneStatement(batch)) {
-      // A batch that is much faster than those shows only that they are out of date.
-      long difference = Math.abs(tookNanos - Collections.min(singleRowNanos));
-      rowNanos = Math.min(rowNanos, difference / (tookRows - 1));
-    }
-  }
-
-  private static void keepLast(List<?> list, int count) {
-    list.subList(0, Math.max(0, list.size() - count)).clear();
   }
 
   /*
@@ -180,15 +166,36 @@ final class SlowWrites {
     doubts = Math.min(MAX_DOUBTS, doubts + (isSlower ? 1 : -1));
     if (doubts < 0) {
       cost = Cost.PER_BATCH;
-    } else if (isSlower && twoRowsNanos > leaseNanos / 8 * 3) {
+    } else if (isSlower && twoRowsNanos > longestBatchNanos()) {
       cost = Cost.PER_ROW;
     }
+  }
+
+  /*
+   * Rows that cost little beside the commit still add up, and one fast commit makes them look free.
+   * So batches grow in steps, by what the longer of the last two has to spare. They shrink only if
+   * they are far too long, because commits vary.
+   */
+  private void resizeSharedBatches(long previousNanos) {
+    long nanos = Math.max(previousNanos, tookNanos);
+    long rowNanos = Math.max(1, (nanos - oneRowNanos) / (tookRows - 1));
+    long targetNanos = Math.max(leaseNanos / 4, oneRowNanos + leaseNanos / 32);
+    long rows = Math.min(MAX_GROWTH * tookRows, tookRows + (targetNanos - nanos) / rowNanos);
+    sharedRows = Math.max(tookNanos > longestBatchNanos() ? 2 : sharedRows, rows);
+  }
+
+  /* After this time, the node gives up waiting for a renewal and sends it again. */
+  private long longestBatchNanos() {
+    return leaseNanos / 8 * 3;
   }
 
   void batchFailed(Collection<QueuedWrite> batch, long began, long now) {
     hasSharedBatchFailed |= batch.size() > 1;
     // A client library gives up a batch of slow rows before its duration is known.
     boolean tookLonger = now - began > tookNanos;
+    if (cost == Cost.PER_BATCH && tookLonger) {
+      sharedRows = Math.max(2, batch.size() / 2);
+    }
     if (isSlow()
         && cost == Cost.UNKNOWN
         && batch.size() > 1

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -76,45 +76,32 @@ class SlowWritesTest {
   }
 
   @Test
-  void theTimeOfACommitDoesNotCountAgainstEachOfItsRows() {
-    renewals(1_100, 1_100, 1_100, 1_100);
-    assertEquals(2, sizeOfNextBatch());
+  void sharedBatchesGrowInStepsEvenIfRowsSeemFree() {
+    commit(1_400, RENEWAL);
 
-    commit(1_140, CLAIM, JOB);
-
-    assertEquals(2_400 / 40, sizeOfNextBatch());
+    for (int rows : List.of(2, 6, 18, 54, 100)) {
+      assertEquals(rows, fullBatch().length);
+      commit(1_400, fullBatch());
+    }
   }
 
   @Test
-  void oneSlowRenewalDoesNotMakeRowsLookCheap() {
-    renewals(400, 400, 400, 800);
-    commit(800, CLAIM, JOB);
+  void sharedBatchesShrinkAfterOneThatTookTooLong() {
+    commit(1_400, RENEWAL);
+    commit(1_400, fullBatch());
+    commit(1_400 + 5 * 500, fullBatch());
 
-    assertEquals(2_400 / 400, sizeOfNextBatch());
+    assertEquals(3, fullBatch().length);
   }
 
   @Test
-  void theFirstRenewalOfAConnectionDoesNotMakeRowsLookCheap() {
-    renewals(800);
-    commit(800, CLAIM, JOB);
+  void sharedBatchesShrinkAfterATimeout() {
+    commit(1_400, RENEWAL);
+    commit(1_400, fullBatch());
+    slow.batchFailed(List.of(fullBatch()), now, now + 3_900);
+    commit(1_400, RENEWAL);
 
-    assertEquals(2_400 / 400, sizeOfNextBatch());
-  }
-
-  @Test
-  void rowsThatHaveBecomeFasterAreNotTakenForFree() {
-    renewals(1_100, 1_100, 1_100, 1_100);
-    commit(400, CLAIM, JOB);
-
-    assertEquals(2_400 / 200, sizeOfNextBatch());
-  }
-
-  @Test
-  void aCheapInsertDoesNotMakeUpdatesLookCheap() {
-    renewals(800, 800, 800, 800);
-    commit(800, RENEWAL, NEW_JOB);
-
-    assertEquals(2_400 / 400, sizeOfNextBatch());
+    assertEquals(3, fullBatch().length);
   }
 
   @Test
@@ -204,16 +191,12 @@ class SlowWritesTest {
     assertEquals(0, slow.delayNanos(List.of(JOB, RENEWAL), 8_500));
   }
 
-  private void renewals(long... nanos) {
-    LongStream.of(nanos).forEach(each -> commit(each, RENEWAL));
-  }
-
-  private int sizeOfNextBatch() {
-    List<QueuedWrite> many =
-        LongStream.range(0, 100)
-            .mapToObj(i -> new QueuedWrite("space/jobs/" + i, 1, new byte[0], WritePurpose.OTHER))
-            .toList();
-    return slow.nextBatch(many, 100).size();
+  private QueuedWrite[] fullBatch() {
+    Stream<QueuedWrite> jobs =
+        IntStream.range(0, 100)
+            .mapToObj(i -> new QueuedWrite("space/jobs/" + i, 1, new byte[0], WritePurpose.OTHER));
+    return slow.nextBatch(Stream.concat(Stream.of(RENEWAL), jobs).toList(), 100)
+        .toArray(QueuedWrite[]::new);
   }
 
   private List<QueuedWrite> next(QueuedWrite... waiting) {

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks the limits that the manual gives for a slow SQL store, with real nodes whose renewals
@@ -79,45 +78,50 @@ class SlowWritesSimulationTest {
     }
   }
 
+  @Tag("slow")
   @ParameterizedTest
-  @ValueSource(ints = {400, 800, 1_100})
-  void manyElectionsFailOverWithinThreeCommitsOfEachOther(int commitMillis) {
-    for (long seed = 1; seed <= 3; seed++) {
-      SimulatedCluster cluster = new SimulatedCluster(seed);
-      SimulatedNode leader = joinMany(cluster, "n1");
-      SimulatedNode standby = joinMany(cluster, "n2");
-      cluster.store.faults.batchTime = Duration.ofMillis(commitMillis).toNanos();
-      cluster.runFor(2 * LEASE);
-
-      leader.kill();
-      for (int step = 0; step < 200 && cluster.checker.grants == MANY.size(); step++) {
-        cluster.runFor(LEASE / 100);
-      }
-      cluster.runFor(3 * cluster.store.faults.batchTime);
-
-      assertThat(MANY)
-          .as("seed " + seed)
-          .allMatch(name -> standby.election(name).leadership().isPresent());
-    }
-  }
-
-  @ParameterizedTest
-  @CsvSource({"0, 100", "0, 550", "500, 200", "900, 100"})
-  void takingOverManySlowRowsCostsNoSession(int commitMillis, int rowMillis) {
+  @CsvSource({
+    "0, 100, 0.5, 3",
+    "0, 550, 0.3, 12",
+    "800, 300, 0.3, 15",
+    "1400, 200, 0, 12",
+    "2000, 300, 0.2, 25",
+    "1100, 0, 0, 2",
+    "2100, 0, 0.3, 6",
+    "3300, 0, 0, 4"
+  })
+  void takingOverManyElectionsCostsNoSession(
+      int commitMillis, int rowMillis, double jitter, int leases) {
     for (long seed = 1; seed <= Long.getLong("simulation.seeds", 2); seed++) {
       SimulatedCluster cluster = new SimulatedCluster(seed);
       SimulatedNode leader = joinMany(cluster, "n1");
       SimulatedNode standby = joinMany(cluster, "n2");
       long session = standby.process.session().incarnation();
-      cluster.store.faults.batchTime = Duration.ofMillis(commitMillis).toNanos();
-      cluster.store.faults.rowTime = Duration.ofMillis(rowMillis).toNanos();
-      cluster.runFor(2 * LEASE);
+      Speed speed = new Speed(commitMillis, rowMillis, jitter);
+      speed.run(cluster, 2);
 
       leader.kill();
-      cluster.runFor(10 * LEASE);
+      speed.run(cluster, leases);
 
-      assertThat(standby.process.session().incarnation()).as("seed " + seed).isEqualTo(session);
-      assertThat(cluster.checker.grants).as("seed " + seed).isEqualTo(2 * MANY.size());
+      assertThat(standby.process.session().incarnation())
+          .as("session, seed " + seed)
+          .isEqualTo(session);
+      assertThat(cluster.checker.grants).as("leaderships, seed " + seed).isEqualTo(2 * MANY.size());
+    }
+  }
+
+  /** Both times vary, by up to the fraction {@code jitter}. */
+  private record Speed(int commitMillis, int rowMillis, double jitter) {
+    void run(SimulatedCluster cluster, int leases) {
+      for (int step = 0; step < 10 * leases; step++) {
+        cluster.store.faults.batchTime = varied(cluster, commitMillis);
+        cluster.store.faults.rowTime = varied(cluster, rowMillis);
+        cluster.runFor(LEASE / 10);
+      }
+    }
+
+    private long varied(SimulatedCluster cluster, int millis) {
+      return (long) (millis * 1e6 * (1 + jitter * cluster.scheduler.random.nextDouble(-1, 1)));
     }
   }
 
