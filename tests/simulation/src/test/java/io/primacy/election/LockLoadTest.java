@@ -5,7 +5,9 @@ import static java.time.Duration.ofSeconds;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.EventLoop;
@@ -23,6 +25,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,6 +44,7 @@ class LockLoadTest {
   private final Map<RecordKey, Integer> sizes = new HashMap<>();
   private final Elections node = open("n1");
   private Duration writeTime = Duration.ZERO;
+  private boolean isDown;
   private long lockCalls;
   private long requested;
   private long released;
@@ -72,6 +77,10 @@ class LockLoadTest {
 
     @Override
     public CompletionStage<WriteOutcome> write(RecordKey key, long expected, byte[] value) {
+      if (isDown) {
+        return CompletableFuture.completedStage(
+            new WriteOutcome.Unknown(new BackendException("Connection refused")));
+      }
       if (key.kind().equals("locks")) {
         lockCalls++;
         sizes.put(key, value.length);
@@ -211,13 +220,51 @@ class LockLoadTest {
     writeTime = ofMillis(writeMillis);
     time.advance(LEASE);
 
-    assertThatThrownBy(() -> lockFortyKeys(ofSeconds(5)))
-        .cause()
-        .isInstanceOf(ElectionException.class)
-        .hasMessageContaining("It is so slow that this node")
-        .hasMessageContaining("Allow a longer wait, ask for fewer keys");
+    Throwable failure = catchThrowable(() -> lockFortyKeys(ofSeconds(5))).getCause();
 
-    assertThat(lockFortyKeys(Duration.ofMinutes(3))).isPresent();
+    assertThat(failure)
+        .isInstanceOf(ElectionException.class)
+        .hasMessageContaining("It is so slow that this node");
+    Matcher advice =
+        Pattern.compile("a longer wait, such as (\\d+) s").matcher(failure.getMessage());
+    assertThat(advice.find()).as(failure.getMessage()).isTrue();
+    assertThat(lockFortyKeys(ofSeconds(Long.parseLong(advice.group(1))))).isPresent();
+  }
+
+  @Test
+  void aLongerWaitIsNotAdvisedIfLockingHasStopped() {
+    writeTime = ofSeconds(2);
+    time.advance(LEASE);
+
+    assertThatThrownBy(() -> lockFortyKeys(ofSeconds(40)))
+        .hasMessageContaining("only renews its session")
+        .hasMessageContaining("lengthen primacy.election.timing.lease")
+        .hasMessageNotContaining("longer wait");
+  }
+
+  @Test
+  void aStoreThatIsDownIsNotCalledSlow() {
+    lockFortyKeys(ofSeconds(5)).orElseThrow().close();
+    time.advance(LEASE);
+    isDown = true;
+
+    assertThatThrownBy(() -> lockFortyKeys(ofSeconds(1)))
+        .hasMessageContaining("Connection refused")
+        .hasMessageNotContaining("slow")
+        .hasMessageNotContaining("longer wait");
+  }
+
+  @Test
+  void aReleaseThatTimesOutSaysThatItContinues() {
+    writeTime = ofMillis(600);
+    HeldLock lock = lockFortyKeys(Duration.ofMinutes(3)).orElseThrow();
+
+    var release = lock.release().toCompletableFuture();
+    time.advance(LEASE.multipliedBy(5));
+
+    assertThatThrownBy(release::join).hasMessageContaining("keeps trying");
+    writeTime = Duration.ZERO;
+    assertThat(tryLock(open("n2"), "coin-39")).isPresent();
   }
 
   private Optional<HeldLock> lockFortyKeys(Duration wait) {

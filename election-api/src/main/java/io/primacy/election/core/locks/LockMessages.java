@@ -5,6 +5,8 @@ import io.primacy.election.ElectionException;
 import io.primacy.election.core.store.RecordUpdate;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 
 /** The errors that a request for a lock can end with. For the event loop. */
 final class LockMessages {
@@ -25,47 +27,54 @@ final class LockMessages {
                 bucket, scope.context().advice().complete(DamagedRecordException.remedy(bucket))));
   }
 
-  static ElectionException requestNotConfirmed(String set, LockScope scope) {
-    String advice =
-        isOnlySlow(scope)
-            ? " Allow a longer wait, ask for fewer keys, or lengthen primacy.election.timing.lease."
-            : "";
+  static ElectionException requestNotConfirmed(
+      String set, int buckets, long waitNanos, LockScope scope) {
+    boolean isOnlySlow = failure(scope).isEmpty() && slowness(scope.window()).isPresent();
     return new ElectionException(
-        notConfirmed("a request for a lock of '" + set + "'", scope) + advice);
+        notConfirmed("a request for a lock of '" + set + "'", scope)
+            + (isOnlySlow ? advice(buckets, waitNanos, scope.window()) : ""));
   }
 
   static ElectionException releaseNotConfirmed(LockScope scope) {
-    return new ElectionException(notConfirmed("the release of a lock", scope));
+    return new ElectionException(
+        notConfirmed("the release of a lock", scope) + " This node keeps trying to release it.");
   }
 
   private static String notConfirmed(String what, LockScope scope) {
+    Optional<String> cause = failure(scope).or(() -> slowness(scope.window()));
     return "The store did not confirm %s in time.%s"
         .formatted(
-            what,
-            cause(scope).map(why -> " " + RecordUpdate.withoutFullStop(why) + ".").orElse(""));
+            what, cause.map(why -> " " + RecordUpdate.withoutFullStop(why) + ".").orElse(""));
   }
 
-  private static Optional<String> cause(LockScope scope) {
+  private static Optional<String> failure(LockScope scope) {
     if (scope.host().ownSession().isEmpty()) {
       String detail = scope.node().session().detail();
       return Optional.of("This node has no session" + (detail.isEmpty() ? "" : ": " + detail));
     }
-    if (scope.window().yieldsToRenewals()) {
-      return Optional.of("It is so slow that this node only renews its session");
-    }
-    return isOnlySlow(scope)
-        ? Optional.of("It is so slow that this node holds back writes to keep its session")
-        : failure(scope);
-  }
-
-  private static boolean isOnlySlow(LockScope scope) {
-    return scope.window().holdsBackWrites() && failure(scope).isEmpty();
-  }
-
-  private static Optional<String> failure(LockScope scope) {
     return scope
         .session()
         .problem()
         .or(() -> scope.context().store().failures().latest(scope.context().timing().lease()));
+  }
+
+  private static Optional<String> slowness(WriteWindow window) {
+    if (window.yieldsToRenewals()) {
+      return Optional.of("It is so slow that this node only renews its session");
+    }
+    return window.holdsBackWrites()
+        ? Optional.of("It is so slow that this node holds back writes to keep its session")
+        : Optional.empty();
+  }
+
+  private static String advice(int buckets, long waitNanos, WriteWindow window) {
+    OptionalLong roundTrip = window.recentRoundTrip();
+    if (roundTrip.isEmpty()) {
+      return " If the store stays this slow, lengthen primacy.election.timing.lease.";
+    }
+    long nanos =
+        Math.max(2 * waitNanos, LockPace.sufficientWaitNanos(buckets, roundTrip.getAsLong()));
+    return " Allow a longer wait, such as %d s, or lock fewer keys on this node."
+        .formatted(TimeUnit.NANOSECONDS.toSeconds(nanos) + 1);
   }
 }

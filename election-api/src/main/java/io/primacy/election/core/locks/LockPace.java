@@ -48,6 +48,14 @@ record LockPace(Timing timing, long leaseNanos) {
     return waitNanos >= timing.callTimeout().toNanos();
   }
 
+  /**
+   * A wait that is usually enough for a request whose writes go one by one. A bucket takes two
+   * writes when it is first used, and renewals take up to half of the time.
+   */
+  static long sufficientWaitNanos(int buckets, long roundTripNanos) {
+    return 4L * buckets * roundTripNanos;
+  }
+
   /** How much of the window a write takes. A large record counts as several small ones. */
   static int weight(int claims) {
     return 1 + claims / CLAIMS_PER_WEIGHT;

@@ -222,7 +222,7 @@ final class LockRequest {
     } else if (waitReason == WaitReason.QUEUE) {
       refuse();
     } else {
-      failIfWaiting(LockMessages.requestNotConfirmed(set.name(), scope));
+      failIfWaiting(LockMessages.requestNotConfirmed(set.name(), order.size(), waitNanos, scope));
     }
   }
 

@@ -6,6 +6,7 @@ import io.primacy.election.core.safety.Lease;
 import io.primacy.election.core.store.CoreContext;
 import java.util.LinkedHashSet;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,8 @@ final class WriteWindow {
   private @Nullable Runnable admitted;
   private int size = LockPace.FIRST_WINDOW;
   private int used;
+  private long lastRoundTrip; // 0 before the first answer.
+  private long lastAnswerAt;
 
   WriteWindow(LockHost host, CoreContext context) {
     this.host = host;
@@ -53,6 +56,8 @@ final class WriteWindow {
   void release(Slot slot) {
     used -= slot.weight();
     long roundTrip = context.now() - slot.sentAt();
+    lastRoundTrip = roundTrip;
+    lastAnswerAt = context.now();
     host.ownSession()
         .ifPresent(own -> size = pace(own.lease()).window(size, slot.weightInFlight(), roundTrip));
     if (!waiting.isEmpty()) {
@@ -68,6 +73,13 @@ final class WriteWindow {
   /** Whether writes are waiting because the store is too slow for more of them at once. */
   boolean holdsBackWrites() {
     return !waiting.isEmpty() && allowance() < LockPace.LARGEST_WINDOW;
+  }
+
+  /** How long the last write took; empty if none has ended within a lease. */
+  OptionalLong recentRoundTrip() {
+    boolean isRecent =
+        lastRoundTrip > 0 && context.now() - lastAnswerAt < context.timing().lease().toNanos();
+    return isRecent ? OptionalLong.of(lastRoundTrip) : OptionalLong.empty();
   }
 
   /** Without a session, the writers that are admitted find that they have nothing to write. */
