@@ -106,7 +106,9 @@ class SlowWritesSimulationTest {
       assertThat(standby.process.session().incarnation())
           .as("session, seed " + seed)
           .isEqualTo(session);
-      assertThat(cluster.checker.grants).as("leaderships, seed " + seed).isEqualTo(2 * MANY.size());
+      assertThat(cluster.checker.grants)
+          .as("leaderships, seed " + seed)
+          .isEqualTo(2L * MANY.size());
     }
   }
 
