@@ -6,10 +6,10 @@ import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.spi.ElectionBackend;
+import io.primacy.election.tck.wire.FreePorts;
 import io.primacy.postgres.PostgresServer;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ final class PgBouncerTest {
   @ParameterizedTest
   @ValueSource(strings = {"session", "transaction"})
   void aConnectionThroughPgBouncerIsRefused(String mode) throws Exception {
-    int port = freePort();
+    int port = FreePorts.one();
     try (PostgresServer server = PostgresServer.start()) {
       Path configuration =
           Files.writeString(
@@ -69,12 +69,6 @@ final class PgBouncerTest {
       return socket.isConnected();
     } catch (IOException notYet) {
       return false;
-    }
-  }
-
-  private static int freePort() throws Exception {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
     }
   }
 }

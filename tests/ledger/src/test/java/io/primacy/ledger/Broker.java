@@ -1,8 +1,5 @@
 package io.primacy.ledger;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.List;
 
 /** A real message broker on 127.0.0.1. A destination is a queue or a topic. */
@@ -15,10 +12,4 @@ interface Broker {
 
   /** How many messages the broker would still deliver. */
   long unacknowledged(String destination) throws Exception;
-
-  static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
-  }
 }

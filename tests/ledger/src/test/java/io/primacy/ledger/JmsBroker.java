@@ -1,5 +1,6 @@
 package io.primacy.ledger;
 
+import io.primacy.election.tck.wire.FreePorts;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSProducer;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ final class JmsBroker implements Broker {
   private final JMSContext sender;
 
   JmsBroker(Path directory, Duration redeliveryDelay) throws Exception {
-    url = "tcp://127.0.0.1:" + Broker.freePort();
+    url = "tcp://127.0.0.1:" + FreePorts.one();
     ConfigurationImpl configuration = new ConfigurationImpl();
     configuration.setBrokerInstance(directory.toFile());
     configuration

@@ -2,6 +2,7 @@ package io.primacy.ledger;
 
 import static io.primacy.testing.Await.await;
 
+import io.primacy.election.tck.wire.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,7 +31,7 @@ final class KafkaBroker implements Broker {
   private final Map<String, Integer> sent = new HashMap<>();
 
   KafkaBroker(Path directory) throws Exception {
-    address = "127.0.0.1:" + Broker.freePort();
+    address = "127.0.0.1:" + FreePorts.one();
     Path settings = directory.resolve("server.properties");
     Files.writeString(
         settings,
@@ -47,7 +48,7 @@ final class KafkaBroker implements Broker {
         offsets.topic.num.partitions=1
         group.initial.rebalance.delay.ms=0
         """
-            .formatted(address, Broker.freePort(), directory.resolve("data")));
+            .formatted(address, FreePorts.one(), directory.resolve("data")));
     Path log = Path.of("target", "kafka.log").toAbsolutePath();
     ChildProcess.run(
         ChildProcess.command("kafka.tools.StorageTool")

@@ -1,9 +1,9 @@
 package io.primacy.ledger;
 
-import static io.primacy.testing.SupervisedServer.freePort;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.primacy.election.tck.wire.FreePorts;
 import io.primacy.postgres.PostgresServer;
 import io.primacy.testing.Platform;
 import java.io.IOException;
@@ -145,8 +145,8 @@ final class Patroni implements AutoCloseable {
   }
 
   private int startEtcd() throws IOException {
-    int clients = freePort();
-    String peer = "http://127.0.0.1:" + freePort();
+    int clients = FreePorts.one();
+    String peer = "http://127.0.0.1:" + FreePorts.one();
     launch(
         "etcd",
         ETCD,
@@ -161,7 +161,7 @@ final class Patroni implements AutoCloseable {
   }
 
   private Member startMember(String name, int etcd) throws IOException {
-    Member member = new Member(name, freePort(), freePort());
+    Member member = new Member(name, FreePorts.one(), FreePorts.one());
     members.add(member);
     Map<String, Object> values =
         Map.ofEntries(
@@ -177,7 +177,7 @@ final class Patroni implements AutoCloseable {
   }
 
   private void startHaproxy() throws IOException {
-    port = freePort();
+    port = FreePorts.one();
     String servers =
         members.stream()
             .map(m -> "  server %s 127.0.0.1:%d check port %d".formatted(m.name, m.port, m.api))

@@ -3,12 +3,10 @@ package io.primacy.kubernetes;
 import static io.primacy.testing.Await.await;
 
 import io.primacy.testing.Processes;
+import io.primacy.testing.ServerPorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
@@ -29,8 +27,9 @@ public final class KubernetesProcesses implements AutoCloseable {
    * @param directory receives its files
    */
   public KubernetesProcesses(Path directory) throws IOException, InterruptedException {
-    List<Integer> ports = freePorts(3);
-    server = new KubernetesServer(directory, ports.get(0), ports.get(1), ports.get(2));
+    server =
+        new KubernetesServer(
+            directory, ServerPorts.reserve(), ServerPorts.reserve(), ServerPorts.reserve());
   }
 
   /** Starts a server with the default options, and waits until it answers. */
@@ -39,20 +38,6 @@ public final class KubernetesProcesses implements AutoCloseable {
     KubernetesProcesses processes = new KubernetesProcesses(directory);
     processes.start();
     return processes;
-  }
-
-  private static List<Integer> freePorts(int count) throws IOException {
-    List<ServerSocket> open = new ArrayList<>(); // All at once: each has another port.
-    try {
-      for (int i = 0; i < count; i++) {
-        open.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-      }
-      return open.stream().map(ServerSocket::getLocalPort).toList();
-    } finally {
-      for (ServerSocket each : open) {
-        each.close();
-      }
-    }
   }
 
   /** The server, which can have ended. */

@@ -1,10 +1,11 @@
 package io.primacy.mysql;
 
 import io.primacy.testing.Platform;
+import io.primacy.testing.Processes;
+import io.primacy.testing.SharedFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.JarURLConnection;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -114,9 +115,19 @@ record MariadbPrograms(Path server, Path share, String scriptPrefix) implements 
         "--rpl-semi-sync-slave-enabled=ON");
   }
 
-  /* The server creates its tables from statements on its standard input, one a line. */
   @Override
   public void createDatabase(Path data, Path log, String statements) throws IOException {
+    Path template =
+        SharedFiles.template(
+            SharedFiles.folder("mysql"),
+            server,
+            statements,
+            empty -> bootstrap(empty, log, statements));
+    Processes.run(List.of("cp", "-R", template + "/.", data.toString()), log);
+  }
+
+  /* The server creates its tables from statements on its standard input, one a line. */
+  private void bootstrap(Path data, Path log, String statements) throws IOException {
     StringBuilder input =
         new StringBuilder("create database mysql;\nuse mysql;\nset @auth_root_socket = null;\n");
     for (String script : SYSTEM_TABLES) {
@@ -144,18 +155,7 @@ record MariadbPrograms(Path server, Path share, String scriptPrefix) implements 
     JarURLConnection jar =
         (JarURLConnection) MariadbPrograms.class.getResource(FOLDER).openConnection();
     Path home = target.resolve(jar.getJarFile().getName().replaceAll(".*[/\\\\]|\\.jar$", ""));
-    if (!Files.isDirectory(home)) {
-      Path unpacked = Files.createTempDirectory(target, "unpacking-");
-      unpackInto(unpacked, jar.getJarFile());
-      try {
-        Files.move(unpacked, home);
-      } catch (FileSystemException e) {
-        if (!Files.isDirectory(home)) {
-          throw e;
-        } // Another process has unpacked the same archive.
-      }
-    }
-    return home;
+    return SharedFiles.createOnce(home, empty -> unpackInto(empty, jar.getJarFile()));
   }
 
   private static void unpackInto(Path directory, JarFile archive) throws IOException {

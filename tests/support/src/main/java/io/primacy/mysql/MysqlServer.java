@@ -1,8 +1,8 @@
 package io.primacy.mysql;
 
-import static io.primacy.testing.SupervisedServer.freePort;
-
 import com.mysql.cj.jdbc.MysqlDataSource;
+import io.primacy.testing.ServerPorts;
+import io.primacy.testing.SharedFiles;
 import io.primacy.testing.SupervisedServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -73,7 +73,7 @@ public final class MysqlServer implements AutoCloseable {
   public static MysqlServer startGalera() {
     try {
       MariadbPrograms programs = MariadbPrograms.ofDebian();
-      return start(programs, programs.galera(freePort()));
+      return start(programs, programs.galera(ServerPorts.reserve()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -84,7 +84,7 @@ public final class MysqlServer implements AutoCloseable {
       Path target = target();
       Path data = Files.createTempDirectory("mysql-");
       Path log = target.resolve(data.getFileName() + ".log");
-      int port = freePort();
+      int port = ServerPorts.reserve();
       programs.createDatabase(data, log, TABLES);
       List<String> command = command(programs, data, port);
       command.addAll(options);
@@ -242,16 +242,7 @@ public final class MysqlServer implements AutoCloseable {
     process.close();
   }
 
-  /*
-   * One for all modules, because the program is large: below the directory with mvnw. The launcher
-   * of Primacy sets the root, because it can be called from any directory.
-   */
   private static Path target() throws IOException {
-    Path start = Path.of(System.getProperty("primacy.root", "")).toAbsolutePath();
-    Path root = start;
-    while (root != null && !Files.exists(root.resolve("mvnw"))) {
-      root = root.getParent();
-    }
-    return Files.createDirectories((root == null ? start : root).resolve("target/mysql"));
+    return SharedFiles.folder("mysql");
   }
 }

@@ -1,15 +1,14 @@
 package io.primacy.postgres;
 
-import static io.primacy.testing.SupervisedServer.freePort;
-
 import io.primacy.testing.Platform;
 import io.primacy.testing.Processes;
+import io.primacy.testing.ServerPorts;
+import io.primacy.testing.SharedFiles;
 import io.primacy.testing.SupervisedServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -27,9 +26,9 @@ import org.postgresql.ds.PGSimpleDataSource;
 import org.tukaani.xz.XZInputStream;
 
 /**
- * A real PostgreSQL server for tests. It listens on a free port of 127.0.0.1 and has its data below
- * {@code target}. {@link #close} stops the server and deletes the data. If this process is killed,
- * {@link SupervisedServer} does the same.
+ * A real PostgreSQL server for tests. It listens on a free port of 127.0.0.1 and has its data in a
+ * temporary directory. {@link #close} stops the server and deletes the data. If this process is
+ * killed, {@link SupervisedServer} does the same.
  *
  * <p>The programs come from the class path. With {@code -Dpostgres.server=15}, they come from the
  * Debian package of that major version instead.
@@ -59,8 +58,12 @@ public final class PostgresServer implements AutoCloseable {
     try {
       Path target = target();
       Path programs = programs(target);
-      Path data = Files.createTempDirectory(target, "data-");
-      Path log = Path.of(data + ".log");
+      // The launcher's benchmarks need a real disk, and the temporary directory may be in memory.
+      Path data =
+          System.getProperty("primacy.root") == null
+              ? Files.createTempDirectory("postgres-")
+              : Files.createTempDirectory(target, "postgres-");
+      Path log = logOf(data);
       List<String> asOwner = asOwnerOf(data);
       createDatabase(programs, data, asOwner, log);
       return launch(programs, data, asOwner, log);
@@ -88,23 +91,33 @@ public final class PostgresServer implements AutoCloseable {
     return "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=" + USER;
   }
 
-  /* The launcher of Primacy sets the root, because it can be called from any directory. */
-  private static Path target() {
-    return Path.of(System.getProperty("primacy.root", ""), "target", "postgres").toAbsolutePath();
+  private static Path target() throws IOException {
+    return SharedFiles.folder("postgres");
   }
 
+  private static Path logOf(Path data) throws IOException {
+    return target().resolve(data.getFileName() + ".log");
+  }
+
+  /* Copying takes a tenth of the time that initdb needs. */
   private static void createDatabase(Path programs, Path data, List<String> asOwner, Path log)
       throws IOException {
-    run(
-        log,
-        asOwner,
-        programs.resolve("initdb").toString(),
-        "--pgdata=" + data,
-        "--username=" + USER,
-        "--encoding=UTF8",
-        "--locale=C",
-        "--auth=trust",
-        "--no-sync");
+    Path initdb = programs.resolve("initdb");
+    List<String> options =
+        List.of("--username=" + USER, "--encoding=UTF8", "--locale=C", "--auth=trust", "--no-sync");
+    Path template =
+        SharedFiles.template(
+            target(),
+            initdb,
+            options.toString(),
+            empty -> {
+              List<String> command = new ArrayList<>(asOwnerOf(empty));
+              command.addAll(List.of(initdb.toString(), "--pgdata=" + empty));
+              command.addAll(options);
+              Processes.run(command, log);
+            });
+    copy(template, data, asOwner, log);
+    SystemIdentifier.renew(data);
   }
 
   private static List<String> command(Path programs, Path data, List<String> asOwner, int port) {
@@ -125,11 +138,11 @@ public final class PostgresServer implements AutoCloseable {
     try (Connection connection = DriverManager.getConnection(url());
         Statement statement = connection.createStatement()) {
       Path original = Path.of(first(statement, "show data_directory"));
-      Path data = Files.createTempDirectory(original.getParent(), "data-");
-      Path log = Path.of(data + ".log");
+      Path data = Files.createTempDirectory(original.getParent(), "postgres-");
+      Path log = logOf(data);
       List<String> asOwner = asOwnerOf(data);
       first(statement, "select pg_backup_start('standby', true)");
-      run(log, asOwner, "cp", "-R", original + "/.", data.toString());
+      copy(original, data, asOwner, log);
       String label = first(statement, "select labelfile from pg_backup_stop(false)");
       Files.delete(data.resolve("postmaster.pid"));
       Files.writeString(data.resolve("backup_label"), label);
@@ -148,7 +161,7 @@ public final class PostgresServer implements AutoCloseable {
 
   private static PostgresServer launch(Path programs, Path data, List<String> asOwner, Path log)
       throws IOException {
-    int port = freePort();
+    int port = ServerPorts.reserve();
     List<String> command = command(programs, data, asOwner, port);
     PostgresServer server =
         new PostgresServer(
@@ -197,21 +210,20 @@ public final class PostgresServer implements AutoCloseable {
     process.close();
   }
 
-  private static void run(Path log, List<String> asOwner, String... arguments) throws IOException {
+  private static void copy(Path original, Path data, List<String> asOwner, Path log)
+      throws IOException {
+    Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwx------"));
     List<String> command = new ArrayList<>(asOwner);
-    command.addAll(List.of(arguments));
-    Process process = Processes.start(command, log);
-    if (process.onExit().join().exitValue() != 0) {
-      throw new IOException(
-          String.join(" ", command) + " failed:\n" + Files.readString(log).strip());
-    }
+    command.addAll(List.of("cp", "-R", original + "/.", data.toString()));
+    Processes.run(command, log);
   }
 
   /* The directory with initdb and postgres. */
   private static Path programs(Path target) throws IOException {
     String version = System.getProperty("postgres.server");
     if (version == null) {
-      return unpackPrograms(target);
+      return SharedFiles.createOnce(target.resolve("home"), PostgresServer::unpackInto)
+          .resolve("bin");
     }
     Path installed = Path.of("/usr/lib/postgresql", version, "bin");
     if (!Files.isExecutable(installed.resolve("postgres"))) {
@@ -219,27 +231,7 @@ public final class PostgresServer implements AutoCloseable {
           "-Dpostgres.server=%s needs a server in %s. Install the package postgresql-%1$s."
               .formatted(version, installed));
     }
-    Files.createDirectories(target);
     return installed;
-  }
-
-  /* Unpacks the archive on the class path, unless an earlier test has done so. */
-  private static Path unpackPrograms(Path target) throws IOException {
-    Path home = target.resolve("home");
-    if (!Files.isDirectory(home)) {
-      Files.createDirectories(target);
-      Path unpacked = Files.createTempDirectory(target, "unpacking-");
-      unpackInto(unpacked);
-      Files.setPosixFilePermissions(unpacked, PosixFilePermissions.fromString("rwxr-xr-x"));
-      try {
-        Files.move(unpacked, home);
-      } catch (FileSystemException e) {
-        if (!Files.isDirectory(home)) {
-          throw e;
-        } // Another process has unpacked the same archive.
-      }
-    }
-    return home.resolve("bin");
   }
 
   private static void unpackInto(Path directory) throws IOException {
@@ -258,6 +250,7 @@ public final class PostgresServer implements AutoCloseable {
         throw new IOException("tar cannot unpack " + archive);
       }
     }
+    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
   }
 
   private static String system() {

@@ -10,7 +10,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Creates key stores and trust stores in a directory. Each one is the file {@code NAME.p12} with
@@ -23,7 +22,13 @@ public final class Certificates {
   /** The name of the CA that signs the certificates of {@link #issued}. */
   public static final String CA = "ca";
 
-  private static final int TIMEOUT_SECONDS = 120;
+  /* Without these, keytool spends two thirds of its time on protecting a public password. */
+  private static final List<String> QUICK_KEYTOOL =
+      List.of(
+          "-J-XX:TieredStopAtLevel=1",
+          "-J-Dkeystore.pkcs12.keyPbeIterationCount=1",
+          "-J-Dkeystore.pkcs12.certPbeIterationCount=1",
+          "-J-Dkeystore.pkcs12.macIterationCount=1");
 
   private final Path directory;
 
@@ -42,8 +47,7 @@ public final class Certificates {
    * @param options further options of {@code keytool -genkeypair}, for example {@code -validity}
    *     (90 days by default), {@code -startdate} or {@code -ext}
    */
-  public Path selfSigned(String name, String subject, String... options)
-      throws IOException, InterruptedException {
+  public Path selfSigned(String name, String subject, String... options) throws IOException {
     Path draft = draft(name);
     generateKey(draft, name, subject, List.of(options));
     return Files.move(draft, file(name), REPLACE_EXISTING);
@@ -55,7 +59,7 @@ public final class Certificates {
    * @param options as for {@link #selfSigned}
    */
   public Path issued(String name, String subject, String... options)
-      throws IOException, InterruptedException, GeneralSecurityException {
+      throws IOException, GeneralSecurityException {
     if (!Files.exists(file(CA))) {
       selfSigned(CA, "CN=CA", "-ext", "bc:c");
     }
@@ -82,23 +86,15 @@ public final class Certificates {
   }
 
   private void generateKey(Path store, String alias, String subject, List<String> options)
-      throws IOException, InterruptedException {
+      throws IOException {
     List<String> command = new ArrayList<>();
     command.addAll(List.of(JavaCommand.jdkTool("keytool"), "-genkeypair", "-keyalg", "EC"));
     command.addAll(List.of("-alias", alias, "-dname", subject));
     command.addAll(List.of("-storetype", "PKCS12", "-storepass", PASSWORD));
     command.addAll(List.of("-keystore", store.toString()));
     command.addAll(options);
-    Path log = directory.resolve("keytool.log");
-    Process keytool =
-        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
-    try {
-      if (!keytool.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS) || keytool.exitValue() != 0) {
-        throw new IOException(command + " failed or timed out: " + Files.readString(log));
-      }
-    } finally {
-      keytool.destroyForcibly();
-    }
+    command.addAll(QUICK_KEYTOOL);
+    Processes.run(command, directory.resolve("keytool.log"));
   }
 
   private Path save(KeyStore store, String name) throws IOException, GeneralSecurityException {

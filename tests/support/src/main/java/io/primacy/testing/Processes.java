@@ -3,6 +3,7 @@ package io.primacy.testing;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,19 @@ public final class Processes {
         .redirectErrorStream(true)
         .redirectOutput(Redirect.appendTo(log.toFile()))
         .start();
+  }
+
+  /** Runs a command to its end, and throws its output if it fails. */
+  public static void run(List<String> command, Path log) throws IOException {
+    Process process = start(command, log);
+    try {
+      if (awaitExit(process) != 0) {
+        throw new IOException(
+            String.join(" ", command) + " failed:\n" + Files.readString(log).strip());
+      }
+    } finally {
+      process.destroyForcibly();
+    }
   }
 
   /**

@@ -2,8 +2,6 @@ package io.primacy.testing;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,13 +61,6 @@ public final class SupervisedServer implements AutoCloseable {
     command.addAll(List.of(crashSignal, this.pidFile.toString(), data.toString()));
     command.addAll(server);
     this.supervisor = Processes.start(command, log);
-  }
-
-  /** Returns a port of 127.0.0.1 that is free at the moment. */
-  public static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 
   /** Starts the server, and waits until it answers at this JDBC URL. */

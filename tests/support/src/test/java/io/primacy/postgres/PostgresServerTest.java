@@ -2,6 +2,7 @@ package io.primacy.postgres;
 
 import static io.primacy.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -59,6 +60,15 @@ class PostgresServerTest {
     }
   }
 
+  @Test
+  void eachServerHasItsOwnSystemIdentifier() throws Exception {
+    String query = "select system_identifier from pg_control_system()";
+    try (PostgresServer one = PostgresServer.start();
+        PostgresServer other = PostgresServer.start()) {
+      assertNotEquals(first(one, query), first(other, query));
+    }
+  }
+
   private static boolean succeeds(String url, String sql) {
     try {
       run(url, sql);
@@ -103,9 +113,13 @@ class PostgresServerTest {
   }
 
   private static String setting(PostgresServer server, String name) throws SQLException {
+    return first(server, "show " + name);
+  }
+
+  private static String first(PostgresServer server, String query) throws SQLException {
     try (Connection connection = server.dataSource().getConnection();
         Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery("show " + name)) {
+        ResultSet rows = statement.executeQuery(query)) {
       assertTrue(rows.next());
       return rows.getString(1);
     }
