@@ -1,3 +1,4 @@
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,22 +12,30 @@ import org.w3c.dom.NodeList;
 
 /**
  * Sums up the Surefire reports that a file lists: why tests were skipped, which ones failed, and in
- * CI, the ten slowest.
+ * CI, the ten slowest. Writes the time of each test class to a second file.
  */
 class TestSummary {
 
   private record Result(String test, double seconds, String skipped, String failure) {}
 
+  private record ClassTime(double seconds, int tests, String name) {}
+
   public static void main(String[] arguments) throws Exception {
     List<Result> results = new ArrayList<>();
+    List<ClassTime> classes = new ArrayList<>();
     var parser = DocumentBuilderFactory.newInstance().newDocumentBuilder();
     for (String report : Files.readAllLines(Path.of(arguments[0]))) {
       String module = Path.of(report.replaceFirst("/target/.*", "")).getFileName().toString();
-      NodeList cases = parser.parse(Path.of(report).toFile()).getElementsByTagName("testcase");
+      Element suite = parser.parse(Path.of(report).toFile()).getDocumentElement();
+      NodeList cases = suite.getElementsByTagName("testcase");
+      classes.add(
+          new ClassTime(
+              seconds(suite), cases.getLength(), module + "\t" + suite.getAttribute("name")));
       for (int i = 0; i < cases.getLength(); i++) {
         results.add(result(module, (Element) cases.item(i)));
       }
     }
+    writeTimes(classes, Path.of(arguments[1]));
     if (System.getenv("CI") != null) {
       System.out.println("\nSlowest tests:");
       results.stream()
@@ -56,14 +65,27 @@ class TestSummary {
         results.size() - failed.size() - skipped, failed.size(), skipped);
   }
 
+  private static void writeTimes(List<ClassTime> classes, Path file) throws IOException {
+    List<String> rows = new ArrayList<>(List.of("seconds\ttests\tmodule\tclass"));
+    classes.stream()
+        .sorted(Comparator.comparingDouble(ClassTime::seconds).reversed())
+        .forEach(each -> rows.add(each.seconds() + "\t" + each.tests() + "\t" + each.name()));
+    Files.createDirectories(file.getParent());
+    Files.write(file, rows);
+  }
+
+  private static double seconds(Element element) {
+    String time = element.getAttribute("time").replace(",", "");
+    return time.isEmpty() ? 0 : Double.parseDouble(time);
+  }
+
   private static Result result(String module, Element test) {
     String name = test.getAttribute("classname").replaceFirst(".*\\.", "");
     String method = test.getAttribute("name");
     String failure = message(test, "failure");
-    double seconds = Double.parseDouble(test.getAttribute("time").replace(",", ""));
     return new Result(
         module + " " + name + "." + method,
-        seconds,
+        seconds(test),
         message(test, "skipped"),
         failure == null ? message(test, "error") : failure);
   }
