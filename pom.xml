@@ -79,7 +79,9 @@
 
     <maven.compiler.release>17</maven.compiler.release>
     <!-- Most tests finish before the JVM's optimizing compiler pays off. -->
-    <tests.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData</tests.jvm>
+    <tests.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -XX:MetaspaceSize=256m</tests.jvm>
+    <!-- More JVM options from the command line, such as an agent. -->
+    <argLine />
     <!-- Where tests put their files; ./mvnw chooses a directory in memory. -->
     <tests.directory>${java.io.tmpdir}</tests.directory>
     <!-- Additional JVM options that a module's tests need. -->
@@ -88,12 +90,8 @@
     <tests.logging>${java.home}/conf/logging.properties</tests.logging>
     <!-- How many test classes of a module run at once. Modules whose tests mostly wait raise it. -->
     <tests.processes>1</tests.processes>
-    <!-- Which tests run in which phase, see CONTRIBUTING.md. The profiles 'service', 'soak' and 'one-test' change it. -->
-    <tests.unit.phase>test</tests.unit.phase>
-    <tests.not.in.unit.phase>smoke | slow | service | soak | containers | alone</tests.not.in.unit.phase>
-    <tests.smoke.phase>integration-test</tests.smoke.phase>
-    <tests.service.phase>none</tests.service.phase>
-    <tests.in.service.phase>(slow | service) &amp; !soak</tests.in.service.phase>
+    <!-- The tags of the tests that run, see CONTRIBUTING.md. The profiles 'service', 'soak' and 'one-test' change them. -->
+    <excludedGroups>slow | service | soak | containers</excludedGroups>
     <!-- What tests print goes to target/surefire-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -753,7 +751,9 @@
         <configuration>
           <useModulePath>false</useModulePath>
           <trimStackTrace>false</trimStackTrace>
-          <argLine>${tests.jvm} -Djava.io.tmpdir=${tests.directory} ${tests.opens}</argLine>
+          <!-- With fewer than three processors, CompletableFuture would avoid the common pool, unlike on a server. -->
+          <argLine>${tests.jvm} -Djava.util.concurrent.ForkJoinPool.common.parallelism=3
+            "-Djava.io.tmpdir=${tests.directory}" ${tests.opens} @{argLine}</argLine>
           <forkCount>${tests.processes}</forkCount>
           <systemPropertyVariables>
             <!-- For the reports of the compatibility kit. -->
@@ -764,27 +764,6 @@
             <include>**/*Test.java</include>
           </includes>
         </configuration>
-        <executions>
-          <execution>
-            <id>default-test</id>
-            <phase>${tests.unit.phase}</phase>
-            <configuration>
-              <excludedGroups>${tests.not.in.unit.phase}</excludedGroups>
-            </configuration>
-          </execution>
-          <execution>
-            <id>service-tests</id>
-            <phase>${tests.service.phase}</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <groups>${tests.in.service.phase}</groups>
-              <!-- A separate folder, because one class may have both unit tests and service tests. -->
-              <reportsDirectory>${project.build.directory}/surefire-reports/service</reportsDirectory>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
 
       <!-- Installs the sources, so that IDEs show the Javadoc. The launcher stops before this phase. -->
@@ -927,9 +906,8 @@
         <module>tests/spring-boot-4</module>
       </modules>
       <properties>
-        <tests.unit.phase>none</tests.unit.phase>
-        <tests.smoke.phase>none</tests.smoke.phase>
-        <tests.service.phase>integration-test</tests.service.phase>
+        <groups>slow | service</groups>
+        <excludedGroups>soak</excludedGroups>
       </properties>
     </profile>
     <!-- -Dsoak runs all tests, also those that are long by design. -->
@@ -944,11 +922,10 @@
         <module>tests/spring-boot-4</module>
       </modules>
       <properties>
-        <tests.service.phase>integration-test</tests.service.phase>
-        <tests.in.service.phase>slow | service | soak</tests.in.service.phase>
+        <excludedGroups>containers</excludedGroups>
       </properties>
     </profile>
-    <!-- -Dtest=... runs the named tests whatever their tags are, once, in the test phase, and shows their output.
+    <!-- -Dtest=... runs the named tests whatever their tags are, and shows their output.
          Most modules have no matching test, which .mvn/maven.config allows. ./mvnw fails if no module has one. -->
     <profile>
       <id>one-test</id>
@@ -961,10 +938,8 @@
         <module>tests/spring-boot-4</module>
       </modules>
       <properties>
-        <tests.not.in.unit.phase />
-        <tests.unit.phase>test</tests.unit.phase>
-        <tests.smoke.phase>none</tests.smoke.phase>
-        <tests.service.phase>none</tests.service.phase>
+        <groups />
+        <excludedGroups />
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>
     </profile>

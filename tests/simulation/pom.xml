@@ -18,6 +18,8 @@
     <not.published>true</not.published>
     <!-- It has only tests, so there is no jar to install. -->
     <maven.install.skip>true</maven.install.skip>
+    <!-- Simulations run long enough for the optimizing compiler to pay off. -->
+    <tests.jvm>-XX:+UseParallelGC</tests.jvm>
     <tests.processes>2</tests.processes>
     <!-- The injected faults cause thousands of warnings, which would bury the results. -->
     <tests.logging>src/test/resources/logging.properties</tests.logging>
@@ -41,36 +43,7 @@
     </dependency>
   </dependencies>
 
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>service-tests</id>
-            <configuration>
-              <!-- Unlike the samples, these simulations run long enough for the optimizing compiler to pay off. -->
-              <argLine>-XX:+UseParallelGC</argLine>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
-
   <profiles>
-    <!-- A named simulation may have many seeds too. -->
-    <profile>
-      <id>one-test</id>
-      <activation>
-        <property>
-          <name>test</name>
-        </property>
-      </activation>
-      <properties>
-        <tests.jvm>-XX:+UseParallelGC</tests.jvm>
-      </properties>
-    </profile>
     <!-- Writes the class path for .ci/pit, which mutates election-api and runs tests of both modules. -->
     <profile>
       <id>pit</id>

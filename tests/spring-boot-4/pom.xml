@@ -24,7 +24,7 @@
     <micrometer.version>1.18.0</micrometer.version>
     <mysql-driver.version>26.10.0</mysql-driver.version>
     <!-- "mvn verify" leaves this module out, so its quick tests run with -Dservice too. -->
-    <tests.unit.phase>test</tests.unit.phase>
+    <groups />
     <tests.processes>2</tests.processes>
     <!-- These tests are slow, and every build already runs them with Spring Boot 3.5. -->
     <tests.excluded>%regex[.*(DocumentationTest|FencedTransactionsTest|RolloutTest).*]</tests.excluded>

@@ -169,30 +169,6 @@
             <TESTCONTAINERS_HOST_OVERRIDE>127.0.0.1</TESTCONTAINERS_HOST_OVERRIDE>
           </environmentVariables>
         </configuration>
-        <executions>
-          <execution>
-            <id>smoke-tests</id>
-            <phase>${tests.smoke.phase}</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <groups>smoke</groups>
-              <forkCount>1</forkCount>
-              <failIfNoTests>true</failIfNoTests>
-              <!-- The stores are tested in parallel, because each test mostly waits for a lease to expire. -->
-              <properties>
-                <configurationParameters>
-                  junit.jupiter.execution.parallel.enabled = true
-                  junit.jupiter.execution.parallel.mode.default = concurrent
-                  junit.jupiter.execution.parallel.config.strategy = fixed
-                  junit.jupiter.execution.parallel.config.fixed.parallelism = 2
-                  junit.jupiter.execution.parallel.config.fixed.max-pool-size = 2
-                </configurationParameters>
-              </properties>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

@@ -16,7 +16,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * An election and a failover between two real processes, on each store that needs no installation.
  * How long a failover may take is checked by the compatibility kit.
  */
-@Tag("smoke")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class FailoverSmokeTest {
 
@@ -28,7 +27,7 @@ class FailoverSmokeTest {
   private static final int APPENDS = 5;
 
   @ParameterizedTest
-  @ValueSource(strings = {"zookeeper", "raft", "atomix", "postgres", "mysql"})
+  @ValueSource(strings = {"zookeeper", "raft", "atomix"})
   void theStandbyContinuesTheLedgerWhenTheLeaderIsKilled(String provider) throws Exception {
     ClusterStore store =
         ClusterStores.minimal().stream()
@@ -42,6 +41,13 @@ class FailoverSmokeTest {
         throw new AssertionError(e.getMessage() + " The logs are in " + cluster.keepFiles(), e);
       }
     }
+  }
+
+  @Tag("service")
+  @ParameterizedTest
+  @ValueSource(strings = {"postgres", "mysql"})
+  void soItDoesOnADatabase(String provider) throws Exception {
+    theStandbyContinuesTheLedgerWhenTheLeaderIsKilled(provider);
   }
 
   private static void failOver(Cluster cluster, ClusterStore store) throws Exception {
