@@ -17,6 +17,7 @@
     <javadoc.on.class.path>false</javadoc.on.class.path>
     <!-- Many tests cause warnings on purpose, which would bury the results. -->
     <tests.logging>src/test/resources/logging.properties</tests.logging>
+    <tests.processes>2</tests.processes>
   </properties>
 
   <build>

@@ -14,6 +14,7 @@
 
   <properties>
     <automatic.module.name>io.primacy.election.kubernetes</automatic.module.name>
+    <tests.processes>2</tests.processes>
   </properties>
 
   <dependencies>

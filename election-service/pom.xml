@@ -14,7 +14,7 @@
 
   <properties>
     <japicmp.skip>false</japicmp.skip>
-    <tests.processes>2</tests.processes>
+    <tests.processes>3</tests.processes>
   </properties>
 
   <dependencies>

@@ -16,6 +16,7 @@
   <properties>
     <japicmp.skip>false</japicmp.skip>
     <javadoc.on.class.path>false</javadoc.on.class.path>
+    <tests.processes>3</tests.processes>
   </properties>
 
   <dependencies>

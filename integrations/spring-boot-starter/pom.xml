@@ -23,7 +23,7 @@
     <micrometer.version>1.15.12</micrometer.version>
     <mysql-driver.version>9.7.0</mysql-driver.version>
     <slf4j.version>2.0.18</slf4j.version>
-    <tests.processes>2</tests.processes>
+    <tests.processes>4</tests.processes>
     <automatic.module.name>io.primacy.spring</automatic.module.name>
     <allowed.modules>
       io.primacy:primacy-election-service,

@@ -17,6 +17,7 @@
     <not.published>true</not.published>
     <!-- It has only tests, so there is no jar to install. -->
     <maven.install.skip>true</maven.install.skip>
+    <tests.processes>2</tests.processes>
   </properties>
 
   <dependencies>

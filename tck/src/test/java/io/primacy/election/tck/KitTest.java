@@ -111,6 +111,7 @@ class KitTest {
   }
 
   @Test
+  @Tag("slow")
   void aPromiseThatTheHarnessCannotPutToTheTestFails() throws Exception {
     run(WithoutFaults.class, "*");
 
@@ -130,6 +131,7 @@ class KitTest {
   }
 
   @Test
+  @Tag("slow")
   void aHarnessWithoutFaultsPassesIfNothingThatNeedsThemIsPromised() throws Exception {
     run(WithoutPromises.class, "*");
 

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,6 +65,7 @@ class StretchedLimitTest {
 
   /* The failover limit of the harness is about 1.2 s. */
   @Test
+  @Tag("slow")
   void aRuleThatNeedsTheStretchedLimitWithholdsTheCertificateWithoutFailing() throws IOException {
     Events rules = run("*", time -> withLateReconnection(time, Duration.ofSeconds(4)));
 

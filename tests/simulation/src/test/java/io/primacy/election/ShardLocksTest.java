@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ShardLocksTest {
@@ -125,6 +126,7 @@ class ShardLocksTest {
   }
 
   @Test
+  @Tag("slow")
   void aSuspendedFlowKeepsItsLocksWhenItsOwnerFails() {
     ManualStore.Connection first = cluster.store.connect();
     requireKept(first, shards -> first.cutOff = true);

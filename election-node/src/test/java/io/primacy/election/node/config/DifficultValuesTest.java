@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -244,6 +245,7 @@ class DifficultValuesTest {
 
   /** A JVM cannot change its own environment, so this starts one with all values in it. */
   @Test
+  @Tag("slow")
   void aVariableCanContainTheSameValues() throws Exception {
     StringBuilder script = new StringBuilder("export LC_ALL=C.UTF-8\n");
     for (int i = 0; i < values().size(); i++) {

@@ -86,6 +86,7 @@ class DeadCandidatesTest {
   }
 
   @Test
+  @Tag("slow")
   void newInstancesLeadAndCleanUpARecordThatIsFullOfDeadOnes() {
     StringBuilder full = new StringBuilder("primacy/1\nelection epoch=1 reborn=0ms\n");
     full.append("holder node=dead-0 incarnation=3 lease=10000ms\n");

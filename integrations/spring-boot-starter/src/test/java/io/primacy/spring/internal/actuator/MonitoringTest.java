@@ -46,6 +46,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
@@ -149,6 +150,7 @@ final class MonitoringTest {
   }
 
   @Test
+  @Tag("slow")
   void aSetOfLocksGetsItsMetricsWhenItIsFirstUsed() throws Exception {
     MeterRegistry registry = instance.bean(MeterRegistry.class);
     Locks coins = instance.bean(Elections.class).locks("coins");

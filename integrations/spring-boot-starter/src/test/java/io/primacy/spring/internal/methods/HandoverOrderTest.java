@@ -22,6 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -290,6 +291,7 @@ final class HandoverOrderTest {
   }
 
   @Test
+  @Tag("slow")
   void aRefusedCallThrowsUntilTheWorkOfALostLeadershipHasEnded(CapturedOutput output)
       throws Exception {
     try (Instance first = Instance.start(store, "n1", Billing.class, THREADS)) {

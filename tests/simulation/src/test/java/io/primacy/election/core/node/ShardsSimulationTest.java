@@ -196,6 +196,7 @@ class ShardsSimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void shardsMoveOnlyWhenTheyMust() {
     for (long seed : PROMISE_SEEDS) {
       assertThat(firstBrokenPromise(seed, ShardRules.RULES)).as("seed " + seed).isEmpty();
@@ -251,6 +252,7 @@ class ShardsSimulationTest {
    * becomes a standby only after it has its own shards.
    */
   @Test
+  @Tag("slow")
   void aNodeTakesOverTwoShardsAtATime() {
     ShardCluster cluster = settledCluster(120);
     cluster.store.faults.latency = Duration.ofMillis(1).toNanos();
@@ -262,6 +264,7 @@ class ShardsSimulationTest {
    * still be stopping its work. With a mean latency of 5 ms, some takeovers last that long.
    */
   @Test
+  @Tag("slow")
   void onlyASlowTakeoverLetsAThirdOneStart() {
     ShardCluster cluster = settledCluster(120);
     cluster.store.faults.latency = Duration.ofMillis(5).toNanos();
